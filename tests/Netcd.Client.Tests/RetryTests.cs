@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using Netcd.Client.Connection;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -7,6 +10,8 @@ namespace Netcd.Client.Tests;
 
 public sealed class RetryTests
 {
+    private int _dials;
+
     [Fact]
     public async Task A_dead_endpoint_is_passed_over_for_reads_and_writes()
     {
@@ -32,6 +37,33 @@ public sealed class RetryTests
         RpcException e = await Assert.ThrowsAsync<RpcException>(() => client.Kv.PutAsync("a", "b"));
         Assert.Equal((RpcStatusCode.DeadlineExceeded, "context deadline exceeded"), (e.Code, e.Message));
         Assert.Contains("connection refused", e.InnerException!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_call_tries_a_member_whose_backoff_is_longer_than_its_limit()
+    {
+        var clock = new ManualTimeProvider();
+        using var dead = new DeadPort();
+        using var calls = new CallRunner(new EtcdClientOptions { Endpoints = [dead.Endpoint], RequestTimeout = TimeSpan.FromSeconds(2), Clock = clock, Dial = DialAsync });
+        await using (MemberStream<WatchRequest, WatchResponse> stream = await calls.OpenAsync<WatchRequest, WatchResponse>("/a/b", WatchResponse.Parser, false, default))
+        {
+            await Assert.ThrowsAsync<RpcException>(async () => await stream.ReadAsync());
+            for (int failure = 0; failure < 20; failure++)
+            {
+                stream.PassOver();
+            }
+        }
+
+        int before = _dials;
+        _ = calls.CallAsync(FakeMember.Put, default, Repeat.IfUnsent, default);
+        clock.Advance(TimeSpan.FromSeconds(0.5));
+        await Soon.TrueAsync(() => _dials > before);
+
+        ValueTask<Stream> DialAsync(EndPoint target, CancellationToken cancellation)
+        {
+            Interlocked.Increment(ref _dials);
+            throw new SocketException((int)SocketError.ConnectionRefused);
+        }
     }
 
     [Theory]

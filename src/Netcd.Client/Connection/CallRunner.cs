@@ -195,7 +195,8 @@ internal sealed class CallRunner : IDisposable
             (Member member, TimeSpan wait) = _members.Next();
             if (wait > TimeSpan.Zero)
             {
-                await PauseAsync(wait, started, last, cancellation).ConfigureAwait(false);
+                // The member may be back: no call spends its whole limit on a backoff that earlier calls have earned.
+                await PauseAsync(_timeout / 4 is { } share && share < wait ? share : wait, started, last, cancellation).ConfigureAwait(false);
             }
 
             if (repeat == Repeat.IfUnsent && member.IsSilent(_options.Clock))
