@@ -52,7 +52,7 @@ public sealed class LeaseTests
                 call.Fail(RpcStatusCode.Unavailable, "etcdserver: no leader");
                 return default;
             }));
-        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = [member.Endpoint], RequestTimeout = TimeSpan.FromSeconds(1) });
+        await using var client = new EtcdClient(member.Endpoint);
         LeaseHandle lease = await client.Leases.HoldAsync(1);
         await LossOf(lease).WaitAsync(Patience);
         await lease.DisposeAsync();

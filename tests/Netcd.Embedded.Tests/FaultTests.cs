@@ -5,6 +5,7 @@ using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Testing;
+using Netcd.TestSupport;
 
 namespace Netcd.Embedded.Tests;
 
@@ -150,10 +151,14 @@ public sealed class FaultTests
     public async Task Why_a_member_stopped_by_itself_is_told_to_clients()
     {
         await using var etcd = await InMemoryEtcd.StartAsync();
-        await using EtcdClient client = etcd.CreateClient(new EtcdClientOptions { RequestTimeout = TimeSpan.FromSeconds(1) });
+        await using EtcdClient first = etcd.CreateClient();
         InMemoryMember member = etcd.Members[0];
         member.Disk.Faults = static operation => operation.IsSync ? DiskFault.InputOutput : DiskFault.None;
-        await Assert.ThrowsAnyAsync<Exception>(() => client.Kv.PutAsync("k", "v"));
+        await Assert.ThrowsAnyAsync<Exception>(() => first.Kv.PutAsync("k", "v"));
+        await Soon.TrueAsync(() => !member.IsRunning);
+
+        // The first client may still hold the connection that is being closed.
+        await using EtcdClient client = etcd.CreateClient();
         var refused = await Assert.ThrowsAnyAsync<Exception>(() => client.Kv.PutAsync("k", "v"));
         Assert.Contains("member m1 has stopped: ", refused.Message, StringComparison.Ordinal);
         Assert.Contains("input/output error", member.Failure!.Message, StringComparison.Ordinal);

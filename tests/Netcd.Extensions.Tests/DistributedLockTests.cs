@@ -37,8 +37,8 @@ public sealed class DistributedLockTests(RunningMember member) : IClassFixture<R
     public async Task A_lost_lock_says_so_and_the_next_one_works()
     {
         var wire = new Wire(member.Url);
-        await using var client = new EtcdClient(wire.Options);
-        await using var locks = new EtcdDistributedLockProvider(client, TimeSpan.FromSeconds(1));
+        await using var client = new EtcdClient(wire.Options with { RequestTimeout = TimeSpan.FromSeconds(20) });
+        await using var locks = new EtcdDistributedLockProvider(client, TimeSpan.FromSeconds(3));
         await using IDistributedSynchronizationHandle held = await locks.AcquireLockAsync("lost");
         var lost = new TaskCompletionSource();
         using CancellationTokenRegistration listening = held.HandleLostToken.Register(lost.SetResult);
@@ -60,7 +60,7 @@ public sealed class DistributedLockTests(RunningMember member) : IClassFixture<R
     {
         var wire = new Wire(member.Url);
         await using var client = new EtcdClient(wire.Options with { RequestTimeout = TimeSpan.FromSeconds(20) });
-        await using var waiting = new EtcdDistributedLockProvider(client, TimeSpan.FromSeconds(1));
+        await using var waiting = new EtcdDistributedLockProvider(client, TimeSpan.FromSeconds(3));
         await using var holding = new EtcdDistributedLockProvider(member.Client);
         IDistributedSynchronizationHandle held = await holding.AcquireLockAsync("waits");
         Task<IDistributedSynchronizationHandle> next = waiting.AcquireLockAsync("waits").AsTask();

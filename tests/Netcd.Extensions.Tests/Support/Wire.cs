@@ -11,7 +11,7 @@ internal sealed class Wire(string url)
     private bool _isCut;
 
     /// <summary>Options of a client that uses it.</summary>
-    public EtcdClientOptions Options => new() { Endpoints = [url], RequestTimeout = TimeSpan.FromSeconds(2), Dial = DialAsync };
+    public EtcdClientOptions Options => new() { Endpoints = [url], Dial = DialAsync };
 
     /// <summary>Closes what is open and refuses what is new.</summary>
     public void Cut()

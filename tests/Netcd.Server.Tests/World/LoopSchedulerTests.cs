@@ -40,8 +40,8 @@ public sealed class LoopSchedulerTests
     [Fact]
     public async Task Loops_go_on_while_the_outcomes_of_others_take_their_time()
     {
-        using var slow = new ManualResetEventSlim();
-        var outcome = new Outcome(() => slow.Wait(Limit));
+        var slow = new TaskCompletionSource();
+        var outcome = new Outcome(() => slow.Task.Wait(Limit));
         int turns = 0;
         using var wanted = new SemaphoreSlim(0);
         ILoop raft = _world.CreateLoop("raft", () =>
@@ -59,19 +59,19 @@ public sealed class LoopSchedulerTests
             Assert.True(await wanted.WaitAsync(Limit));
         }
 
-        slow.Set();
+        slow.SetResult();
         await outcome.Delivered.WaitAsync(Limit);
         raft.Stop();
 
-        ICompletion outcomeOf() => turns == 1 ? outcome : new Outcome(() => slow.Wait(Limit));
+        ICompletion outcomeOf() => turns == 1 ? outcome : new Outcome(() => slow.Task.Wait(Limit));
     }
 
     [Fact]
     public async Task Outcomes_do_not_wait_for_a_turn_that_waits_for_the_disk()
     {
-        using var disk = new ManualResetEventSlim();
+        var disk = new TaskCompletionSource();
         var outcome = new Outcome(static () => { });
-        ILoop wal = _world.CreateLoop("wal", () => disk.Wait(Limit), Fail, LoopWaits.ForOneSync);
+        ILoop wal = _world.CreateLoop("wal", () => disk.Task.Wait(Limit), Fail, LoopWaits.ForOneSync);
         ILoop apply = _world.CreateLoop("apply", () =>
         {
             _world.Deliver(outcome);
@@ -79,7 +79,7 @@ public sealed class LoopSchedulerTests
         }, Fail);
         apply.Wake();
         await outcome.Delivered.WaitAsync(Limit);
-        disk.Set();
+        disk.SetResult();
         apply.Stop();
         wal.Stop();
     }

@@ -33,9 +33,9 @@ public sealed class PoolLoopTests
     [Fact]
     public async Task A_turn_that_waits_for_the_disk_holds_up_no_other_loop()
     {
-        using var disk = new ManualResetEventSlim();
+        var disk = new TaskCompletionSource();
         var ran = new TaskCompletionSource();
-        ILoop wal = _world.CreateLoop("wal", () => disk.Wait(Limit), Fail, LoopWaits.ForOneSync);
+        ILoop wal = _world.CreateLoop("wal", () => disk.Task.Wait(Limit), Fail, LoopWaits.ForOneSync);
         ILoop apply = _world.CreateLoop("apply", () => ran.TrySetResult(), Fail);
         ILoop raft = _world.CreateLoop("raft", () =>
         {
@@ -46,7 +46,7 @@ public sealed class PoolLoopTests
         raft.Wake();
 
         await ran.Task.WaitAsync(Limit);
-        disk.Set();
+        disk.SetResult();
         raft.Stop();
         wal.Stop();
         apply.Stop();
