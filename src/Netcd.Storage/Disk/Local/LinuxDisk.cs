@@ -46,9 +46,9 @@ internal sealed class LinuxDisk : IDisk
             CreateDirectory(parent);
         }
 
-        if (Libc.MakeDirectory(path, Libc.OwnerAll) != 0 && !(Marshal.GetLastPInvokeError() == Libc.ErrorExists && Directory.Exists(path)))
+        if (Libc.MakeDirectory(path, Libc.OwnerAll) != 0 && Marshal.GetLastPInvokeError() is var errno && !(errno == Libc.ErrorExists && Directory.Exists(path)))
         {
-            throw LinuxError.Last("mkdir", path);
+            throw LinuxError.From(errno, "mkdir", path);
         }
     }
 
