@@ -202,6 +202,9 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     /// <summary>Same as <see cref="Stop"/>.</summary>
     public void Dispose() => Stop();
 
+    /// <summary>Has a journal told of all later entries, in the place of the one before. Under <see cref="Gate"/>.</summary>
+    internal void SetJournal(IBackendJournal journal) => _buffered.Journal = journal;
+
     internal void EndEntry(bool completed)
     {
         (int operations, long bytes) = _buffered.End(completed);

@@ -1,6 +1,6 @@
 namespace Netcd.Core.Backend;
 
-/// <summary>The buckets of the backend database, in the order of their names.</summary>
+/// <summary>The buckets of the backend database, in the order of their names. Backups store these numbers.</summary>
 public enum BucketId
 {
     /// <summary><c>alarm</c>.</summary>

@@ -17,6 +17,7 @@ internal sealed class BufferedState
     private ulong _term;
     private ulong _entryIndex;
     private ulong _entryTerm;
+    private int _entryFirstRecord;
     private bool _entryOpen;
 
     /// <summary>Begins with nothing buffered.</summary>
@@ -39,6 +40,9 @@ internal sealed class BufferedState
 
     /// <summary>An entry was left half written, or a commit failed: nothing may be committed any more.</summary>
     public bool IsPoisoned { get; private set; }
+
+    /// <summary>Hears all writes; null for nobody. Set under the gate, between entries.</summary>
+    public IBackendJournal? Journal { get; set; }
 
     /// <summary>The records of the current buffer, for the MVCC store. Inside an entry.</summary>
     public RevisionBuffer Revisions
@@ -73,8 +77,7 @@ internal sealed class BufferedState
             Invariant.That(false, $"entry {index} is begun while entry {_entryIndex} is open or {_index} is applied");
         }
 
-        _entryOpen = true;
-        (_entryIndex, _entryTerm) = (index, term);
+        Open(index, term);
     }
 
     /// <summary>Begins writes that belong to no entry; likewise.</summary>
@@ -87,8 +90,7 @@ internal sealed class BufferedState
             Invariant.That(false, $"local writes are begun while entry {_entryIndex} is open");
         }
 
-        _entryOpen = true;
-        (_entryIndex, _entryTerm) = (_index, _term);
+        Open(_index, _term);
     }
 
     /// <summary>Ends what was begun. Unless it is completed, nothing is committed from now on.</summary>
@@ -100,6 +102,10 @@ internal sealed class BufferedState
         {
             Volatile.Write(ref _term, _entryTerm);
             Volatile.Write(ref _index, _entryIndex);
+            if (Journal is { } journal)
+            {
+                EndEntryIn(journal);
+            }
         }
         else
         {
@@ -123,6 +129,7 @@ internal sealed class BufferedState
     {
         AssertWritable(bucket);
         _current.Put(bucket, key, value);
+        Journal?.Put(bucket, key, value);
     }
 
     /// <summary>Removes a key of a small bucket.</summary>
@@ -130,6 +137,7 @@ internal sealed class BufferedState
     {
         AssertWritable(bucket);
         _current.Delete(bucket, key);
+        Journal?.Delete(bucket, key);
     }
 
     /// <summary>The value of a key in a small bucket, buffered writes included.</summary>
@@ -222,6 +230,7 @@ internal sealed class BufferedState
         lock (Gate)
         {
             _observer?.OnReplacing();
+            Journal?.OnReplacing();
         }
     }
 
@@ -236,6 +245,24 @@ internal sealed class BufferedState
 
     /// <summary>Nothing may be committed any more.</summary>
     public void Poison() => IsPoisoned = true;
+
+    private void Open(ulong index, ulong term)
+    {
+        _entryOpen = true;
+        (_entryIndex, _entryTerm, _entryFirstRecord) = (index, term, _current.Revisions.Count);
+    }
+
+    private void EndEntryIn(IBackendJournal journal)
+    {
+        RevisionBuffer records = _current.Revisions;
+        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
+        for (int i = _entryFirstRecord; i < records.Count; i++)
+        {
+            journal.Put(BucketId.Key, key[..RevisionKey.Write(key, records[i].Revision, records[i].IsTombstone)], records.Value(i));
+        }
+
+        journal.EndEntry(_entryIndex);
+    }
 
     private void Publish(BackendSnapshot snapshot)
     {

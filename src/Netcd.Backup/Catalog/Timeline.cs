@@ -1,0 +1,47 @@
+using Netcd.Backup.Stores;
+
+namespace Netcd.Backup.Catalog;
+
+/// <summary>The files of one recording.</summary>
+/// <param name="Id">Its folder.</param>
+/// <param name="Copies">Its full copies, the oldest first.</param>
+/// <param name="Segments">Its changes, the oldest first.</param>
+internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segments)
+{
+    /// <summary>Lists a folder.</summary>
+    /// <exception cref="IOException">The store failed.</exception>
+    public static Timeline Read(IBackupStore store, TimelineId id)
+    {
+        IReadOnlyList<string> names = store.List(id.Folder);
+        return new(
+            id,
+            [.. names.Select(FullCopy.Parse).OfType<FullCopy>().OrderBy(static copy => copy.Time)],
+            [.. names.Select(Segment.Parse).OfType<Segment>().OrderBy(static segment => (segment.After, segment.Last, segment.To))]);
+    }
+
+    /// <summary>Each full copy with the segments that lead to the next one, or to the end.</summary>
+    public IEnumerable<Chain> Chains() => Copies.Select((copy, i) => ChainOf(copy, Copies.ElementAtOrDefault(i + 1)));
+
+    private Chain ChainOf(FullCopy copy, FullCopy? next)
+    {
+        var segments = new List<Segment>();
+        long position = copy.Position;
+        foreach (Segment segment in Segments.SkipWhile(segment => segment.Last <= copy.Position && segment.To < copy.Time))
+        {
+            if (segment.After > position)
+            {
+                // Retention takes all changes of an old copy. Some without the others mean that a file was lost.
+                return new Chain(Id, copy, segments) { LacksSegment = next is null || (segment.Last <= next.Position && segment.To < next.Time) };
+            }
+
+            segments.Add(segment);
+            position = Math.Max(position, segment.Last);
+            if (next is not null && position >= next.Position && segment.To >= next.Time)
+            {
+                break;
+            }
+        }
+
+        return new Chain(Id, copy, segments);
+    }
+}

@@ -1,0 +1,134 @@
+using System.Buffers.Binary;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using Netcd.Backup.Stores;
+
+namespace Netcd.Backup.Format;
+
+/// <summary>
+/// Writes and reads the files of a store as sequences of compressed, encrypted blocks. A file that was changed, cut short or renamed is refused. Thread-safe.
+/// </summary>
+public sealed class BackupArchive(IBackupStore store, BackupKey key)
+{
+    /// <summary>Length of the salt of a file.</summary>
+    internal const int SaltBytes = 32;
+
+    private const int TagBytes = 16;
+    private const int MaxBlockBytes = 512 << 20;
+
+    /// <summary>Where the files lie.</summary>
+    public IBackupStore Store => store;
+
+    private static ReadOnlySpan<byte> Magic => "netcdbk1"u8;
+
+    /// <summary>Writes a file.</summary>
+    /// <param name="name">The file.</param>
+    /// <param name="salt"><see cref="SaltBytes"/> random bytes, new for each call.</param>
+    /// <param name="blocks">Its content; no block is empty.</param>
+    /// <exception cref="IOException">The store failed.</exception>
+    internal void Write(string name, byte[] salt, IEnumerable<ReadOnlyMemory<byte>> blocks) => store.Write(name, Seal(name, salt, blocks));
+
+    /// <summary>The blocks of a file as they were written. Each is valid until the next one is asked for.</summary>
+    /// <exception cref="IOException">The store failed, the key is not that of the file, or the file is damaged.</exception>
+    internal IEnumerable<ReadOnlyMemory<byte>> Read(string name)
+    {
+        using var file = new StoreReader(store, name);
+        using var cipher = new AesGcm(key.Derive(ReadHeader(file, name), name), TagBytes);
+        using var plain = new MemoryStream();
+        for (long number = 0; TryOpenBlock(file, cipher, number, plain); number++)
+        {
+            yield return plain.GetBuffer().AsMemory(0, (int)plain.Length);
+        }
+    }
+
+    /// <summary>Whether a file is a backup that was written with another key, or without one.</summary>
+    /// <exception cref="IOException">The store failed.</exception>
+    internal bool HasOtherKey(string name)
+    {
+        byte[] header = new byte[Magic.Length + SaltBytes + SHA256.HashSizeInBytes];
+        return store.Read(name, 0, header) == header.Length && header.StartsWith(Magic) && !header.EndsWith(Fingerprint(key, header[Magic.Length..^SHA256.HashSizeInBytes]));
+    }
+
+    private static byte[] Fingerprint(BackupKey key, byte[] salt) => key.Derive(salt, "fingerprint");
+
+    private static byte[] Nonce(long number)
+    {
+        byte[] nonce = new byte[12];
+        BinaryPrimitives.WriteInt64LittleEndian(nonce, number);
+        return nonce;
+    }
+
+    private static Memory<byte> SealBlock(ReadOnlySpan<byte> block, AesGcm cipher, long number, MemoryStream buffer)
+    {
+        const int headBytes = sizeof(int) + TagBytes;
+        buffer.SetLength(headBytes);
+        buffer.Position = headBytes;
+        if (!block.IsEmpty)
+        {
+            using var deflate = new DeflateStream(buffer, CompressionLevel.Fastest, leaveOpen: true);
+            deflate.Write(block);
+        }
+
+        Memory<byte> whole = buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
+        Span<byte> body = whole.Span[headBytes..];
+        BinaryPrimitives.WriteInt32LittleEndian(whole.Span, body.Length);
+        cipher.Encrypt(Nonce(number), body, body, whole.Span.Slice(sizeof(int), TagBytes));
+        return whole;
+    }
+
+    /// <returns>False for the empty block that ends a file.</returns>
+    private static bool TryOpenBlock(StoreReader file, AesGcm cipher, long number, MemoryStream plain)
+    {
+        int length = BinaryPrimitives.ReadInt32LittleEndian(file.Take(sizeof(int)));
+        byte[] tag = file.Take(TagBytes);
+        byte[] body = length is >= 0 and <= MaxBlockBytes ? file.Take(length) : throw file.Damaged($"block {number} has an impossible length");
+        try
+        {
+            cipher.Decrypt(Nonce(number), body, tag, body);
+        }
+        catch (AuthenticationTagMismatchException)
+        {
+            throw file.Damaged($"block {number} was changed, or the file was renamed");
+        }
+
+        plain.SetLength(0);
+        using var inflate = new DeflateStream(new MemoryStream(body), CompressionMode.Decompress);
+        inflate.CopyTo(plain);
+        return length > 0;
+    }
+
+    private IEnumerable<ReadOnlyMemory<byte>> Seal(string name, byte[] salt, IEnumerable<ReadOnlyMemory<byte>> blocks)
+    {
+        byte[] header = [.. Magic, .. salt, .. Fingerprint(key, salt)];
+        yield return header;
+        using var cipher = new AesGcm(key.Derive(salt, name), TagBytes);
+        using var buffer = new MemoryStream();
+        long number = 0;
+        foreach (ReadOnlyMemory<byte> block in blocks.Append(default))
+        {
+            yield return SealBlock(block.Span, cipher, number++, buffer);
+        }
+    }
+
+    /// <returns>The salt.</returns>
+    private byte[] ReadHeader(StoreReader file, string name)
+    {
+        if (!Magic.SequenceEqual(file.Take(Magic.Length)))
+        {
+            throw file.Damaged("it does not begin like a backup of this version of netcd");
+        }
+
+        byte[] salt = file.Take(SaltBytes);
+        byte[] expected = Fingerprint(key, salt);
+        byte[] found = file.Take(expected.Length);
+        if (found.SequenceEqual(expected))
+        {
+            return salt;
+        }
+
+        string problem = key == BackupKey.None ? "is encrypted: name its key with --key-file"
+            : found.SequenceEqual(Fingerprint(BackupKey.None, salt)) ? "was written without a key: leave out --key-file"
+            : "was encrypted with another key than that of --key-file";
+        throw new IOException($"the backup {Path.GetDirectoryName(name)} in {store.Location} {problem}");
+    }
+}

@@ -1,0 +1,41 @@
+using System.Buffers;
+using Netcd.Backup.Stores;
+
+namespace Netcd.Backup.Format;
+
+/// <summary>Reads a file of a store from its start, with few, large requests. For one thread.</summary>
+internal sealed class StoreReader(IBackupStore store, string name) : IDisposable
+{
+    private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(4 << 20);
+    private Memory<byte> _unread;
+    private long _offset;
+
+    /// <summary>The next bytes.</summary>
+    /// <exception cref="IOException">The store failed, or the file ends before them.</exception>
+    public byte[] Take(int count)
+    {
+        byte[] taken = GC.AllocateUninitializedArray<byte>(count);
+        for (Span<byte> rest = taken; !rest.IsEmpty;)
+        {
+            if (_unread.IsEmpty)
+            {
+                int read = store.Read(name, _offset, _buffer);
+                _unread = read > 0 ? _buffer.AsMemory(0, read) : throw Damaged("it is cut short");
+                _offset += read;
+            }
+
+            int length = Math.Min(rest.Length, _unread.Length);
+            _unread.Span[..length].CopyTo(rest);
+            _unread = _unread[length..];
+            rest = rest[length..];
+        }
+
+        return taken;
+    }
+
+    /// <summary>The error for a file that is not what was written.</summary>
+    public IOException Damaged(string how) => new($"{name} in {store.Location} is damaged: {how}; use another --timeline, or a moment that does not need this file");
+
+    /// <inheritdoc/>
+    public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);
+}

@@ -1,0 +1,98 @@
+using Netcd.Telemetry.Logging;
+using Netcd.Telemetry.Metrics;
+
+namespace Netcd.Backup.Recording;
+
+/// <summary>Tells how a continuous backup is doing, by metrics and log lines. Thread-safe.</summary>
+public sealed class BackupStatus
+{
+    private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, long> _failures = [];
+    private readonly TimeProvider _clock;
+    private readonly ILog _log;
+    private readonly Gauge _failing;
+    private readonly Gauge _lastBackup;
+    private readonly Gauge _revision;
+    private readonly Counter _gaps;
+    private long _safeUntil;
+
+    internal BackupStatus(TimeProvider clock, MetricRegistry metrics, ILog log)
+    {
+        (_clock, _log, _safeUntil) = (clock, log, clock.GetTimestamp());
+        _lastBackup = LastBackupIn(metrics);
+        _failing = metrics.Gauge("netcd_backup_failing", "1 while a step of the continuous backup fails; the log says why.");
+        _revision = metrics.Gauge("netcd_backup_revision", "The newest revision that the continuous backup can restore.");
+        _gaps = metrics.Counter("netcd_backup_gaps_total", "Periods that this member's continuous backup cannot restore.");
+        metrics.GaugeFrom("netcd_backup_lag_seconds", "Seconds of writes that are not known to be in the continuous backup.", () => clock.GetElapsedTime(Volatile.Read(ref _safeUntil)).TotalSeconds);
+    }
+
+    /// <summary>Whether the last attempt at some step has failed.</summary>
+    public bool IsFailing => _failing.Value > 0;
+
+    /// <summary>The newest revision that can be restored; 0 before the first full copy.</summary>
+    public long Revision => (long)_revision.Value;
+
+    /// <summary>The series that both saved snapshots and continuous backups set.</summary>
+    public static Gauge LastBackupIn(MetricRegistry metrics) =>
+        metrics.Gauge("netcd_last_backup_timestamp_seconds", "The time of the last saved snapshot or continuous backup, in Unix seconds; 0: none since the start.");
+
+    /// <summary>Everything up to a revision, and everything older than <paramref name="age"/>, can be restored.</summary>
+    internal void Saved(long revision, TimeSpan age)
+    {
+        Volatile.Write(ref _safeUntil, _clock.GetTimestamp() - (long)(age.TotalSeconds * _clock.TimestampFrequency));
+        _lastBackup.Set((_clock.GetUtcNow() - age).ToUnixTimeSeconds());
+        _revision.Set(revision);
+    }
+
+    /// <summary>A period cannot be restored.</summary>
+    internal void Gap(string reason)
+    {
+        _gaps.Add();
+        _log.Error("the continuous backup has a gap", [("reason", reason)]);
+    }
+
+    /// <summary>Runs a step and notes how it went. No failure of a backup may stop the member, so all are caught.</summary>
+    /// <returns>Whether it succeeded.</returns>
+    internal async Task<bool> TryAsync(string step, Func<Task> work, CancellationToken cancellation)
+    {
+        try
+        {
+            await work();
+            Note(step, null);
+            return true;
+        }
+        catch (Exception e)
+        {
+            if (!cancellation.IsCancellationRequested)
+            {
+                Note(step, e.Message);
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Notes why a step failed; null: it succeeded.</summary>
+    internal void Note(string step, string? error)
+    {
+        lock (_gate)
+        {
+            if (error is null)
+            {
+                if (_failures.Remove(step))
+                {
+                    _log.Info("a step of the continuous backup works again", [("step", step)]);
+                }
+            }
+            else if (!_failures.TryGetValue(step, out long logged) || _clock.GetElapsedTime(logged) > RepeatAfter)
+            {
+                _failures[step] = _clock.GetTimestamp();
+                _log.Error("the continuous backup is failing; trying again", [("step", step), ("error", error)]);
+            }
+
+            _failing.Set(Math.Min(1, _failures.Count));
+        }
+    }
+}

@@ -1,0 +1,16 @@
+namespace Netcd.Backup.Recording;
+
+/// <summary>What is backed up. Changes have growing positions: indexes of the log, or revisions.</summary>
+public interface IBackupSource
+{
+    /// <summary>Waits until the source is up to date, begins the buffer there, and writes every later change into it until it is closed.</summary>
+    /// <returns>Whose changes these are; the member is 0 for a client.</returns>
+    Task<(ulong ClusterId, ulong MemberId)> FollowAsync(ChangeBuffer changes, CancellationToken cancellation);
+
+    /// <summary>Waits until the buffer has everything that the cluster had committed at the call.</summary>
+    /// <returns>False when the cluster does not confirm it.</returns>
+    Task<bool> CatchUpAsync(ChangeBuffer changes, CancellationToken cancellation);
+
+    /// <summary>Freezes the database as it is now.</summary>
+    Task<SourceImage> OpenImageAsync(CancellationToken cancellation);
+}

@@ -1,0 +1,45 @@
+using Netcd.Core.Backend;
+using Netcd.Core.LocalMember;
+using Netcd.Core.World;
+using Netcd.Protocol.Errors;
+
+namespace Netcd.Backup.Recording;
+
+/// <summary>A member of this process: every write to its database is recorded, so keys, leases, users and compactions alike.</summary>
+public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
+{
+    /// <inheritdoc/>
+    public async Task<(ulong ClusterId, ulong MemberId)> FollowAsync(ChangeBuffer changes, CancellationToken cancellation)
+    {
+        if (!await CatchUpAsync(changes, cancellation))
+        {
+            throw new IOException("this member is out of touch with its cluster");
+        }
+
+        lock (member.Backend.Gate)
+        {
+            changes.Begin((long)member.Backend.ConsistentIndex, member.Store.AppliedRevision);
+            member.Backend.SetJournal(changes);
+        }
+
+        return (member.ClusterId, member.MemberId);
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> CatchUpAsync(ChangeBuffer changes, CancellationToken cancellation)
+    {
+        Task<EtcdError> barrier = WaitAsync();
+        await barrier.WaitOrCancelAsync(cancellation);
+        return await barrier == EtcdError.None;
+
+        // AsTask would leave the world's scheduler.
+        async Task<EtcdError> WaitAsync() => await member.Kv.ReadBarrierAsync();
+    }
+
+    /// <inheritdoc/>
+    public async Task<SourceImage> OpenImageAsync(CancellationToken cancellation)
+    {
+        BackendImage image = await member.Backend.OpenImageAsync();
+        return new SourceImage(image.Read, (long)image.ConsistentIndex, image.Dispose);
+    }
+}

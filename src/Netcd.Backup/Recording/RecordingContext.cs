@@ -1,0 +1,43 @@
+using Netcd.Backup.Format;
+using Netcd.Core.World;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Backup.Recording;
+
+/// <summary>What the parts of a recorder share.</summary>
+internal sealed record RecordingContext(IBackupSource Source, BackupArchive Archive, BackupSchedule Schedule, BackupStatus Status, IWorld World, ILog Log)
+{
+    /// <summary>Bytes that nobody can guess.</summary>
+    public byte[] RandomBytes(int count)
+    {
+        byte[] bytes = new byte[count];
+        World.FillSecret(bytes);
+        return bytes;
+    }
+
+    /// <summary>Writes a file in the background.</summary>
+    public Task WriteAsync(string name, IEnumerable<ReadOnlyMemory<byte>> blocks) => InBackgroundAsync(() => Archive.Write(name, RandomBytes(BackupArchive.SaltBytes), blocks));
+
+    /// <summary>Runs a call of the store, which may block for long, away from everything that serves clients.</summary>
+    public Task InBackgroundAsync(Action work)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        World.RunInBackground("backup", () =>
+        {
+            try
+            {
+                work();
+                done.SetResult();
+            }
+            catch (Exception e)
+            {
+                done.SetException(e);
+            }
+        });
+        return done.Task;
+    }
+
+    /// <summary>Waits for a time or a cancellation; never throws.</summary>
+    public async Task PauseAsync(TimeSpan time, CancellationToken cancellation) =>
+        await Task.Delay(time, World.Clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+}

@@ -1,0 +1,129 @@
+using System.Collections.Concurrent;
+using Netcd.Backup.Catalog;
+using Netcd.Core.World;
+
+namespace Netcd.Backup.Recording;
+
+/// <summary>
+/// Cuts the changes of a timeline into segments and uploads them in order. A change carries the time at which the source saw it, which is only
+/// true while the source keeps up: so the cluster is asked before each cut, and a segment claims only the time that was confirmed.
+/// </summary>
+internal sealed class SegmentWriter(RecordingContext context, TimelineId timeline, ChangeBuffer changes, FullCopyWriter copies)
+{
+    private const int IntervalsPerIdleSegment = 12;
+
+    // Long enough for an election.
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxClockStep = TimeSpan.FromSeconds(2);
+
+    // A cut without blocks is not written: it only moves the status on, once everything before it is stored.
+    private readonly ConcurrentQueue<(Segment Segment, ReadOnlyMemory<byte>[]? Blocks)> _cuts = new();
+    private long _position = changes.Start;
+    private DateTimeOffset _from = timeline.Began;
+    private DateTimeOffset _confirmed = timeline.Began;
+
+    private TimeSpan Interval => context.Schedule.Interval;
+
+    /// <summary>Runs until the buffer is closed and all of it is stored; after <paramref name="stop"/> the store gets one more try. Never throws.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        Task uploading = Task.CompletedTask;
+        bool isCurrent = true;
+        while (changes.ClosedBecause is null)
+        {
+            await changes.Due.WaitAtMostAsync((isCurrent && context.Status.Revision > 0) || Interval < RetryPause ? Interval : RetryPause, context.World.Clock);
+            CheckClock();
+            isCurrent = changes.ClosedBecause is null && await ConfirmAsync(stop);
+            Cut(endsPeriod: false);
+            uploading = uploading.IsCompleted ? TryUploadAsync() : uploading;
+        }
+
+        if (!stop.IsCancellationRequested)
+        {
+            context.Status.Gap(changes.ClosedBecause);
+        }
+
+        Cut(endsPeriod: true);
+        await uploading;
+        while (!await TryUploadAsync() && !stop.IsCancellationRequested)
+        {
+            await context.PauseAsync(Interval, stop);
+        }
+    }
+
+    private void CheckClock()
+    {
+        TimeSpan step = context.World.Clock.GetUtcNow() - changes.Now;
+        if (step.Duration() > MaxClockStep)
+        {
+            changes.Close($"the clock has jumped by {step.TotalSeconds:0} seconds");
+        }
+    }
+
+    private async Task<bool> ConfirmAsync(CancellationToken stop)
+    {
+        DateTimeOffset asked = changes.Now;
+        Task<bool> answer = context.Source.CatchUpAsync(changes, stop);
+        bool isCurrent;
+        try
+        {
+            isCurrent = await answer.WaitAtMostAsync(AnswerLimit, context.World.Clock) && await answer && changes.ClosedBecause is null;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+
+        bool isLate = changes.Now - _confirmed > Interval + MaxSilence;
+        context.Status.Note("reach the cluster", isLate && !isCurrent ? "no leader confirms that the backup is up to date" : null);
+        if (isCurrent && isLate)
+        {
+            context.Status.Gap($"out of touch with the cluster since {BackupTime.Show(_confirmed)}; that period can be restored by revision, not by time");
+            Cut(endsPeriod: true);
+            _from = _confirmed = changes.Now;
+        }
+        else if (isCurrent)
+        {
+            _confirmed = asked;
+        }
+
+        return isCurrent;
+    }
+
+    private void Cut(bool endsPeriod)
+    {
+        (long position, long revision, ReadOnlyMemory<byte>[] blocks) = changes.Cut();
+        var segment = new Segment(_position, position, revision, _from, _confirmed);
+        if (blocks.Length > 0 || _confirmed - _from > (endsPeriod ? TimeSpan.Zero : Interval * IntervalsPerIdleSegment))
+        {
+            _cuts.Enqueue((segment, blocks));
+            (_position, _from) = (position, _confirmed);
+        }
+        else if (_cuts.IsEmpty)
+        {
+            _cuts.Enqueue((segment, null));
+        }
+    }
+
+    private Task<bool> TryUploadAsync() => context.Status.TryAsync("store changes", UploadAsync, CancellationToken.None);
+
+    private async Task UploadAsync()
+    {
+        while (_cuts.TryPeek(out var cut))
+        {
+            if (cut.Blocks is { } blocks)
+            {
+                await context.WriteAsync(timeline.PathOf(cut.Segment.Name), blocks);
+                changes.Release(blocks);
+            }
+
+            _cuts.TryDequeue(out _);
+            if (copies.HasCopy)
+            {
+                context.Status.Saved(cut.Segment.Revision, changes.Now - cut.Segment.To);
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
+using Netcd.Core.Backend;
+using Netcd.Offline;
+using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Backup.Restoring;
+
+/// <summary>Makes a database file from a full copy and the changes behind it.</summary>
+/// <param name="archive">Where the backup is.</param>
+/// <param name="disk">Where the file goes.</param>
+/// <param name="progress">Told the bytes that are done, and of how many (0: not known); may throw to give up.</param>
+public sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long, long>? progress = null)
+{
+    private const long BytesPerCommit = 16 << 20;
+    private const long MinBytesBetweenPrunings = 256 << 20;
+
+    private static readonly BoltOptions Unsynced = new() { NoSync = true, GrowthStep = 0, FillPercent = 0.9 };
+
+    /// <summary>Writes the database as it was at a moment. The caller syncs the file, and deletes its folder after a failure.</summary>
+    /// <returns>Its revision, and the time of its last change or of the copy.</returns>
+    /// <exception cref="IOException">Store or disk failed, the key is wrong, or a file is damaged.</exception>
+    /// <exception cref="OfflineException">The database in the copy is damaged.</exception>
+    public (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, RestoreTarget target)
+    {
+        // Later segments are not opened, so damage there does not matter.
+        int before = chain.Segments.TakeWhile(segment => !(segment.To >= target.Time || segment.Revision > target.Revision)).Count();
+        return WriteTo(path, chain with { Segments = [.. chain.Segments.Take(before + 1)] }, record => record.Time > target.Time || record.Revision > target.Revision);
+    }
+
+    /// <summary>The same up to the first change that is too late.</summary>
+    internal (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, Func<ChangeRecord, bool> isTooLate)
+    {
+        string working = path + ".replay";
+        Download(chain, working);
+        (long, DateTimeOffset) reached;
+        using (BoltDatabase database = BoltDatabase.Open(disk, working, Unsynced, NullLog.Instance))
+        {
+            if (database.Check() is [var problem, ..])
+            {
+                throw new OfflineException($"the database in {chain.Timeline.PathOf(chain.Copy.Name)} is damaged: {problem}");
+            }
+
+            IEnumerable<ChangeRecord> changes = chain.Segments.SelectMany(segment => archive.Read(chain.Timeline.PathOf(segment.Name))).SelectMany(ChangeRecord.AllIn);
+            reached = Apply(database, chain.Copy, changes.Where(record => record.Position > chain.Copy.Position).TakeWhile(record => !isTooLate(record)));
+
+            // Free pages count against the quota of the member that starts on the file.
+            using ReadTransaction result = database.BeginRead();
+            BoltCompactor.Copy(result, disk, path, Unsynced, NullLog.Instance);
+        }
+
+        disk.Delete(working);
+        return reached;
+    }
+
+    private void Download(Chain chain, string path)
+    {
+        using IDiskFile file = disk.Open(path, OpenMode.CreateNew);
+        long length = 0;
+        foreach (ReadOnlyMemory<byte> block in archive.Read(chain.Timeline.PathOf(chain.Copy.Name)))
+        {
+            file.Write(block.Span, length);
+            length += block.Length;
+            progress?.Invoke(length, chain.Copy.Size);
+        }
+    }
+
+    private (long Revision, DateTimeOffset Time) Apply(BoltDatabase database, FullCopy copy, IEnumerable<ChangeRecord> changes)
+    {
+        (long, DateTimeOffset) reached = (copy.Revision, copy.Time);
+        long done = 0;
+        long nextPruning = Math.Max(MinBytesBetweenPrunings, copy.Size);
+        using IEnumerator<ChangeRecord> change = changes.GetEnumerator();
+        for (bool hasMore = change.MoveNext(); hasMore;)
+        {
+            using (WriteTransaction transaction = database.BeginWrite())
+            {
+                IBackendWriter writer = new BoltWriter(transaction);
+                for (long end = done + BytesPerCommit; hasMore && done < end; hasMore = change.MoveNext())
+                {
+                    change.Current.ApplyTo(writer);
+                    reached = (change.Current.Revision, change.Current.Time);
+                    done += change.Current.Size;
+                    progress?.Invoke(copy.Size + done, 0);
+                }
+
+                transaction.Commit();
+            }
+
+            if (done >= nextPruning)
+            {
+                CompactedHistory.Remove(database);
+                nextPruning = done + Math.Max(MinBytesBetweenPrunings, database.SizeInUse);
+            }
+        }
+
+        CompactedHistory.Remove(database);
+        return reached;
+    }
+}

@@ -1,0 +1,77 @@
+using Netcd.Storage.Disk;
+
+namespace Netcd.Backup.Stores;
+
+/// <summary>Backups in a folder, which is created by the first write.</summary>
+public sealed class FolderStore(IDisk disk, string root) : IBackupStore
+{
+    private const string Unfinished = ".part";
+
+    // One sync of gigabytes would hold up the member's log, if that is on the same disk.
+    private const long SyncEvery = 8 << 20;
+
+    /// <inheritdoc/>
+    public string Location => root;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> List(string folder) =>
+        [.. disk.List(Path.Join(root, folder)).Where(static name => !name.EndsWith(Unfinished, StringComparison.Ordinal))];
+
+    /// <inheritdoc/>
+    public void Write(string name, IEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        string path = Path.Join(root, name);
+        string folder = DiskExtensions.ParentOf(path);
+        disk.CreateDurableDirectory(folder);
+        try
+        {
+            WriteDurably(path + Unfinished, pieces);
+            disk.Rename(path + Unfinished, path);
+        }
+        catch
+        {
+            disk.Delete(path + Unfinished);
+            throw;
+        }
+
+        disk.SyncDirectory(folder);
+    }
+
+    /// <inheritdoc/>
+    public int Read(string name, long offset, Span<byte> buffer)
+    {
+        using IDiskFile file = disk.Open(Path.Join(root, name), OpenMode.Read);
+        return file.Read(buffer, offset);
+    }
+
+    /// <inheritdoc/>
+    public void Delete(string name) => disk.Delete(Path.Join(root, name));
+
+    /// <inheritdoc/>
+    public void DeleteIfEmpty(string folder)
+    {
+        if (List(folder).Count == 0)
+        {
+            disk.DeleteDirectory(Path.Join(root, folder));
+        }
+    }
+
+    private void WriteDurably(string path, IEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        using IDiskFile file = disk.Open(path, OpenMode.CreateNew);
+        long length = 0;
+        long synced = 0;
+        foreach (ReadOnlyMemory<byte> piece in pieces)
+        {
+            file.Write(piece.Span, length);
+            length += piece.Length;
+            if (length - synced >= SyncEvery)
+            {
+                file.SyncData();
+                synced = length;
+            }
+        }
+
+        file.Sync();
+    }
+}

@@ -1,0 +1,37 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Netcd.Backup.Stores;
+
+/// <summary>Signs requests to S3 with AWS Signature Version 4. Thread-safe.</summary>
+internal sealed class S3Signer(string keyId, string secret, string? sessionToken, string region, TimeProvider clock)
+{
+    private const string Algorithm = "AWS4-HMAC-SHA256";
+
+    /// <summary>Adds the headers. Path and query must be canonical already: escaped, and parameters sorted by name.</summary>
+    public void Sign(HttpRequestMessage request, ReadOnlySpan<byte> body)
+    {
+        Uri url = request.RequestUri!;
+        string time = clock.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+        string bodyHash = Hash(body);
+        List<(string Name, string Value)> headers = [("host", url.Authority), ("x-amz-content-sha256", bodyHash), ("x-amz-date", time)];
+        if (sessionToken is not null)
+        {
+            headers.Add(("x-amz-security-token", sessionToken));
+        }
+
+        string names = string.Join(';', headers.Select(static header => header.Name));
+        string lines = string.Concat(headers.Select(static header => $"{header.Name}:{header.Value}\n"));
+        string canonical = string.Join('\n', request.Method.Method, url.AbsolutePath, url.Query.TrimStart('?'), lines, names, bodyHash);
+        string scope = $"{time[..8]}/{region}/s3/aws4_request";
+        byte[] key = scope.Split('/').Aggregate(Encoding.UTF8.GetBytes("AWS4" + secret), Hmac);
+        byte[] signature = Hmac(key, string.Join('\n', Algorithm, time, scope, Hash(Encoding.UTF8.GetBytes(canonical))));
+        headers.Add(("authorization", $"{Algorithm} Credential={keyId}/{scope}, SignedHeaders={names}, Signature={Convert.ToHexStringLower(signature)}"));
+        headers.ForEach(header => request.Headers.TryAddWithoutValidation(header.Name, header.Value));
+    }
+
+    private static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    private static byte[] Hmac(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
+}

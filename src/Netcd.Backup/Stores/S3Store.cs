@@ -1,0 +1,192 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text;
+
+namespace Netcd.Backup.Stores;
+
+/// <summary>Backups in a bucket of S3, or of a server that speaks its protocol.</summary>
+/// <param name="location">As the operator named it.</param>
+/// <param name="bucketUrl">URL of the bucket, without a slash at the end.</param>
+/// <param name="prefix">In front of all names: empty, or ending in a slash.</param>
+/// <param name="signer">Knows the credentials.</param>
+internal sealed class S3Store(string location, string bucketUrl, string prefix, S3Signer signer) : IBackupStore
+{
+    // S3 takes 10,000 parts: files of up to 160 GB.
+    private const int PartBytes = 16 << 20;
+    private const int Attempts = 3;
+
+    private static readonly HttpClient Http = new(
+        new SocketsHttpHandler { AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(5), PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
+    {
+        Timeout = TimeSpan.FromMinutes(1),
+        MaxResponseContentBufferSize = PartBytes,
+    };
+
+    /// <inheritdoc/>
+    public string Location => location;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> List(string folder)
+    {
+        string start = folder.Length == 0 ? prefix : $"{prefix}{folder}/";
+        var names = new List<string>();
+        string? token = null;
+        do
+        {
+            string next = token is null ? "" : $"continuation-token={Uri.EscapeDataString(token)}&";
+            string page = Ask(HttpMethod.Get, $"{bucketUrl}?{next}delimiter=%2F&list-type=2&prefix={Uri.EscapeDataString(start)}", "ListBucketResult");
+            names.AddRange(Elements(page, folder.Length == 0 ? "Prefix" : "Key").Where(key => key.Length > start.Length).Select(key => key[start.Length..].TrimEnd('/')));
+            token = Elements(page, "IsTruncated").Contains("true") ? Required(page, "NextContinuationToken") : null;
+        }
+        while (token is not null);
+        return names;
+    }
+
+    /// <inheritdoc/>
+    public void Write(string name, IEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        string url = UrlOf(name);
+        using IEnumerator<ArraySegment<byte>> parts = PartsOf(pieces).GetEnumerator();
+        parts.MoveNext();
+        if (parts.Current.Count < PartBytes)
+        {
+            Send(HttpMethod.Put, url, parts.Current).Dispose();
+            return;
+        }
+
+        string upload = "uploadId=" + Uri.EscapeDataString(Required(Ask(HttpMethod.Post, url + "?uploads=", "UploadId"), "UploadId"));
+        try
+        {
+            var list = new StringBuilder();
+            int number = 0;
+            do
+            {
+                using HttpResponseMessage response = Send(HttpMethod.Put, $"{url}?partNumber={++number}&{upload}", parts.Current);
+                response.Headers.NonValidated.TryGetValues("ETag", out HeaderStringValues tag);
+                list.Append($"<Part><PartNumber>{number}</PartNumber><ETag>{WebUtility.HtmlEncode(tag.ToString())}</ETag></Part>");
+            }
+            while (parts.MoveNext() && parts.Current.Count > 0);
+            Ask(HttpMethod.Post, $"{url}?{upload}", "ETag", Encoding.UTF8.GetBytes($"<CompleteMultipartUpload>{list}</CompleteMultipartUpload>"));
+        }
+        catch
+        {
+            Abort($"{url}?{upload}");
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public int Read(string name, long offset, Span<byte> buffer)
+    {
+        using HttpResponseMessage response = Send(HttpMethod.Get, UrlOf(name), range: new RangeHeaderValue(offset, offset + buffer.Length - 1));
+        return response.IsSuccessStatusCode ? response.Content.ReadAsStream().ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) : 0;
+    }
+
+    /// <inheritdoc/>
+    public void Delete(string name) => Send(HttpMethod.Delete, UrlOf(name)).Dispose();
+
+    /// <inheritdoc/>
+    public void DeleteIfEmpty(string folder)
+    {
+        // A folder of S3 ends with its last file.
+    }
+
+    /// <summary>Parts of equal size, as some servers demand, then a shorter one, which may be empty.</summary>
+    private static IEnumerable<ArraySegment<byte>> PartsOf(IEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        using var part = new MemoryStream();
+        foreach (ReadOnlyMemory<byte> piece in pieces)
+        {
+            for (ReadOnlyMemory<byte> rest = piece; !rest.IsEmpty;)
+            {
+                int count = Math.Min(rest.Length, PartBytes - (int)part.Length);
+                part.Write(rest.Span[..count]);
+                rest = rest[count..];
+                if (part.Length == PartBytes)
+                {
+                    yield return new(part.GetBuffer(), 0, PartBytes);
+                    part.SetLength(0);
+                }
+            }
+        }
+
+        yield return new(part.GetBuffer(), 0, (int)part.Length);
+    }
+
+    /// <summary>The texts of the elements of a name. Those that are read here have neither attributes nor children.</summary>
+    private static IEnumerable<string> Elements(string xml, string name) =>
+        xml.Split($"<{name}>").Skip(1).Select(static rest => WebUtility.HtmlDecode(rest.Split('<', 2)[0]));
+
+    private static string TextOf(HttpResponseMessage response) => new StreamReader(response.Content.ReadAsStream()).ReadToEnd();
+
+    private string UrlOf(string name) => $"{bucketUrl}/{string.Join('/', (prefix + name).Split('/').Select(Uri.EscapeDataString))}";
+
+    private string Required(string xml, string name) => Elements(xml, name).FirstOrDefault() ?? throw new IOException($"{location}: the answer of the server has no {name}");
+
+    /// <summary>S3 may report a failure with status 200, so the answer must have an expected element.</summary>
+    private string Ask(HttpMethod method, string url, string expected, byte[]? body = null)
+    {
+        using HttpResponseMessage response = Send(method, url, body ?? default(ArraySegment<byte>));
+        string text = TextOf(response);
+        return text.Contains("<" + expected, StringComparison.Ordinal) ? text : throw Refusal(response.StatusCode, text);
+    }
+
+    private void Abort(string upload)
+    {
+        try
+        {
+            Send(HttpMethod.Delete, upload).Dispose();
+        }
+        catch (IOException)
+        {
+            // The caller is told what ended the upload. Its parts are left to the bucket's lifecycle rule.
+        }
+    }
+
+    private HttpResponseMessage Send(HttpMethod method, string url, ArraySegment<byte> body = default, RangeHeaderValue? range = null)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            using var request = new HttpRequestMessage(method, url) { Content = body.Array is null ? null : new ByteArrayContent(body.Array, 0, body.Count), Headers = { Range = range } };
+            signer.Sign(request, body);
+            try
+            {
+                HttpResponseMessage response = Http.Send(request);
+                if (response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
+                {
+                    return response;
+                }
+
+                using (response)
+                {
+                    if (response.StatusCode < HttpStatusCode.InternalServerError || attempt == Attempts)
+                    {
+                        throw Refusal(response.StatusCode, TextOf(response));
+                    }
+                }
+            }
+            catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+            {
+                if (attempt == Attempts)
+                {
+                    throw new IOException($"{location}: no answer from {request.RequestUri!.Authority}: {e.GetBaseException().Message}", e);
+                }
+            }
+        }
+    }
+
+    private IOException Refusal(HttpStatusCode status, string answer)
+    {
+        string code = Elements(answer, "Code").FirstOrDefault("not an answer of S3");
+        string remedy = code switch
+        {
+            "NoSuchBucket" => "create the bucket",
+            "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+            "AccessDenied" => "the credentials must allow listing, reading, writing and deleting",
+            "PermanentRedirect" or "AuthorizationHeaderMalformed" => "set AWS_REGION to the region of the bucket",
+            _ => Elements(answer, "Message").FirstOrDefault("check AWS_ENDPOINT_URL"),
+        };
+        string message = string.Concat($"{location}: {code} (HTTP {(int)status}): {remedy}".Where(static c => !char.IsControl(c)));
+        return code == "NoSuchKey" ? new FileNotFoundException(message) : new IOException(message);
+    }
+}
