@@ -71,6 +71,9 @@ internal class AbsentPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<ImmutableArray<Member>>();
 
     /// <inheritdoc/>
+    public Task<PeerResult<ImmutableArray<Member>>> RejoinAsync(string url, Member lost, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<ImmutableArray<Member>>();
+
+    /// <inheritdoc/>
     public Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<long>();
 
     /// <inheritdoc/>

@@ -1,11 +1,8 @@
 using Netcd.Core.Backend;
-using Netcd.Core.Bootstrap;
 using Netcd.Core.LocalMember;
-using Netcd.Core.Membership;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Offline;
 
@@ -19,8 +16,6 @@ namespace Netcd.Offline;
 /// <param name="log">Takes messages.</param>
 internal sealed class LogRescue(IToolWorld world, string dataDirectory, string wal, ILog log)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
     /// <inheritdoc cref="StorageMigrationOptions.AssumesCommitted"/>
     public bool AssumesCommitted { get; init; }
 
@@ -46,14 +41,9 @@ internal sealed class LogRescue(IToolWorld world, string dataDirectory, string w
             Commit(found.Last);
         }
 
-        try
-        {
-            log.Info("wrote a snapshot behind entries that etcd 3.7 cannot read", [("last-such-entry", found.Last), ("snapshot-index", RunMember(found.Last))]);
-        }
-        catch (Exception e) when (e is BootstrapException or IncompatibleClusterException)
-        {
-            throw new OfflineException(e.Message);
-        }
+        // A member that stands for what its cluster is takes such a snapshot by itself.
+        EtcdMember member = OfflineMember.Run(world, OfflineMember.OptionsFor(dataDirectory) with { WalDirectory = wal }, log, running => running.SnapshotIndex >= found.Last);
+        log.Info("wrote a snapshot behind entries that etcd 3.7 cannot read", [("last-such-entry", found.Last), ("snapshot-index", member.SnapshotIndex)]);
     }
 
     private void Commit(ulong index)
@@ -69,35 +59,5 @@ internal sealed class LogRescue(IToolWorld world, string dataDirectory, string w
         using BoltDatabase database = OfflineDatabase.Open(world.Disk, OfflineDatabase.PathIn(dataDirectory), log);
         using ReadTransaction transaction = database.BeginRead();
         return new BoltReader(transaction).Number(BucketNames.ConsistentIndex);
-    }
-
-    /// <summary>A member that stands for what its cluster is takes such a snapshot by itself.</summary>
-    private ulong RunMember(ulong needed)
-    {
-        var peers = new AbsentPeers();
-        var options = new MemberOptions { Name = "", DataDirectory = dataDirectory, WalDirectory = wal, InitialCluster = "", IgnoresV2Keys = true, PeerUrls = [], ClientUrls = [] };
-        using var patience = new CancellationTokenSource(Patience, world.Clock);
-        EtcdMember member = EtcdMember.OpenAsync(options, world, peers, peers, new MetricRegistry(), log, patience.Token).GetAwaiter().GetResult();
-        try
-        {
-            member.Start();
-            (ulong Applied, long Since) progress = (0, world.Clock.GetTimestamp());
-            world.Run(() =>
-            {
-                if (member.AppliedIndex.Value > progress.Applied)
-                {
-                    progress = (member.AppliedIndex.Value, world.Clock.GetTimestamp());
-                }
-
-                return member.SnapshotIndex >= needed || member.Faulted.IsCompleted || world.Clock.GetElapsedTime(progress.Since) > Patience;
-            });
-            return member.Faulted.IsCompleted ? throw new OfflineException($"the log cannot be applied: {member.Faulted.Result.Message}")
-                : member.SnapshotIndex >= needed ? member.SnapshotIndex
-                : throw new OfflineException($"no snapshot came behind entry {needed} of the log; start netcd on the directory instead");
-        }
-        finally
-        {
-            member.Stop();
-        }
     }
 }

@@ -23,7 +23,12 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
     private const string UnfinishedSuffix = ".restoring";
     private const string Unfinished = "/member" + UnfinishedSuffix;
 
-    private string DataDirectory => options.DataDirectory.Length > 0 ? Path.TrimEndingDirectorySeparator(options.DataDirectory) : options.Name + ".etcd";
+    /// <summary>How many members the new cluster has.</summary>
+    /// <exception cref="OfflineException">The settings make no sense.</exception>
+    public int MemberCount => FormCluster().Length;
+
+    /// <summary>The directory that is made.</summary>
+    public string DataDirectory => options.DataDirectory.Length > 0 ? Path.TrimEndingDirectorySeparator(options.DataDirectory) : options.Name + ".etcd";
 
     private string WalDirectory => Path.TrimEndingDirectorySeparator(options.WalDirectory);
 
@@ -31,9 +36,27 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
     /// <param name="progress">Called with the bytes of the file that are done, and of all; null: not called.</param>
     /// <exception cref="OfflineException">File or settings make no sense. Nothing was changed.</exception>
     /// <exception cref="IOException">Reading or writing failed. Nothing was changed.</exception>
-    public void Run(Action<long, long>? progress = null)
+    public void Run(Action<long, long>? progress = null) => RunFrom(path =>
     {
-        ImmutableArray<Member> members = FormCluster();
+        if (!disk.FileExists(options.SnapshotPath))
+        {
+            throw OfflineDatabase.Missing(disk, "open", options.SnapshotPath);
+        }
+
+        new SnapshotCopy(disk, options.SnapshotPath, options.SkipHashCheck).WriteTo(path, progress);
+        return "";
+    });
+
+    /// <summary>Restores a database that comes from somewhere else; the path of the snapshot only names the origin in messages.</summary>
+    /// <param name="writeDatabase">
+    /// Creates the database at a path, and may use other names in that folder meanwhile. It returns a name for that state, from which the ids of the cluster
+    /// follow: members that got different data, and members of the old cluster, then refuse each other.
+    /// </param>
+    /// <exception cref="OfflineException">Database or settings make no sense. Nothing was changed.</exception>
+    /// <exception cref="IOException">Reading or writing failed. Nothing was changed.</exception>
+    public void RunFrom(Func<string, string> writeDatabase)
+    {
+        _ = FormCluster();
         CheckTargets();
         bool isNew = !disk.DirectoryExists(DataDirectory);
         string member = DataDirectory + Unfinished;
@@ -48,7 +71,7 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         disk.DeleteDirectory(wal);
         try
         {
-            Build(members, member + "/snap", wal, progress);
+            Build(member + "/snap", wal, writeDatabase);
             if (hasWalDirectory)
             {
                 Publish(wal, WalDirectory);
@@ -72,7 +95,7 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         disk.SyncDirectory(DiskExtensions.ParentOf(to));
     }
 
-    private ImmutableArray<Member> FormCluster()
+    private ImmutableArray<Member> FormCluster(string state = "")
     {
         if (!EtcdUrl.TryParseAll(options.PeerUrls.Split(','), out string[] own, out string error)
             || !InitialCluster.TryParse(options.InitialCluster, out InitialCluster? cluster, out error))
@@ -98,7 +121,7 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
                 $"--initial-cluster has {shown} but missing from --initial-advertise-peer-urls={string.Join(',', own)} (resolved urls: \"{resolved}\" != \"{string.Join(',', listed.Order(StringComparer.Ordinal))}\")");
         }
 
-        return cluster.TryFormMembers(options.InitialClusterToken, out ImmutableArray<Member> members, out error)
+        return cluster.TryFormMembers(options.InitialClusterToken + state, out ImmutableArray<Member> members, out error)
             ? members
             : throw new OfflineException(error);
     }
@@ -114,17 +137,12 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         {
             throw new OfflineException($"wal-dir \"{options.WalDirectory}\" exists");
         }
-
-        if (!disk.FileExists(options.SnapshotPath))
-        {
-            throw OfflineDatabase.Missing(disk, "open", options.SnapshotPath);
-        }
     }
 
-    private void Build(ImmutableArray<Member> members, string snap, string wal, Action<long, long>? progress)
+    private void Build(string snap, string wal, Func<string, string> writeDatabase)
     {
         disk.CreateDurableDirectory(snap);
-        new SnapshotCopy(disk, options.SnapshotPath, options.SkipHashCheck).WriteTo(snap + "/db", progress);
+        ImmutableArray<Member> members = FormCluster(writeDatabase(snap + "/db"));
         Member self = members.First(m => m.Name == options.Name);
         var v2 = new V2Store();
         var membership = new ClusterMembership(self.Id, MemberIds.ComputeCluster([.. members.Select(static m => m.Id)]), EtcdRelease.Newest, v2, log);

@@ -37,6 +37,7 @@ internal static class CommandTable
             LeaseCommands.Lease,
             MemberCommands.Member,
             SnapshotCommands.Snapshot,
+            BackupCommand.Backup,
             MakeMirrorCommand.MakeMirror,
             LockCommands.Lock,
             LockCommands.Elect,

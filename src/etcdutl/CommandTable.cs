@@ -23,6 +23,8 @@ internal static class CommandTable
             DirectoryCommands.Migrate,
             DirectoryCommands.MigrateLegacy,
             DirectoryCommands.Verify,
+            BackupCommands.Restore,
+            RecoverCommand.Recover,
             SnapshotCommands.Snapshot,
             SnapshotCommands.HashKv,
             VersionCommand.Of<ToolContext>(UtlMain.Tool),

@@ -9,8 +9,8 @@ public static class SnapshotRestoreFlags
 {
     private static readonly Flag DataDirectory = Flag.Text("data-dir", "data directory to make; by default NAME.etcd");
 
-    /// <summary>All of them.</summary>
-    public static readonly IReadOnlyList<Flag> All =
+    /// <summary>Those that describe the member to make, wherever its data comes from.</summary>
+    public static readonly IReadOnlyList<Flag> NewMember =
     [
         DataDirectory,
         Flag.Text("wal-dir", "log directory to make; by default inside the data directory"),
@@ -18,9 +18,15 @@ public static class SnapshotRestoreFlags
         Flag.Text("initial-cluster-token", "makes ids differ from those of other clusters", "etcd-cluster"),
         Flag.Text("initial-advertise-peer-urls", "peer URLs of the member to make", "http://localhost:2380"),
         Flag.Text("name", "name of the member to make", "default"),
-        Flag.Switch("skip-hash-check", "take a file without checksum (one out of a data directory)"),
         new("bump-revision", FlagKind.UInt64, "0", "add this to the newest revision"),
         Flag.Switch("mark-compacted", "mark everything before the bumped revision as compacted (needed with --bump-revision)"),
+    ];
+
+    /// <summary>All of them.</summary>
+    public static readonly IReadOnlyList<Flag> All =
+    [
+        .. NewMember,
+        Flag.Switch("skip-hash-check", "take a file without checksum (one out of a data directory)"),
         new("initial-memory-map-size", FlagKind.UInt64, "0", "has no effect here: the database is mapped as needed"),
     ];
 
@@ -29,7 +35,11 @@ public static class SnapshotRestoreFlags
 
     /// <summary>The settings.</summary>
     /// <exception cref="CommandException">The flags make no sense together.</exception>
-    public static SnapshotRestoreOptions ToOptions(FlagValues flags, string snapshot)
+    public static SnapshotRestoreOptions ToOptions(FlagValues flags, string snapshot) => ToNewMember(flags, snapshot) with { SkipHashCheck = flags.Bool("skip-hash-check") };
+
+    /// <summary>The settings of <see cref="NewMember"/>.</summary>
+    /// <exception cref="CommandException">The flags make no sense together.</exception>
+    public static SnapshotRestoreOptions ToNewMember(FlagValues flags, string origin)
     {
         ulong bump = flags.UInt64("bump-revision");
         bool isMarked = flags.Bool("mark-compacted");
@@ -41,14 +51,13 @@ public static class SnapshotRestoreFlags
 
         return new SnapshotRestoreOptions
         {
-            SnapshotPath = snapshot,
+            SnapshotPath = origin,
             Name = flags.Text("name"),
             DataDirectory = flags.Text("data-dir"),
             WalDirectory = flags.Text("wal-dir"),
             InitialCluster = flags.Text("initial-cluster"),
             InitialClusterToken = flags.Text("initial-cluster-token"),
             PeerUrls = flags.Text("initial-advertise-peer-urls"),
-            SkipHashCheck = flags.Bool("skip-hash-check"),
             BumpRevision = bump,
             MarkCompacted = isMarked,
         };

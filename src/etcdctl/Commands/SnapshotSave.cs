@@ -102,7 +102,7 @@ internal sealed class SnapshotSave(CtlContext context, ServerRelease release, Et
 
             progress.End();
             _log.Info("completed snapshot read; closing", [("logger", "client")]);
-            Check(file, length - HashSize);
+            Check(file);
             file.Sync();
             _log.Info("fetched snapshot", [("endpoint", endpoint), ("size", HumanBytes.Format((ulong)length)), ("took", context.Clock.GetElapsedTime(started))]);
         }
@@ -114,8 +114,10 @@ internal sealed class SnapshotSave(CtlContext context, ServerRelease release, Et
     }
 
     /// <summary>Reads the file again: what counts is what arrived there.</summary>
-    private static void Check(IDiskFile file, long content)
+    /// <exception cref="IOException">Its checksum is missing or does not fit.</exception>
+    internal static void Check(IDiskFile file)
     {
+        long content = file.Length - HashSize;
         if (content < 0 || content % PageSize != 0)
         {
             throw new IOException($"sha256 checksum not found [bytes: {content + HashSize}]");

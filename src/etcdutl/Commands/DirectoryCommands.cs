@@ -28,6 +28,7 @@ internal static class DirectoryCommands
         Usage = "backup",
         Summary = "Copies a data directory as that of a new cluster (to be started with --force-new-cluster)",
         Flags = BackupFlags.WithRequired,
+        Commands = [BackupCommands.List, BackupCommands.Verify],
         Run = static (c, i) => Shared.BackupAsync(c, BackupFlags.ToOptions(i.Flags), GlobalFlags.LockTimeout(i.Flags)),
     };
 

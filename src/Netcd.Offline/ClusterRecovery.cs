@@ -1,0 +1,75 @@
+using Netcd.Core.LocalMember;
+using Netcd.Core.Membership;
+using Netcd.Storage.Disk;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Offline;
+
+/// <summary>Compares what is left of a cluster, and makes a database of the most complete log. The survivors are only read.</summary>
+public sealed class ClusterRecovery
+{
+    /// <summary>Picks the best.</summary>
+    /// <exception cref="OfflineException">None can be used, or they belong to different clusters.</exception>
+    public ClusterRecovery(IReadOnlyList<Survivor> survivors)
+    {
+        Survivors = survivors;
+        Survivor[] sound = [.. survivors.Where(static survivor => survivor.Problem.Length == 0)];
+        Best = sound.MaxBy(static survivor => (survivor.Last, survivor.CommitIndex, survivor.Identity.NodeId))
+            ?? throw new OfflineException($"no directory can be used ({survivors[0].Directory}: {survivors[0].Problem}): restore a backup");
+        if (sound.FirstOrDefault(survivor => survivor.Identity.ClusterId != Best.Identity.ClusterId) is { } stranger)
+        {
+            throw new OfflineException($"{Best.Directory} and {stranger.Directory} belong to different clusters: name the directories of one");
+        }
+
+        // A write is acknowledged by a quorum. If the missing voters are none, one of the survivors has it.
+        IsComplete = Best.Configurations.All(voters =>
+            voters.Count > 0 && voters.Except(sound.Select(static survivor => survivor.Identity.NodeId)).Count() < ReconfigurationGuard.Quorum(voters.Count));
+    }
+
+    /// <summary>All that were named.</summary>
+    public IReadOnlyList<Survivor> Survivors { get; }
+
+    /// <summary>The one that raft would elect.</summary>
+    public Survivor Best { get; }
+
+    /// <summary>Whether <see cref="Best"/> is certain to have every acknowledged write, provided that no directory is an old copy.</summary>
+    public bool IsComplete { get; }
+
+    /// <summary>Applies the whole log of the best to a copy of its database: entries that it does not know to be committed may have been acknowledged too.</summary>
+    /// <param name="world">Holds the files and runs the member.</param>
+    /// <param name="path">The file to make. After a failure the caller deletes its folder.</param>
+    /// <param name="progress">Told how many entries of how many are applied; may throw to give up.</param>
+    /// <returns>The revision of the database.</returns>
+    /// <exception cref="OfflineException">The log cannot be applied, or holds keys of the v2 API.</exception>
+    /// <exception cref="IOException">Reading or writing failed.</exception>
+    public long WriteDatabase(IToolWorld world, string path, Action<long, long>? progress = null)
+    {
+        string copy = path + ".survivor";
+        CopyFolder(world.Disk, Best.Directory + "/member/snap", copy + "/member/snap");
+        CopyFolder(world.Disk, OfflineDatabase.WalIn(Best.Directory), OfflineDatabase.WalIn(copy));
+        EtcdMember member = OfflineMember.Run(world, OfflineMember.OptionsFor(copy) with { ForceNewCluster = true, QuotaBackendBytes = -1 }, NullLog.Instance, running =>
+        {
+            progress?.Invoke((long)Math.Min(running.AppliedIndex.Value, Best.Last.Index), (long)Best.Last.Index);
+            return running.AppliedIndex.Value >= Best.Last.Index;
+        });
+        if (member.V2.Store.View.HoldsKeys)
+        {
+            throw new OfflineException($"a new cluster would lose the keys of the v2 API: start the member of {Best.Directory} once with --force-new-cluster instead");
+        }
+
+        world.Disk.Rename(OfflineDatabase.PathIn(copy), path);
+        world.Disk.DeleteDirectory(copy);
+        return member.Store.CurrentRevision;
+    }
+
+    private static void CopyFolder(IDisk disk, string from, string to)
+    {
+        disk.CreateDirectory(to);
+        foreach (string name in disk.List(from).Where(name => disk.FileExists($"{from}/{name}")))
+        {
+            using IDiskFile source = disk.Open($"{from}/{name}", OpenMode.Read);
+            using IDiskFile target = disk.Open($"{to}/{name}", OpenMode.CreateNew);
+            source.CopyTo(target);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using Netcd.Backup.Format;
+using Netcd.Backup.Recording;
+using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Flags;
+using Netcd.CommandLine.Offline;
+using Netcd.Etcdctl.Session;
+using Netcd.Storage.Disk.Local;
+using Netcd.Telemetry.Metrics;
+
+namespace Netcd.Etcdctl.Commands;
+
+/// <summary>backup: a continuous backup from outside, for servers that cannot make one themselves.</summary>
+internal static class BackupCommand
+{
+    private static readonly Flag Interval = new("interval", FlagKind.Duration, "5s", "time between two uploads of changes");
+    private static readonly Flag FullInterval = new("full-interval", FlagKind.Duration, "1h0m0s", "time between two full copies");
+    private static readonly Flag Keep = new("keep", FlagKind.Duration, "168h0m0s", "how far back every moment stays restorable");
+    private static readonly Flag KeepWeekly = Flag.Number("keep-weekly", "for how many weeks one full copy a week stays", 4);
+
+    /// <summary>The command.</summary>
+    public static Command<CtlContext> Backup { get; } = new()
+    {
+        Usage = "backup <location>",
+        NeedsFullName = true,
+        Summary = "Backs a cluster up continuously until it is interrupted, for etcdutl restore",
+        Description =
+            $"""
+            Works with etcd 3.4 and newer; netcd does it itself with --backup-to. Keys and their leases are saved as they change, users and roles with each full copy.
+            {ArchiveFlags.LocationHelp}
+
+            Example: etcdctl backup s3://backups/etcd --key-file backup.key
+            """,
+        Flags = [ArchiveFlags.KeyFile, Interval, FullInterval, Keep, KeepWeekly],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
+    {
+        if (invocation.Arguments is ["list" or "verify" or "restore", ..])
+        {
+            throw CommandException.BadArguments("backups are read by `etcdutl backup list`, `etcdutl backup verify` and `etcdutl restore`; for a folder of that name, put ./ in front");
+        }
+
+        FlagValues flags = invocation.Flags;
+        BackupArchive archive = ArchiveFlags.Open(context, invocation);
+        var schedule = new BackupSchedule
+        {
+            Interval = flags.Duration(Interval.Name),
+            FullInterval = flags.Duration(FullInterval.Name),
+            Keep = flags.Duration(Keep.Name),
+            KeepWeekly = int.CreateSaturating(flags.Int64(KeepWeekly.Name)),
+        };
+        if (schedule.FirstError("--") is { Length: > 0 } error)
+        {
+            throw CommandException.BadArguments(error);
+        }
+
+        await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
+        var source = new ClientBackupSource(session.Client, context.Clock);
+        await session.TryAsync(source.HeaderAsync(CancellationToken.None));
+
+        var interrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using IDisposable signals = context.Interrupts.Catch(() => interrupted.TrySetResult());
+        var recorder = new BackupRecorder(source, archive, schedule, new ToolWorld(new LocalDisk()), new MetricRegistry(), context.Log);
+        recorder.Start();
+        await interrupted.Task;
+        await recorder.StopAsync();
+        if (recorder.Status is { IsFailing: true } or { Revision: 0 })
+        {
+            throw new CommandException(ExitCode.Error, "the backup is not up to date; `etcdutl backup list` shows how far it reaches");
+        }
+
+        context.Out.Line($"Backed up to revision {recorder.Status.Revision}");
+        return ExitCode.Success;
+    }
+}

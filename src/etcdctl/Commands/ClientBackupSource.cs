@@ -1,0 +1,173 @@
+using System.Buffers.Binary;
+using Google.Protobuf;
+using Netcd.Backup.Recording;
+using Netcd.Client;
+using Netcd.Client.Kv;
+using Netcd.Core.Backend;
+using Netcd.Offline;
+using Netcd.Protocol.Mvcc;
+using Netcd.Protocol.Rpc;
+using Netcd.Rpc;
+using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
+using Netcd.Storage.Disk.Local;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Etcdctl.Commands;
+
+/// <summary>A cluster as its API shows it: snapshots, and a watch of all keys, whose events are turned back into the records that its members store.</summary>
+internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) : IBackupSource
+{
+    private const int MaxKnownLeases = 100_000;
+
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CatchUpPause = TimeSpan.FromMilliseconds(10);
+
+    private ulong _clusterId;
+
+    /// <summary>The cluster's id and present revision.</summary>
+    public async Task<ResponseHeader> HeaderAsync(CancellationToken cancellation) =>
+        (await client.Kv.GetAsync(new RangeRequest { Key = ByteString.CopyFrom(0), CountOnly = true }, cancellation)).Header;
+
+    /// <inheritdoc/>
+    public async Task<(ulong ClusterId, ulong MemberId)> FollowAsync(ChangeBuffer changes, CancellationToken cancellation)
+    {
+        ResponseHeader header = await HeaderAsync(cancellation);
+        _clusterId = header.ClusterId;
+        changes.Begin(header.Revision, header.Revision);
+        _ = WatchAsync(changes, cancellation);
+        return (header.ClusterId, 0);
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> CatchUpAsync(ChangeBuffer changes, CancellationToken cancellation)
+    {
+        long seen = changes.Position;
+        ResponseHeader header;
+        try
+        {
+            header = await HeaderAsync(cancellation);
+        }
+        catch (RpcException)
+        {
+            return false;
+        }
+
+        if (header.ClusterId != _clusterId || header.Revision < seen)
+        {
+            changes.Close("the cluster was restored or replaced");
+        }
+
+        for (long began = clock.GetTimestamp(); changes.ClosedBecause is null && clock.GetElapsedTime(began) < CatchUpLimit;)
+        {
+            if (changes.Position >= header.Revision)
+            {
+                return true;
+            }
+
+            await Task.Delay(CatchUpPause, clock, cancellation);
+        }
+
+        return false;
+    }
+
+    /// <inheritdoc/>
+    public async Task<SourceImage> OpenImageAsync(CancellationToken cancellation)
+    {
+        var disk = new LocalDisk();
+        string path = Path.Join(Path.GetTempPath(), "etcdctl-" + Path.GetRandomFileName());
+        try
+        {
+            await DownloadAsync(disk, path, cancellation);
+            BoltDatabase database = OfflineDatabase.Open(disk, path, NullLog.Instance);
+            ReadTransaction content = database.BeginRead();
+            return new SourceImage(content, null, () =>
+            {
+                content.Dispose();
+                database.Dispose();
+                disk.Delete(path);
+            });
+        }
+        catch
+        {
+            disk.Delete(path);
+            throw;
+        }
+    }
+
+    private static void AddEvent(ChangeBuffer changes, Event change, int number, Dictionary<long, long> leaseTtls)
+    {
+        bool isDelete = change.Type == Event.Types.EventType.Delete;
+        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
+        KeyValue stored = isDelete ? new KeyValue { Key = change.Kv.Key } : change.Kv;
+        changes.Put(BucketId.Key, key[..RevisionKey.Write(key, new Revision(change.Kv.ModRevision, number), isDelete)], stored.ToByteArray());
+        if (stored.Lease != 0)
+        {
+            BinaryPrimitives.WriteInt64BigEndian(key, stored.Lease);
+            changes.Put(BucketId.Lease, key[..sizeof(long)], new Protocol.Leases.Lease { ID = stored.Lease, TTL = leaseTtls[stored.Lease] }.ToByteArray());
+        }
+    }
+
+    private async Task DownloadAsync(LocalDisk disk, string path, CancellationToken cancellation)
+    {
+        using IDiskFile file = disk.Open(path, OpenMode.CreateNew);
+        long length = 0;
+        await foreach (SnapshotResponse piece in client.Maintenance.SnapshotAsync(cancellation))
+        {
+            file.Write(piece.Blob.Span, length);
+            length += piece.Blob.Length;
+        }
+
+        SnapshotSave.Check(file);
+    }
+
+    private async Task WatchAsync(ChangeBuffer changes, CancellationToken cancellation)
+    {
+        var request = new WatchCreateRequest { Key = KeyRange.All.Start, RangeEnd = KeyRange.All.End, StartRevision = changes.Position + 1 };
+        Dictionary<long, long> leaseTtls = [];
+        string reason = "the server ended it";
+        try
+        {
+            await foreach (WatchResponse response in client.Watch.WatchAsync(request, cancellation: cancellation))
+            {
+                if (changes.ClosedBecause is not null || response.Header.ClusterId != _clusterId)
+                {
+                    reason = "the cluster was replaced";
+                    break;
+                }
+
+                await LookUpLeasesAsync(response, leaseTtls, cancellation);
+                foreach (IGrouping<long, Event> revision in response.Events.GroupBy(static change => change.Kv.ModRevision))
+                {
+                    foreach ((int number, Event change) in revision.Index())
+                    {
+                        AddEvent(changes, change, number, leaseTtls);
+                    }
+
+                    changes.EndEntry((ulong)revision.Key);
+                }
+            }
+        }
+        catch (Exception e)
+        {
+            reason = e.Message;
+        }
+
+        changes.Close($"the watch has ended: {reason}");
+    }
+
+    /// <summary>Grants cannot be watched, so a lease is looked up when a key first names it. One that has ended meanwhile gets a second to live.</summary>
+    private async Task LookUpLeasesAsync(WatchResponse response, Dictionary<long, long> known, CancellationToken cancellation)
+    {
+        if (known.Count > MaxKnownLeases)
+        {
+            known.Clear();
+        }
+
+        IEnumerable<long> ids = response.Events.Select(static change => change.Kv.Lease).Where(id => id != 0 && !known.ContainsKey(id)).Distinct();
+        foreach (LeaseTimeToLiveResponse lease in await Task.WhenAll(ids.Select(id => client.Leases.TimeToLiveAsync(id, cancellation: cancellation))))
+        {
+            known[lease.ID] = Math.Max(1, lease.GrantedTTL);
+        }
+    }
+}

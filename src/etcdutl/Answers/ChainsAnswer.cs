@@ -1,0 +1,51 @@
+using Netcd.Backup.Catalog;
+using Netcd.CommandLine.Answers;
+using Netcd.CommandLine.Output;
+
+namespace Netcd.Etcdutl.Answers;
+
+/// <summary>Answer of backup list.</summary>
+internal sealed class ChainsAnswer(IReadOnlyList<Chain> chains) : Answer
+{
+    private static readonly string[] Titles = ["timeline", "cluster", "member", "from", "to", "revisions", "db size"];
+
+    /// <inheritdoc/>
+    public override void WriteSimple(TextOutput output, PrintStyle style) => WriteTable(output, style);
+
+    /// <inheritdoc/>
+    public override void WriteTable(TextOutput output, PrintStyle style)
+    {
+        output.Write(TableText.Draw(style.Release, Titles, [.. chains.Select(RowOf)]));
+        foreach (Chain chain in chains)
+        {
+            foreach (var (before, after) in chain.Periods().Zip(chain.Periods().Skip(1)))
+            {
+                output.Line($"Timeline {chain.Timeline.Name} has no times between {BackupTime.Show(before.To)} and {BackupTime.ShowStart(after.From)}, only revisions.");
+            }
+
+            if (chain.LacksSegment)
+            {
+                output.Line($"Timeline {chain.Timeline.Name} lacks a file with the changes after revision {chain.LastRevision}.");
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void WriteJson(TextOutput output, PrintStyle style) => output.Line(new JsonText().List(chains, static (json, chain) => json
+        .Raw("{\"timeline\":").Text(chain.Timeline.Name).Raw(",\"clusterID\":").Text($"{chain.Timeline.ClusterId:x}").Raw(",\"memberID\":").Text($"{chain.Timeline.MemberId:x}")
+        .Raw(",\"firstRevision\":").Number(chain.Copy.Revision).Raw(",\"lastRevision\":").Number(chain.LastRevision)
+        .Raw(",\"dbSize\":").Number(chain.Copy.Size).Raw(",\"lacksFile\":").Bool(chain.LacksSegment)
+        .Raw(",\"periods\":").List(chain.Periods(), static (list, period) => list.Raw($"{{\"from\":\"{period.From.UtcDateTime:O}\",\"to\":\"{period.To.UtcDateTime:O}\"}}"))
+        .Raw("}")).Utf8);
+
+    private static string[] RowOf(Chain chain) =>
+    [
+        chain.Timeline.Name,
+        $"{chain.Timeline.ClusterId:x}",
+        chain.Timeline.MemberId == 0 ? "(etcdctl)" : $"{chain.Timeline.MemberId:x}",
+        BackupTime.ShowStart(chain.Copy.Time),
+        chain.End > chain.Copy.Time ? BackupTime.Show(chain.End) : "(by revision only)",
+        $"{chain.Copy.Revision}-{chain.LastRevision}",
+        HumanBytes.Format((ulong)chain.Copy.Size),
+    ];
+}

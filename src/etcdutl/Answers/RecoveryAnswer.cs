@@ -1,0 +1,39 @@
+using Netcd.CommandLine.Answers;
+using Netcd.CommandLine.Output;
+using Netcd.Offline;
+
+namespace Netcd.Etcdutl.Answers;
+
+/// <summary>Answer of recover.</summary>
+internal sealed class RecoveryAnswer(ClusterRecovery recovery) : Answer
+{
+    /// <inheritdoc/>
+    public override void WriteSimple(TextOutput output, PrintStyle style)
+    {
+        foreach (Survivor survivor in recovery.Survivors)
+        {
+            output.Line(TerminalText.Printable(survivor.Problem.Length > 0
+                ? $"{survivor.Directory}: cannot be used: {survivor.Problem}"
+                : $"{survivor.Directory}: member {survivor.Identity.NodeId:x} ({survivor.Name}), log up to entry {survivor.Last.Index} of term {survivor.Last.Term}, committed up to {survivor.CommitIndex}"));
+        }
+
+        Survivor best = recovery.Best;
+        output.Line(TerminalText.Printable($"The best is {best.Directory}."));
+        output.Line(recovery.IsComplete
+            ? "No acknowledged write is lost: every quorum included one of these members."
+            : $"Writes after entry {best.CommitIndex} may be lost: the missing members were a quorum without these. If you can get at another directory, name it too.");
+        if (best.Last.Index > best.CommitIndex)
+        {
+            output.Line($"Entries after {best.CommitIndex} are kept too, since they may have been acknowledged; their clients may also have seen an error.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void WriteJson(TextOutput output, PrintStyle style) => output.Line(new JsonText()
+        .Raw("{\"best\":").Text(recovery.Best.Directory).Raw(",\"complete\":").Bool(recovery.IsComplete)
+        .Raw(",\"directories\":").List(recovery.Survivors, static (json, survivor) => json
+            .Raw("{\"path\":").Text(survivor.Directory).Raw(",\"memberID\":").Text($"{survivor.Identity.NodeId:x}").Raw(",\"name\":").Text(survivor.Name)
+            .Raw(",\"lastTerm\":").Number(survivor.Last.Term).Raw(",\"lastIndex\":").Number(survivor.Last.Index).Raw(",\"commitIndex\":").Number(survivor.CommitIndex)
+            .Raw(",\"problem\":").Text(survivor.Problem).Raw("}"))
+        .Raw("}").Utf8);
+}

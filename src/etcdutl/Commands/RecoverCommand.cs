@@ -1,0 +1,68 @@
+using Netcd.CommandLine.Answers;
+using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Offline;
+using Netcd.Etcdutl.Answers;
+using Netcd.Offline;
+using Netcd.Storage.Disk.Local;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Etcdutl.Commands;
+
+/// <summary>recover.</summary>
+internal static class RecoverCommand
+{
+    /// <summary>The command.</summary>
+    public static Command<ToolContext> Recover { get; } = new()
+    {
+        Usage = "recover <directory>... [--data-dir {output dir}] [options]",
+        NeedsFullName = true,
+        Summary = "After a lost quorum: compares the data directories that are left, and makes a new cluster from the best",
+        Description =
+            """
+            Stop the members first. Their directories are only read. Without --data-dir it shows what each has and what may be lost.
+
+            Examples:
+              etcdutl recover a.etcd b.etcd
+              etcdutl recover a.etcd b.etcd --data-dir new.etcd --name a --initial-cluster a=http://10.0.0.1:2380 --initial-advertise-peer-urls http://10.0.0.1:2380
+            """,
+        Flags = [.. SnapshotRestoreFlags.NewMember.Select(static flag => flag.Name == "data-dir" ? flag with { Help = "data directory to make" } : flag)],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(ToolContext context, Invocation invocation)
+    {
+        if (invocation.Arguments.Count == 0)
+        {
+            throw CommandException.BadArguments("name the data directories that are left, for example: etcdutl recover a.etcd b.etcd");
+        }
+
+        Printer printer = Printer.From(context, invocation.Flags);
+        OfflineWork work = GlobalFlags.Work(context, invocation.Flags);
+        var disk = new LocalDisk();
+        ClusterRecovery recovery = await work.RunAsync("read", isBytes: false, progress => new ClusterRecovery([.. invocation.Arguments.Select((directory, done) =>
+        {
+            progress(done, invocation.Arguments.Count);
+            return Survivor.Read(disk, directory);
+        })]));
+        printer.Print(new RecoveryAnswer(recovery));
+        if (!SnapshotRestoreFlags.NamesDirectory(invocation.Flags))
+        {
+            context.Warn("Nothing was written. Add --data-dir NEW to make a new cluster.");
+            return ExitCode.Success;
+        }
+
+        SnapshotRestoreOptions options = SnapshotRestoreFlags.ToNewMember(invocation.Flags, recovery.Best.Directory);
+        context.Warn(await work.RunAsync("recover", isBytes: false, progress =>
+        {
+            long revision = 0;
+            var restore = new SnapshotRestore(options, disk, context.Clock, NullLog.Instance);
+            restore.RunFrom(path =>
+            {
+                revision = recovery.WriteDatabase(new ToolWorld(disk), path, progress.Invoke);
+                return $"/{recovery.Best.Identity.ClusterId:x}/{recovery.Best.Last}/{options.BumpRevision}";
+            });
+            return $"Recovered revision {revision} into {restore.DataDirectory}. Start member {options.Name} on it.";
+        }));
+        return ExitCode.Success;
+    }
+}

@@ -1,0 +1,32 @@
+using Netcd.CommandLine.Commands;
+using Netcd.Etcdutl.Commands;
+
+namespace Netcd.Etcdutl.Tests;
+
+public sealed class MomentTextTests
+{
+    private static readonly DateTimeOffset Now = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData("10 minutes ago", 600)]
+    [InlineData(" An Hour  AGO", 3600)]
+    [InlineData("1h30m ago", 5400)]
+    [InlineData("90s ago", 90)]
+    [InlineData("1 day 2 seconds ago", 86_402)]
+    [InlineData("2d ago", 172_800)]
+    [InlineData("2026-03-01t11:59:00z", 60)]
+    [InlineData("2026-03-01 12:00 +01:00", 3600)]
+    [InlineData("2026-03-01 11:00:00 UTC", 3600)]
+    public void Times_are_read_as_people_write_them(string text, int secondsAgo) => Assert.Equal(Now.AddSeconds(-secondsAgo), MomentText.Parse(text, Now));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("ago")]
+    [InlineData("10 ago")]
+    [InlineData("-5m ago")]
+    [InlineData("3 months ago")]
+    [InlineData("60000 days ago")]
+    [InlineData("03/01/2026 11:00")]
+    [InlineData("2026-03-01")]
+    public void What_is_unclear_is_refused(string text) => Assert.Contains("is not a time", Assert.Throws<CommandException>(() => MomentText.Parse(text, Now)).Message);
+}

@@ -1,0 +1,45 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+
+namespace Netcd.Etcdutl.Tests;
+
+/// <summary>On an encrypted backup in the first format, of five revisions with a deletion and a compaction.</summary>
+public sealed class RestoreTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+
+    public RestoreTests()
+    {
+        using var archive = new GZipStream(File.OpenRead(Path.Join(AppContext.BaseDirectory, "testdata", "backup-format-1.tar.gz")), CompressionMode.Decompress);
+        TarFile.ExtractToDirectory(archive, _folder, overwriteFiles: false);
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task It_keeps_opening_with_the_hash_that_its_member_had()
+    {
+        Assert.Contains("\"firstRevision\":1,\"lastRevision\":5", await UtlRun.OutputOfAsync("backup", "list", _folder + "/backup", "-w", "json"));
+        Assert.Contains("revision 5, compacted at 3, HashKV 2496403218", await RestoreAsync("new", 5));
+    }
+
+    [Fact]
+    public async Task Only_members_with_the_same_data_are_of_one_cluster()
+    {
+        string[] ids = [.. new[] { await RestoreAsync("a", 3), await RestoreAsync("b", 3), await RestoreAsync("c", 4) }.Select(static report => report.Split(',')[0])];
+        Assert.Equal(ids[0], ids[1]);
+        Assert.NotEqual(ids[0], ids[2]);
+        Assert.Contains("belong to different clusters", await UtlRun.FailureOfAsync(1, "recover", _folder + "/a", _folder + "/c"));
+    }
+
+    [Fact]
+    public async Task A_file_in_the_place_of_a_folder_is_named_as_the_cause() =>
+        Assert.Contains("key: file exists", await UtlRun.FailureOfAsync(1, "restore", _folder + "/backup", "--data-dir", _folder + "/key/new"));
+
+    /// <returns>What verify says of the directory.</returns>
+    private async Task<string> RestoreAsync(string name, int revision)
+    {
+        await UtlRun.OutputOfAsync("restore", _folder + "/backup", "--key-file", _folder + "/key", $"--revision={revision}", "--data-dir", $"{_folder}/{name}");
+        return await UtlRun.OutputOfAsync("verify", "--data-dir", $"{_folder}/{name}");
+    }
+}
