@@ -21,6 +21,7 @@ public sealed class EnvironmentTests
     public void Every_flag_has_a_variable()
     {
         var environment = FlagTable.All.Where(f => f.Kind == FlagKind.Duration).ToDictionary(f => f.EnvironmentName, _ => "7s");
+        environment["ETCD_BACKUP_TO"] = "backup";
 
         var start = Start.With(environment);
 
@@ -28,6 +29,18 @@ public sealed class EnvironmentTests
         Assert.Equal(environment.Count, start.Log.Count(l => l.Message == "recognized and used environment variable"));
         Assert.Equal(TimeSpan.FromSeconds(7), start.Options.Grpc.KeepAliveInterval);
     }
+
+    [Fact]
+    public void Variables_of_backup_scripts_do_not_keep_a_server_from_starting() =>
+        Assert.NotNull(Start.With(new Dictionary<string, string> { ["ETCD_BACKUP_KEEP"] = "7", ["ETCD_BACKUP_INTERVAL"] = "6h" }).Loaded);
+
+    [Theory]
+    [InlineData("ETCD_BACKUP_INTERVAL", "0s", "--backup-interval must be between")]
+    [InlineData("ETCD_BACKUP_KEEP", "7d", "write days as hours: 168h")]
+    [InlineData("ETCD_AUDIT_LOG_REQUESTS", "write", "choose from admin, denied, reads, writes")]
+    [InlineData("ETCD_AUDIT_LOG_VALUES", "true", "add --audit-log-path")]
+    public void Settings_of_backup_and_audit_log_that_cannot_work_are_refused(string name, string value, string error) =>
+        Assert.Contains(error, Start.With(new Dictionary<string, string> { ["ETCD_BACKUP_TO"] = "backup", [name] = value }).Error);
 
     [Fact]
     public void An_empty_variable_is_none() => Assert.Equal("default", Start.With(new Dictionary<string, string> { ["ETCD_NAME"] = "" }).Options.Name);

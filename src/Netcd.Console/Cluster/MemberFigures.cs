@@ -8,7 +8,8 @@ public sealed record MemberFigures
     [
         "etcd_debugging_mvcc_keys_total", "etcd_debugging_mvcc_put_total", "etcd_debugging_mvcc_watcher_total", "etcd_disk_wal_fsync_duration_seconds", "etcd_mvcc_put_total",
         "etcd_network_active_peers", "etcd_server_quota_backend_bytes", "grpc_server_started_total", "netcd_certificate_expiry_timestamp_seconds", "netcd_disk_free_bytes",
-        "netcd_last_backup_timestamp_seconds", "process_start_time_seconds",
+        "netcd_last_backup_timestamp_seconds", "netcd_backup_failing", "netcd_backup_gaps_total", "netcd_audit_lost_events_total", "process_start_time_seconds",
+        "etcd_debugging_mvcc_compact_revision",
     ];
 
     /// <summary>When it was read.</summary>
@@ -40,6 +41,18 @@ public sealed record MemberFigures
 
     /// <summary>When the last of them was saved; only netcd tells.</summary>
     public DateTimeOffset? LastBackup { get; init; }
+
+    /// <summary>Whether a step of its continuous backup fails.</summary>
+    public bool BackupFails { get; init; }
+
+    /// <summary>Periods that its continuous backup cannot restore.</summary>
+    public double? BackupGaps { get; init; }
+
+    /// <summary>Events that its audit log could not write.</summary>
+    public double? LostAuditEvents { get; init; }
+
+    /// <summary>Revision of the last compaction.</summary>
+    public long? Compacted { get; init; }
 
     /// <summary>When the process started.</summary>
     public DateTimeOffset? Started { get; init; }
@@ -75,6 +88,10 @@ public sealed record MemberFigures
             Watchers = page.Sum("etcd_debugging_mvcc_watcher_total"),
             Backups = Calls("Snapshot"),
             LastBackup = TimeOf(page.Sum("netcd_last_backup_timestamp_seconds")),
+            BackupFails = page.Sum("netcd_backup_failing") > 0,
+            BackupGaps = page.Sum("netcd_backup_gaps_total"),
+            LostAuditEvents = page.Sum("netcd_audit_lost_events_total"),
+            Compacted = (long?)page.Sum("etcd_debugging_mvcc_compact_revision"),
             Started = TimeOf(page.Sum("process_start_time_seconds")),
             DiskFree = (long?)page.Sum("netcd_disk_free_bytes"),
             CertificateEnds = page.CertificateEnds is { } shown && !(shown > told) ? shown : told,

@@ -10,6 +10,7 @@ internal static class RiskList
     private const double SlowSyncMs = 25;
     private const double SlowNetworkMs = 100;
     private const long FarBehind = 5000;
+    private const long LongHistory = 1_000_000;
 
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BackupInterval = TimeSpan.FromDays(1);
@@ -24,6 +25,8 @@ internal static class RiskList
             .Concat(Connections(sample))
             .Concat(Clocks(sample))
             .Concat(Backups(sample))
+            .Concat(sample.Members.SelectMany(Records))
+            .Concat(History(sample))
             .Concat(Redundancy(sample))
             .Concat(Versions(sample))
             .OrderBy(static risk => Severity.Rank(risk.Severity)),
@@ -177,6 +180,39 @@ internal static class RiskList
                 last is null ? $"No backup for at least {Amounts.Of(age)}" : $"The last backup is {Amounts.Of(age)} old",
                 "Members protect against the loss of a machine, not against a wrong command or a lost cluster. Backups that copy the disk are not seen here.",
                 "etcdctl snapshot save backup.db");
+        }
+    }
+
+    private static IEnumerable<RiskAnswer> Records(MemberSample member)
+    {
+        if (member.Figures?.BackupFails == true)
+        {
+            yield return new(
+                Severity.Critical, $"The backup of {member.Name} is failing", "New writes may not reach it. The member tries again, and its log says why it fails.", "journalctl -u etcd -g backup", member.Member.Name);
+        }
+
+        if (member.Figures?.BackupGaps is > 0 and var gaps)
+        {
+            yield return new(
+                Severity.Info, $"The backup of {member.Name} has {Amounts.Count((int)gaps, "gap")}", "The backup of another member may cover that time.", "etcdutl backup list LOCATION", member.Member.Name);
+        }
+
+        if (member.Figures?.LostAuditEvents is > 0 and var lost)
+        {
+            yield return new(
+                Severity.Warning, $"The audit log of {member.Name} has lost {Amounts.Count((long)lost, "event")}", "Its disk was full or too slow. Make room, or keep less with --audit-log-skip-prefixes.", null, member.Member.Name);
+        }
+    }
+
+    private static IEnumerable<RiskAnswer> History(ClusterSample sample)
+    {
+        if (sample.Members.Max(static member => member.Figures?.Compacted) <= 0 && sample.Revision > LongHistory)
+        {
+            yield return new(
+                Severity.Warning,
+                "The history was never compacted",
+                $"All {Amounts.Count(sample.Revision, "revision")} are kept, so the database grows until its quota. Kubernetes compacts by itself unless its --etcd-compaction-interval is 0; elsewhere start the members with --auto-compaction-retention=1h.",
+                $"etcdctl compact {sample.Revision - (LongHistory / 10)}");
         }
     }
 

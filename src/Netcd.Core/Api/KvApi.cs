@@ -57,6 +57,9 @@ public sealed partial class KvApi : KvRequests
     /// <summary>Told how long reads take.</summary>
     public required RequestDurations Durations { get; init; }
 
+    /// <summary>Bounds the ranges without a small limit that are read at once, which leaves processors to everything else; null for no bound.</summary>
+    internal SemaphoreSlim? Scans { get; init; }
+
     /// <summary>Reads keys.</summary>
     /// <param name="credentials">Those of the caller.</param>
     /// <param name="request">Encoded <c>RangeRequest</c>.</param>
@@ -220,13 +223,22 @@ public sealed partial class KvApi : KvRequests
         using (bytes)
         {
             EtcdError error = await barrier;
+            SemaphoreSlim? scans = isShort ? null : Scans;
             if (!isShort)
             {
+                await (scans?.WaitAsync() ?? Task.CompletedTask);
                 await Task.Yield();
             }
 
-            RangeRequestView.TryParse(bytes.Span, out RangeRequestView range);
-            return ReadRange(range, credentials, error, started, Durations.Now);
+            try
+            {
+                RangeRequestView.TryParse(bytes.Span, out RangeRequestView range);
+                return ReadRange(range, credentials, error, started, Durations.Now);
+            }
+            finally
+            {
+                scans?.Release();
+            }
         }
     }
 

@@ -11,11 +11,14 @@ namespace Netcd.Core.Apply;
 /// <summary>Times the applying of entries and warns of slow ones. Apply loop only.</summary>
 public sealed class ApplyMetrics
 {
+    private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(20);
+
     private readonly TimeProvider _clock;
     private readonly TimeSpan _warningDuration;
     private readonly ILog _log;
     private readonly MetricFamilyOf<Histogram> _durations;
     private readonly Counter _slow;
+    private readonly Histogram _stalls;
     private readonly Dictionary<(InternalRequestKind, bool), Histogram> _byKind = [];
 
     /// <summary>Creates the measure.</summary>
@@ -36,7 +39,12 @@ public sealed class ApplyMetrics
             "op",
             "success");
         _slow = registry.Counter("etcd_server_slow_apply_total", "The total number of slow apply requests (likely overloaded from slow disk).");
+        _stalls = StallsIn(registry);
     }
+
+    /// <summary>The series of requests that held up those behind them.</summary>
+    public static Histogram StallsIn(MetricRegistry registry) =>
+        registry.Histogram("netcd_apply_stall_seconds", "Requests that took more than 20 ms to apply.", Histogram.ExponentialBounds(0.04, 4, 5));
 
     /// <summary>Takes the time.</summary>
     public long Start() => _clock.GetTimestamp();
@@ -57,6 +65,11 @@ public sealed class ApplyMetrics
         }
 
         histogram.Observe(took.TotalSeconds);
+        if (took > Stall)
+        {
+            _stalls.Observe(took.TotalSeconds);
+        }
+
         if (took > _warningDuration)
         {
             _slow.Add();

@@ -6,7 +6,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>Finds out which cluster a member without data belongs to: one that is founded now, or one that runs already.</summary>
-internal sealed class ClusterFormation(MemberOptions options, IPeerCalls calls, ILog log)
+internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls calls, ILog log)
 {
     private static readonly TimeSpan FoundingTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(10);

@@ -66,10 +66,11 @@ public sealed class MemberBootstrap
     private async Task<BootstrappedMember> StartFirstAsync(ClusterFormation formation, CancellationToken cancellation)
     {
         CheckLeftovers();
-        FormedCluster cluster = await formation.FormAsync(cancellation);
+        FormedCluster? rejoined = _options.AutoRejoin ? await formation.RejoinAsync(_world.Clock, cancellation) : null;
+        FormedCluster cluster = rejoined ?? await formation.FormAsync(cancellation);
         _files.Prepare();
         WriteAheadLog wal = WriteAheadLog.Create(_world.Disk, _files.WalPath, new WalMetadata(cluster.SelfId, cluster.ClusterId), _files.WalOptions, _log);
-        return _options.IsNewCluster ? Found(wal, cluster) : _first.Join(wal, cluster.Release, cluster.Members, cluster.Remotes);
+        return _options.IsNewCluster && rejoined is null ? Found(wal, cluster) : _first.Join(wal, cluster.Release, cluster.Members, cluster.Remotes);
     }
 
     /// <summary>Without its log a database would skip every new entry at an index that it has seen, and each would be answered with success.</summary>
@@ -97,7 +98,7 @@ public sealed class MemberBootstrap
     /// </summary>
     private async Task<BootstrappedMember> ResumeFirstStartAsync(WriteAheadLog wal, ClusterFormation formation, CancellationToken cancellation)
     {
-        if (!_options.IsNewCluster)
+        if (!_options.IsNewCluster || (_options.AutoRejoin && formation.Describe().SelfId != wal.Metadata.NodeId))
         {
             return _first.Join(wal, await formation.ChooseReleaseAgainAsync(wal.Metadata.NodeId, cancellation), [], []);
         }

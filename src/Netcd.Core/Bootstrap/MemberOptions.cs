@@ -46,6 +46,18 @@ public sealed record MemberOptions
     /// <summary><c>--max-learners</c>.</summary>
     public int MaxLearners { get; init; } = 1;
 
+    /// <summary><c>--auto-promote-learners</c>.</summary>
+    public bool AutoPromoteLearners { get; init; }
+
+    /// <summary><c>--auto-rejoin</c>: this member without data asks to be replaced by a learner, and does that for others.</summary>
+    public bool AutoRejoin { get; init; }
+
+    /// <summary><c>--auto-compaction-size</c>: bytes in use above which old history is dropped; 0 or less for no limit.</summary>
+    public long AutoCompactionBytes { get; init; }
+
+    /// <summary><c>--max-concurrent-scans</c>: ranges without a small limit that are read at once; 0 or less for any number.</summary>
+    public int MaxConcurrentScans { get; init; }
+
     /// <summary><c>--initial-cluster-token</c>.</summary>
     public string InitialClusterToken { get; init; } = "etcd-cluster";
 

@@ -27,5 +27,5 @@ internal sealed class RecoveryAdvice(string? databasePath)
         $"a member must not come back without what it voted for and acknowledged. Bring its data directory back, or {Replace(MemberIds.ToText(self))}";
 
     private static string Replace(string id) =>
-        $"remove it (`etcdctl member remove {id}`), add it again (`etcdctl member add`) and start it with an empty data directory and --initial-cluster-state=existing";
+        $"replace it (`etcdctl member replace {id}`; with etcd's tools `etcdctl member remove {id}` and `member add`) and start it with an empty data directory and --initial-cluster-state=existing";
 }

@@ -39,7 +39,7 @@ public sealed partial class EtcdMember
     private readonly PendingRequests _pending;
     private readonly AuthStore _auth;
     private readonly VersionMonitor _versions;
-    private readonly AutoCompactor? _compactor;
+    private readonly AutoCompactor[] _compactors;
     private readonly LeaseClock _leaseClock;
     private readonly V2ExpiryTimer _v2Expiry;
     private readonly FilePurger _purger;
@@ -98,7 +98,11 @@ public sealed partial class EtcdMember
         _watchHub = NewWatchHub();
         Store.Observe(_watchHub);
         Auth = new AuthApi(_auth, tokens, passwords, Proposer, Raft, AppliedIndex, Membership, Store, loopOptions.RequestTimeLimit, clock, log);
-        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, Quota, spaceAlarm, options.MaxTxnOps, options.MaxRequestBytes) { Durations = durations };
+        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, Quota, spaceAlarm, options.MaxTxnOps, options.MaxRequestBytes)
+        {
+            Durations = durations,
+            Scans = options.MaxConcurrentScans > 0 ? new SemaphoreSlim(options.MaxConcurrentScans) : null,
+        };
         Watches = new WatchApi(Auth, _watchHub);
         Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, Quota, spaceAlarm, ids, leader, calls, clock)
         {
@@ -125,10 +129,10 @@ public sealed partial class EtcdMember
             Stopping = _stop.Token,
         };
         _versions = new VersionMonitor(options, Raft, Membership, Announcer, Maintenance, calls, loopOptions.RequestTimeLimit, clock, log);
-        _compactor = CompactorFactory.Start(options, Store, Proposer, world.ExpiryClock, log);
+        _compactors = CompactorFactory.Start(options, Store, Proposer, world.ExpiryClock, log);
         _leaseClock = new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log);
         _v2Expiry = new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock);
-        var duties = new LeaderDuties(Raft, Lessor, _compactor, _versions, options.ElectionTimeout);
+        var duties = new LeaderDuties(Raft, Lessor, _compactors, _versions, options.ElectionTimeout);
         applier.NewTermApplied += duties.OnNewTermApplied;
         Raft.ViewChanged += duties.OnViewChanged;
         _headStart = new ElectionHeadStart(options, Raft, Connections, clock, log);
@@ -272,6 +276,10 @@ public sealed partial class EtcdMember
         }
 
         _ = _headStart.RunAsync(_stop.Token);
+        if (_environment.Options.AutoPromoteLearners)
+        {
+            _ = new LearnerPromoter(Members, _environment.Clock, _environment.Log).RunAsync(_stop.Token);
+        }
     }
 
     /// <summary>Stops in order: no more proposals, log flushed, database committed. Waiting requests get "server stopped".</summary>
@@ -285,7 +293,7 @@ public sealed partial class EtcdMember
         _stop.Cancel();
         _selfRemoval.Dispose();
         _versions.Dispose();
-        _compactor?.Dispose();
+        Array.ForEach(_compactors, static compactor => compactor.Dispose());
         _leaseClock.Dispose();
         _v2Expiry.Dispose();
         _corruptionMonitor.Dispose();

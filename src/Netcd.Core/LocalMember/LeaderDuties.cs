@@ -7,22 +7,22 @@ namespace Netcd.Core.LocalMember;
 /// <summary>Starts and ends what only the leader does: it counts the time of leases, compacts automatically and settles the cluster version.</summary>
 /// <param name="raft">Tells who leads.</param>
 /// <param name="lessor">Counts the time of leases.</param>
-/// <param name="compactor">Compacts automatically; null when that is off.</param>
+/// <param name="compactors">Compact automatically.</param>
 /// <param name="versions">Settles the cluster version.</param>
 /// <param name="electionTimeout">Added to the time of each lease, since clients could not renew it during the election.</param>
-internal sealed class LeaderDuties(RaftLoop raft, Lessor lessor, AutoCompactor? compactor, VersionMonitor versions, TimeSpan electionTimeout)
+internal sealed class LeaderDuties(RaftLoop raft, Lessor lessor, AutoCompactor[] compactors, VersionMonitor versions, TimeSpan electionTimeout)
 {
     /// <summary>Raft loop: this member began or ceased to lead.</summary>
     public void OnViewChanged(RaftView view)
     {
         if (view.IsLeader)
         {
-            compactor?.Resume();
+            Array.ForEach(compactors, static compactor => compactor.Resume());
         }
         else
         {
             lessor.Demote();
-            compactor?.Pause();
+            Array.ForEach(compactors, static compactor => compactor.Pause());
         }
     }
 

@@ -111,6 +111,11 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public ValueTask<PeerResult<ImmutableArray<Member>>> PromoteAsync(ulong id) => Members.PromoteHereAsync(id);
 
     /// <inheritdoc/>
+    public ValueTask<PeerResult<ImmutableArray<Member>>> RejoinAsync(Member lost) => options.AutoRejoin
+        ? new RejoinHandler(Members, raft, log).ReplaceAsync(lost)
+        : new(PeerResult<ImmutableArray<Member>>.NoAnswer($"member {options.Name} runs without --auto-rejoin"));
+
+    /// <inheritdoc/>
     public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) => Leases.RenewHereAsync(leaseId, cancellation);
 
     /// <inheritdoc/>

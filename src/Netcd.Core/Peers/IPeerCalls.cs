@@ -30,6 +30,10 @@ public interface IPeerCalls
     /// <returns>The members after the promotion.</returns>
     Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation);
 
+    /// <summary>POST /members/rejoin/ID: asks netcd to replace a member that has lost its data by a learner at the same peer URLs.</summary>
+    /// <returns>The members afterwards; a refusal is no answer, with its reason.</returns>
+    Task<PeerResult<ImmutableArray<Membership.Member>>> RejoinAsync(string url, Membership.Member lost, TimeSpan timeout, CancellationToken cancellation);
+
     /// <summary>POST /leases, of the leader: renews a lease. Errors: lease not found, time-out while it waits for its applied index.</summary>
     /// <returns>The TTL in seconds.</returns>
     Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation);

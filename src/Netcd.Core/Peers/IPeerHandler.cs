@@ -57,6 +57,9 @@ public interface IPeerHandler
     /// <summary>Answers <see cref="IPeerCalls.PromoteAsync"/>.</summary>
     ValueTask<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(ulong id);
 
+    /// <summary>Answers <see cref="IPeerCalls.RejoinAsync"/>.</summary>
+    ValueTask<PeerResult<ImmutableArray<Membership.Member>>> RejoinAsync(Membership.Member lost);
+
     /// <summary>Answers <see cref="IPeerCalls.RenewLeaseAsync"/>.</summary>
     ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation);
 

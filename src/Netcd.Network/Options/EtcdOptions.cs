@@ -56,6 +56,12 @@ public sealed record EtcdOptions
     /// <summary>What only etcd 0.x knew.</summary>
     public ClassicOptions Classic { get; init; } = new();
 
+    /// <summary>Continuous backup.</summary>
+    public ContinuousBackupOptions Backup { get; init; } = new();
+
+    /// <summary>Audit log.</summary>
+    public AuditOptions Audit { get; init; } = new();
+
     /// <summary>Log.</summary>
     public LogOptions Log { get; init; } = new();
 

@@ -20,6 +20,9 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
     /// <summary>Path that asks the leader to make a learner a voter, without the learner's id.</summary>
     internal const string PromotePrefix = "/members/promote/";
 
+    /// <summary>Path that asks for the replacement of a member that has lost its data, without its id.</summary>
+    internal const string RejoinPrefix = "/members/rejoin/";
+
     private const int MaxAnswerBytes = 100 << 20;
     private static readonly MediaTypeHeaderValue Json = new("application/json");
     private static readonly MediaTypeHeaderValue Protobuf = new("application/protobuf");
@@ -72,6 +75,15 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
             HttpStatusCode.RequestTimeout => PeerResult<ImmutableArray<Member>>.Failed(EtcdError.Timeout),
             HttpStatusCode.PreconditionFailed when answer.Text.Contains(EtcdError.LearnerNotReady.Message(), StringComparison.Ordinal) => PeerResult<ImmutableArray<Member>>.Failed(EtcdError.LearnerNotReady),
             HttpStatusCode.PreconditionFailed when answer.Text.Contains(MembershipError.MemberNotLearner.Text(), StringComparison.Ordinal) => PeerResult<ImmutableArray<Member>>.Failed(EtcdError.MemberNotLearner),
+            _ => answer.Unexpected<ImmutableArray<Member>>(),
+        });
+
+    /// <inheritdoc/>
+    public Task<PeerResult<ImmutableArray<Member>>> RejoinAsync(string url, Member lost, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync(url, RejoinPrefix + MemberIds.ToText(lost.Id), HttpMethod.Post, new StringContent(string.Join(',', lost.PeerUrls)), timeout, cancellation, static answer => answer.Status switch
+        {
+            HttpStatusCode.OK => PeerResult<ImmutableArray<Member>>.Of(MemberJson.ParseMembers(answer.Body)),
+            HttpStatusCode.PreconditionFailed => PeerResult<ImmutableArray<Member>>.NoAnswer(answer.Text.Trim()),
             _ => answer.Unexpected<ImmutableArray<Member>>(),
         });
 

@@ -27,7 +27,9 @@ public static class OptionsCheck
             options.Urls.ListenClient.Count > 0 && options.Urls.AdvertiseClient.Count == 0 ? AdvertiseClientUrlsRequired : "",
             MaintenanceError(options),
             TlsError(options.Tls),
-            TracingError(options.Monitoring));
+            TracingError(options.Monitoring),
+            BackupError(options.Backup),
+            AuditError(options.Audit));
 
     /// <summary>The first listen URL that cannot be bound; empty for none.</summary>
     public static string BindingError(UrlOptions urls) =>
@@ -44,6 +46,18 @@ public static class OptionsCheck
         }
 
         return "";
+    }
+
+    private static string BackupError(ContinuousBackupOptions backup) =>
+        backup.Location.Length == 0 && backup != new ContinuousBackupOptions() ? "--backup-* flags are set, but no backup would be made: add --backup-to" : backup.Schedule.FirstError("--backup-");
+
+    private static string AuditError(AuditOptions audit)
+    {
+        var usual = new AuditOptions();
+        bool isChanged = audit.IncludesValues || audit.SkipPrefixes.Count + audit.SkipUsers.Count > 0 || audit.Rotation != usual.Rotation || !audit.Requests.SequenceEqual(usual.Requests);
+        return audit.Requests.DefaultIfEmpty("").Except(AuditOptions.Kinds, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown
+            ? $"--audit-log-requests does not know {GoQuote.Quote(unknown)}: choose from {string.Join(", ", AuditOptions.Kinds)}"
+            : audit.Path.Length == 0 && isChanged ? "--audit-log-* flags are set, but no audit log would be written: add --audit-log-path" : "";
     }
 
     private static string BindError(IReadOnlyList<EtcdUrl> urls)

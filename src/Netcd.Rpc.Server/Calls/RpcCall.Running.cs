@@ -75,6 +75,7 @@ public sealed partial class RpcCall
             FailWith(e);
         }
 
+        AdmittedTimestamp = _settings.Clock.GetTimestamp();
         if (!_status.IsOK)
         {
             End();
@@ -198,7 +199,7 @@ public sealed partial class RpcCall
         _interceptors = method is null ? [] : _settings.Interceptors;
         _interceptorsStarted = 0;
         State = null;
-        StartTimestamp = _settings.Clock.GetTimestamp();
+        AdmittedTimestamp = StartTimestamp = _settings.Clock.GetTimestamp();
         _request.Reset();
         _response.Reset();
         _lifetime.Reset();

@@ -63,6 +63,9 @@ public sealed partial class RpcCall : IStreamHandler
     /// <summary>Timestamp of the server's clock at which the call began.</summary>
     public long StartTimestamp { get; private set; }
 
+    /// <summary>Timestamp at which its wait for admission ended; <see cref="StartTimestamp"/> when it did not wait.</summary>
+    public long AdmittedTimestamp { get; private set; }
+
     /// <summary>Outcome as known so far; success until something fails.</summary>
     public RpcStatus Status => _lifetime.EndedBy?.Status ?? _status;
 

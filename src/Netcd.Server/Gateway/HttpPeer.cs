@@ -45,6 +45,9 @@ internal sealed class HttpPeer(HttpExchange exchange) : IGatewayPeer
         return exchange.WriteAsync(200, Json, json);
     }
 
+    /// <summary>Has the error that follows say when to come back.</summary>
+    public void AdviseRetry(TimeSpan after) => exchange.ResponseHeaders.RetryAfter = $"{(long)Math.Ceiling(after.TotalSeconds)}";
+
     /// <inheritdoc/>
     public ValueTask WriteErrorAsync(int status, string? challenge, ReadOnlyMemory<byte> json)
     {

@@ -4,6 +4,7 @@ using Netcd.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Wire;
+using Netcd.Server.Grpc;
 
 namespace Netcd.Server.Gateway;
 
@@ -159,6 +160,11 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException)
         {
+            if (peer is HttpPeer http && long.TryParse((e as RpcException)?.Trailers.FirstOrDefault(static t => t.Key == Overload.PushbackTrailer).Value, out long milliseconds))
+            {
+                http.AdviseRetry(TimeSpan.FromMilliseconds(milliseconds));
+            }
+
             await WriteErrorAsync(peer, StatusOf(e));
             return;
         }
@@ -203,7 +209,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
     private static List<KeyValuePair<string, string>> MetadataOf(HttpExchange exchange)
     {
         // The server tells calls of the gateway from those of gRPC clients by this name.
-        List<KeyValuePair<string, string>> metadata = [new("grpcgateway-accept", exchange.RequestHeaders.Accept.ToString() is { Length: > 0 } accept ? accept : "*/*")];
+        List<KeyValuePair<string, string>> metadata = [new("grpcgateway-accept", exchange.RequestHeaders.Accept.ToString() is { Length: > 0 } accept ? accept : "*/*"), new(ClientAddress.Metadata, exchange.Peer)];
         if (exchange.RequestHeaders.Authorization is { Count: > 0 } authorization)
         {
             metadata.Add(new("authorization", authorization.ToString()));

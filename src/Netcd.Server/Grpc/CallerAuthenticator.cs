@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Netcd.Core.Api;
 using Netcd.Core.Auth;
 using Netcd.Network.Tls;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Server;
 
@@ -38,6 +39,13 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
         }
 
         return new(token, token is null && certificatesNameUsers ? CommonNameOf(call) : null);
+    }
+
+    /// <summary>The user of a call; while authentication is off, the name in its certificate. Null for nobody.</summary>
+    public string? UserOf(RpcCall call)
+    {
+        Credentials credentials = CredentialsOf(call);
+        return auth.Identify(credentials, out AuthCaller caller) == EtcdError.None && caller.IsKnown ? caller.Name : credentials.CommonName;
     }
 
     /// <summary>A token for calls that a part of this process makes for somebody whose certificate it has seen. It never leaves the process.</summary>

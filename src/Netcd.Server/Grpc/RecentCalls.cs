@@ -1,33 +1,28 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Rpc.Calls;
-using Netcd.Telemetry.Metrics;
 using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Server.Grpc;
 
 /// <summary>Remembers slow calls and, while somebody asks for them, who makes the most. Costs other calls a comparison. Thread-safe.</summary>
 /// <param name="callers">Finds what a call shows of its caller.</param>
-/// <param name="auth">Knows whom that stands for.</param>
+/// <param name="stages">Knows where time went.</param>
 /// <param name="clock">Time.</param>
-internal sealed class RecentCalls(CallerAuthenticator callers, AuthApi auth, TimeProvider clock)
+internal sealed class RecentCalls(CallerAuthenticator callers, SlowStages stages, TimeProvider clock)
 {
     private const int MostCalls = 100;
-    private const int MostSyncs = 200;
     private const int MostClients = 1000;
     private const int Busiest = 20;
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan Interest = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
     private readonly Queue<SlowCall> _slow = [];
-    private readonly Queue<(DateTimeOffset End, TimeSpan Duration)> _syncs = [];
     private ConcurrentDictionary<(IPAddress Address, string? User), Load> _loads = [];
     private ClientLoad[] _clients = [];
     private long _windowBegan;
@@ -69,15 +64,6 @@ internal sealed class RecentCalls(CallerAuthenticator callers, AuthApi auth, Tim
         }
     }
 
-    /// <summary>Looks at the syncs of the log, for which writes wait.</summary>
-    public void Follow(Histogram syncs) => syncs.WhenAbove(SlowSync.TotalSeconds, seconds =>
-    {
-        lock (_lock)
-        {
-            Add(_syncs, (clock.GetUtcNow(), TimeSpan.FromSeconds(seconds)), MostSyncs);
-        }
-    });
-
     /// <summary>A message was sent.</summary>
     public void OnMessage(RpcCall call)
     {
@@ -93,15 +79,6 @@ internal sealed class RecentCalls(CallerAuthenticator callers, AuthApi auth, Tim
         if (taken >= Slow)
         {
             Remember(call, taken);
-        }
-    }
-
-    private static void Add<T>(Queue<T> queue, T item, int most)
-    {
-        queue.Enqueue(item);
-        if (queue.Count > most)
-        {
-            queue.Dequeue();
         }
     }
 
@@ -138,7 +115,7 @@ internal sealed class RecentCalls(CallerAuthenticator callers, AuthApi auth, Tim
             return;
         }
 
-        string? user = auth.View.IsEnabled && auth.Identify(callers.CredentialsOf(call), out AuthCaller caller) == Protocol.Errors.EtcdError.None && caller.IsKnown ? caller.Name : null;
+        string? user = callers.UserOf(call);
         ConcurrentDictionary<(IPAddress, string?), Load> loads = _loads;
         if (loads.Count < MostClients)
         {
@@ -156,21 +133,16 @@ internal sealed class RecentCalls(CallerAuthenticator callers, AuthApi auth, Tim
             return;
         }
 
-        DateTimeOffset now = clock.GetUtcNow();
-        byte[]? key = KeyOf(call);
+        var slow = new SlowCall(clock.GetUtcNow(), call.Method.Name, KeyOf(call), taken, ClientAddress.Of(call), [.. stages.Of(call).Select(static part => KeyValuePair.Create(part.Stage.Description, part.Time))]);
         lock (_lock)
         {
-            // Reads do not wait for the disk, unless a write that they must see does.
-            TimeSpan disk = TimeSpan.FromTicks(Math.Min(taken.Ticks, _syncs.Sum(sync => Overlap(sync.End - sync.Duration, sync.End, now - taken, now))));
-            KeyValuePair<string, TimeSpan>[] stages = disk > TimeSpan.Zero
-                ? [new("while this member's disk synced the log", disk), new("everything else: other members, network, waiting", taken - disk)]
-                : [new("not this member's disk: other members, network or much data", taken)];
-            Add(_slow, new SlowCall(now, call.Method.Name, key, taken, call.Peer, stages), MostCalls);
+            _slow.Enqueue(slow);
+            if (_slow.Count > MostCalls)
+            {
+                _slow.Dequeue();
+            }
         }
     }
-
-    private static long Overlap(DateTimeOffset start, DateTimeOffset end, DateTimeOffset from, DateTimeOffset to) =>
-        Math.Max(0, Math.Min(end.UtcTicks, to.UtcTicks) - Math.Max(start.UtcTicks, from.UtcTicks));
 
     private sealed class Load
     {

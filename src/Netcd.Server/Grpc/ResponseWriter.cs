@@ -12,7 +12,8 @@ namespace Netcd.Server.Grpc;
 /// <summary>Writes what the API has answered: an error with its code and text, or the header and then the response.</summary>
 /// <param name="source">What headers say of this member.</param>
 /// <param name="errors">Ends calls that have failed.</param>
-internal sealed class ResponseWriter(HeaderSource source, CallErrors errors)
+/// <param name="inflight">Bounds large answers; null for no bound.</param>
+internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, InflightLimiter? inflight)
 {
     /// <summary>Writes a result that is encoded but for its header, as soon as it is there.</summary>
     public ValueTask WriteAsync(RpcCall call, ValueTask<ApplyResult> result) =>
@@ -85,6 +86,14 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors)
         byte[] header = new byte[ResponseHeaderWriter.MaxSize];
         int length = ResponseHeaderWriter.Write(header, source.ClusterId, source.MemberId, revision, source.Term);
         using var pieces = new LargeRange(header.AsMemory(0, length), start, rest, TimeProvider.System);
-        await call.WriteInPiecesAsync(pieces.Size, pieces);
+        try
+        {
+            inflight?.Take(call, pieces.Size);
+            await call.WriteInPiecesAsync(pieces.Size, pieces);
+        }
+        finally
+        {
+            inflight?.Release(pieces.Size);
+        }
     }
 }

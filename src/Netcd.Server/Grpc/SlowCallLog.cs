@@ -1,3 +1,4 @@
+using Netcd.Primitives.GoText;
 using Netcd.Rpc.Calls;
 using Netcd.Telemetry.Logging;
 
@@ -5,10 +6,11 @@ namespace Netcd.Server.Grpc;
 
 /// <summary>Logs unary calls that took longer than <c>--warning-unary-request-duration</c> in etcd's words; at level debug, all of them.</summary>
 /// <param name="limit">How long a call may take; 0 or less: as long as it likes.</param>
+/// <param name="stages">Knows where time went.</param>
 /// <param name="recent">Told of every answer; null: nobody looks.</param>
 /// <param name="clock">The clock of the server's time stamps.</param>
 /// <param name="log">Where to.</param>
-internal sealed class SlowCallLog(TimeSpan limit, RecentCalls? recent, TimeProvider clock, ILog log) : RpcInterceptor
+internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls? recent, TimeProvider clock, ILog log) : RpcInterceptor
 {
     /// <inheritdoc/>
     public override void OnMessageSent(RpcCall call)
@@ -36,19 +38,28 @@ internal sealed class SlowCallLog(TimeSpan limit, RecentCalls? recent, TimeProvi
         TimeSpan taken = clock.GetElapsedTime(call.StartTimestamp);
         recent?.OnAnswered(call, taken);
         LogLevel level = log.IsEnabled(LogLevel.Debug) ? LogLevel.Debug : LogLevel.Warn;
-        if (level == LogLevel.Debug || (limit > TimeSpan.Zero && taken > limit))
+        if (level == LogLevel.Debug || IsSlow(taken))
         {
             Write(call, level, taken, CallStats.Of(call, response, responseSize));
         }
     }
 
+    private bool IsSlow(TimeSpan taken) => limit > TimeSpan.Zero && taken > limit;
+
     private void Write(RpcCall call, LogLevel level, TimeSpan taken, in CallStats stats)
     {
+        var parts = stages.Of(call);
+        if (IsSlow(taken))
+        {
+            stages.Count(parts);
+        }
+
         LogField[] fields =
         [
             ("start time", clock.GetUtcNow() - taken), ("time spent", taken), ("remote", call.Peer), ("response type", call.Path),
             ("request count", stats.RequestCount), ("request size", stats.RequestSize), ("response count", stats.ResponseCount),
             ("response size", stats.ResponseSize), ("request content", stats.Content), ("grpc code", call.Status.Code.ToString()),
+            ("stages", string.Join(' ', parts.Select(static part => $"{part.Stage.Name}={GoDuration.Format(part.Time)}"))),
         ];
         if (level == LogLevel.Debug)
         {

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Netcd.Backup.Recording;
 using Netcd.Classic.Standby;
 using Netcd.Classic.Timers;
 using Netcd.Core.Bootstrap;
@@ -31,21 +32,25 @@ public sealed class EtcdServer : IAsyncDisposable
     private readonly RealWorld _world;
     private readonly PeerWay _peers;
     private readonly ServerApi _api;
+    private readonly ServerRecords _records;
+    private readonly BackupRecorder? _backup;
     private readonly IDisposable[] _monitors;
     private TaskCompletionSource? _stopped;
 
-    private EtcdServer(EtcdOptions options, EtcdMember member, RealWorld world, PeerWay peers, ServerListeners listeners, ILog log, MetricRegistry metrics)
+    private EtcdServer(EtcdOptions options, EtcdMember member, RealWorld world, PeerWay peers, ServerListeners listeners, ServerRecords records, ILog log, MetricRegistry metrics)
     {
         _options = options;
         _log = log;
         _listeners = listeners;
         _world = world;
         _peers = peers;
+        _records = records;
+        _backup = records.Backups is { } archive ? new BackupRecorder(new MemberBackupSource(member), archive, options.Backup.Schedule, world, metrics, log) : null;
         Member = member;
         ServerMetrics.Register(metrics, options, member.Members, member.Maintenance, member.V2);
         listeners.Status.Begin(member.Members, member.Maintenance);
         var guard = new MemberGuard(member.Members, options.Raft.ElectionTimeout, TimeProvider.System);
-        _api = new ServerApi(member, options, listeners, guard, peers.Statistics, metrics, log);
+        _api = new ServerApi(member, options, listeners, guard, peers.Statistics, records.Audit, metrics, log);
         _monitors =
         [
             guard,
@@ -64,7 +69,7 @@ public sealed class EtcdServer : IAsyncDisposable
     /// <exception cref="IncompatibleClusterException">This server must not run in the cluster of the data.</exception>
     /// <exception cref="IOException">A port is taken, a file is damaged or the disk fails.</exception>
     /// <exception cref="InvalidDataException">A TLS file is missing or broken, or a URL needs TLS that is not set up.</exception>
-    /// <exception cref="MemberStartException">The tokens cannot be used.</exception>
+    /// <exception cref="MemberStartException">The settings of tokens, backup or audit log cannot be used.</exception>
     /// <exception cref="OperationCanceledException">Stopped before the others answered.</exception>
     public static Task<EtcdServer> OpenAsync(EtcdOptions options, IDisk disk, ILog log, MetricRegistry metrics, CancellationToken cancellation) =>
         OpenAsync(options, new ServerSurroundings(disk, log, metrics), cancellation);
@@ -92,6 +97,7 @@ public sealed class EtcdServer : IAsyncDisposable
         var listeners = new ServerListeners(options, clientTls, peerTls, metrics, log);
         MachineMetrics.Register(metrics, options, clientTls, peerTls);
         var peers = new PeerWay(options, peerTls, surroundings);
+        var records = ServerRecords.Open(options, surroundings);
         var world = new RealWorld(surroundings.Disk, surroundings.ExpiryClock, !surroundings.HasFastDisk);
         try
         {
@@ -104,11 +110,12 @@ public sealed class EtcdServer : IAsyncDisposable
             };
             EtcdMember member = await EtcdMember.OpenAsync(settings, world, peers.Transport, peers.Calls, metrics, log, cancellation);
             V2ContentCheck.Check(ReleaseDefaults.V2Deprecation(options, member.Members.Release), member.V2.Store);
-            return new EtcdServer(options, member, world, peers, listeners, log, metrics);
+            return new EtcdServer(options, member, world, peers, listeners, records, log, metrics);
         }
         catch
         {
             await listeners.DisposeAsync();
+            await records.DisposeAsync();
             peers.Dispose();
             world.Dispose();
             throw;
@@ -145,6 +152,7 @@ public sealed class EtcdServer : IAsyncDisposable
         _api.OpenConsole(_listeners);
         StartupLog.NowServing(_options, MemberIds.ToText(Member.MemberId), _log);
         await PublishAsync(cancellation);
+        _backup?.Start();
         _api.Begin();
         _listeners.Clients.Open();
         _listeners.ClientHttp.Open(_api.HttpEndpoints);
@@ -192,6 +200,7 @@ public sealed class EtcdServer : IAsyncDisposable
         Member.V2.Store.Watches.Close();
         await _listeners.Clients.StopAsync(drain);
         await leaveAsync();
+        await (_backup?.StopAsync() ?? Task.CompletedTask);
         await Task.Run(Member.Stop);
         RpcListener[] peers = [.. _listeners.Peers.Listeners.Where(static listener => listener.BoundEndPoint is not null)];
         Array.ForEach(peers, peer => StartupLog.PeerTraffic("stopping serving", peer, _log));
@@ -199,6 +208,7 @@ public sealed class EtcdServer : IAsyncDisposable
         Array.ForEach(peers, peer => StartupLog.PeerTraffic("stopped serving", peer, _log));
         _peers.Dispose();
         await _api.DisposeAsync();
+        await _records.DisposeAsync();
         _world.Dispose();
     }
 

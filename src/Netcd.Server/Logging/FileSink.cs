@@ -14,9 +14,15 @@ internal sealed class FileSink(string path) : ILogSink
     /// <summary>Opens a file for unbuffered appending, as each line is one write. It goes to the end of the file also when others have written to it or cut it meanwhile.</summary>
     /// <exception cref="IOException">It cannot be opened.</exception>
     /// <exception cref="UnauthorizedAccessException">It may not be opened.</exception>
-    public static FileStream Open(string path)
+    public static FileStream Open(string path, bool isPrivate = false)
     {
-        var file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        var options = new FileStreamOptions { Mode = FileMode.Append, Access = FileAccess.Write, Share = FileShare.ReadWrite | FileShare.Delete, BufferSize = 0 };
+        if (isPrivate && !OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        var file = new FileStream(path, options);
         try
         {
             if (OperatingSystem.IsLinux())

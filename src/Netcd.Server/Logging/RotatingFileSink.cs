@@ -9,7 +9,7 @@ namespace Netcd.Server.Logging;
 /// A log file that is renamed to <c>NAME-2006-01-02T15-04-05.000.EXT</c> before it grows beyond its limit. Old files are compressed and
 /// removed in the background, one pass at a time.
 /// </summary>
-internal sealed class RotatingFileSink : ILogSink
+internal sealed class RotatingFileSink : ILogSink, IDisposable
 {
     private const string TimeFormat = "yyyy-MM-ddTHH-mm-ss.fff";
     private const long Megabyte = 1024 * 1024;
@@ -19,12 +19,14 @@ internal sealed class RotatingFileSink : ILogSink
     private readonly string _path;
     private readonly LogRotation _rotation;
     private readonly TimeProvider _clock;
+    private readonly bool _isPrivate;
     private FileStream? _file;
     private Task _sweep = Task.CompletedTask;
 
-    /// <summary>Opens or creates the file.</summary>
-    public RotatingFileSink(string path, LogRotation rotation, TimeProvider clock)
+    /// <summary>Opens or creates the file; a private one only its owner can read.</summary>
+    public RotatingFileSink(string path, LogRotation rotation, TimeProvider clock, bool isPrivate = false)
     {
+        _isPrivate = isPrivate;
         _path = path;
         _rotation = rotation;
         _clock = clock;
@@ -33,7 +35,7 @@ internal sealed class RotatingFileSink : ILogSink
             Directory.CreateDirectory(folder);
         }
 
-        _file = FileSink.Open(path);
+        _file = FileSink.Open(path, isPrivate);
     }
 
     /// <summary>Ends when the clean-up after the last rotation has ended.</summary>
@@ -60,11 +62,11 @@ internal sealed class RotatingFileSink : ILogSink
         {
             try
             {
-                _file ??= FileSink.Open(_path);
+                _file ??= FileSink.Open(_path, _isPrivate);
                 if (_file.Length > 0 && _file.Length + line.Length > MaxBytes)
                 {
                     Rotate();
-                    _file = FileSink.Open(_path);
+                    _file = FileSink.Open(_path, _isPrivate);
                 }
 
                 _file.Write(line);
@@ -77,14 +79,26 @@ internal sealed class RotatingFileSink : ILogSink
         }
     }
 
+    /// <summary>Closes the file.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _file?.Dispose();
+        }
+    }
+
     private void Rotate()
     {
         DateTimeOffset now = _rotation.LocalTime ? _clock.GetLocalNow() : _clock.GetUtcNow();
-        string stamp = now.ToString(TimeFormat, CultureInfo.InvariantCulture);
         string stem = Path.Join(Path.GetDirectoryName(_path), Path.GetFileNameWithoutExtension(_path));
         _file?.Dispose();
         _file = null;
-        File.Move(_path, $"{stem}-{stamp}{Path.GetExtension(_path)}", overwrite: true);
+
+        // Files that fill up within a millisecond must not replace each other.
+        IEnumerable<string> names = Enumerable.InfiniteSequence(0, 1)
+            .Select(later => $"{stem}-{now.AddMilliseconds(later).ToString(TimeFormat, CultureInfo.InvariantCulture)}{Path.GetExtension(_path)}");
+        File.Move(_path, names.First(static name => !File.Exists(name)));
         _sweep = Task.Run(SweepBackups);
     }
 

@@ -8,6 +8,7 @@ using Netcd.Core.Membership;
 using Netcd.Network.Http;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
+using Netcd.Server.Audit;
 using Netcd.Server.Gateway;
 using Netcd.Server.Hosting;
 using Netcd.Server.Http;
@@ -28,9 +29,10 @@ internal sealed class ClientEndpoints
     /// <param name="console">The console; null: it is switched off.</param>
     /// <param name="status">The endpoints that answer already.</param>
     /// <param name="peers">The traffic with other members.</param>
+    /// <param name="audit">Gets requests; null for no audit log.</param>
     /// <param name="metrics">Counts requests of the v2 API.</param>
     /// <param name="log">Log of refusals.</param>
-    public ClientEndpoints(EtcdMember member, EtcdOptions options, RpcChannel gateway, ConsoleHandler? console, StatusEndpoints status, PeerStatistics peers, MetricRegistry metrics, ILog log)
+    public ClientEndpoints(EtcdMember member, EtcdOptions options, RpcChannel gateway, ConsoleHandler? console, StatusEndpoints status, PeerStatistics peers, AuditLog? audit, MetricRegistry metrics, ILog log)
     {
         KeyValuePair<string, IHttpHandler>[] debugging = options.Monitoring.EnablePprof
             ? [new(ProfileEndpoints.Path, new ProfileEndpoints(TimeProvider.System)), new("/config/local/log", new LogLevelEndpoint(options.Log.Switch, log))]
@@ -47,7 +49,7 @@ internal sealed class ClientEndpoints
                     .. console is null ? [] : (KeyValuePair<string, IHttpHandler>[])[new(ConsoleHandler.Path, console), new(ConsoleHandler.Path + "/", console)],
                     .. options.Http.EnableGateway ? JsonGateway.EndpointsOf(gateway) : [],
                 ],
-                classic)
+                classic is null || audit is null ? classic : new ClassicAudit(classic, audit))
             {
                 KeepsMethod = member.Members.Release.IsSince(EtcdRelease.V37.Line),
             },

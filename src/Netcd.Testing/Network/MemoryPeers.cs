@@ -143,6 +143,10 @@ internal sealed class MemoryPeers(string url, MemoryNetwork network) : IProcessP
         AskAsync(url, member => member.PromoteAsync(id), timeout, cancellation);
 
     /// <inheritdoc/>
+    public Task<PeerResult<ImmutableArray<Member>>> RejoinAsync(string url, Member lost, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync(url, member => member.RejoinAsync(lost), timeout, cancellation);
+
+    /// <inheritdoc/>
     public Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, member => member.RenewLeaseAsync(leaseId, cancellation), timeout, cancellation);
 

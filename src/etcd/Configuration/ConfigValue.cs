@@ -29,6 +29,10 @@ internal static class ConfigValue
                 return TryReadNumber(spec, node, 0, uint.MaxValue, "uint32", out value, out error);
             case FlagKind.Int or FlagKind.Int64:
                 return TryReadNumber(spec, node, long.MinValue, long.MaxValue, spec.Kind == FlagKind.Int ? "int" : "int64", out value, out error);
+            case FlagKind.Duration when spec.Group == FlagGroup.Backup && node.Kind == YamlKind.String:
+                // etcd wants nanoseconds, but never reads these keys.
+                text = node.Text;
+                return Expect(YamlKind.String, spec, node, "string", out error);
             case FlagKind.Duration:
                 return TryReadNumber(spec, node, long.MinValue, long.MaxValue, "time.Duration", out value, out error);
             case FlagKind.WordSetList or FlagKind.WordList:

@@ -35,7 +35,10 @@ internal static class EnvironmentVariables
         var onCommandLine = settings.All.Select(s => s.Spec.EnvironmentName).ToHashSet(StringComparer.Ordinal);
         var used = new HashSet<string>(StringComparer.Ordinal) { VersionVariable };
         error = "";
-        foreach (FlagSpec spec in FlagTable.All.Where(f => isClassic || f.ReplacedBy.Length == 0).OrderBy(f => f.Name, StringComparer.Ordinal))
+
+        // Backup scripts have long had variables such as ETCD_BACKUP_KEEP, with meanings of their own.
+        bool backsUp = settings.IsSet("backup-to") || environment.GetValueOrDefault(Prefix + "BACKUP_TO", "").Length > 0;
+        foreach (FlagSpec spec in FlagTable.All.Where(f => (isClassic || f.ReplacedBy.Length == 0) && (backsUp || f.Group != FlagGroup.Backup)).OrderBy(f => f.Name, StringComparer.Ordinal))
         {
             string key = spec.EnvironmentName;
             string text = environment.GetValueOrDefault(key, "");

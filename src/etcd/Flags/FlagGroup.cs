@@ -30,6 +30,15 @@ internal enum FlagGroup
     /// <summary>Names that etcd calls experimental, and their successors.</summary>
     Maintenance,
 
+    /// <summary>Continuous backup.</summary>
+    Backup,
+
+    /// <summary>Audit log.</summary>
+    Audit,
+
+    /// <summary>Limits on clients.</summary>
+    Overload,
+
     /// <summary>Flags that can lose data.</summary>
     Unsafe,
 

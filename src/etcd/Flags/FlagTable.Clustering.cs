@@ -58,8 +58,14 @@ internal static partial class FlagTable
             { Set = Into.Raft((o, v) => o with { PreVote = v.IsTrue }) },
         new("max-learners", FlagKind.Int, "1", FlagGroup.Clustering, "Most learners at a time.")
             { Set = Into.Cluster((o, v) => o with { MaxLearners = v.Int }) },
+        new("auto-promote-learners", FlagKind.Bool, "false", FlagGroup.Clustering, "As the leader, give learners their vote when they have caught up.")
+            { Set = Into.Member((o, v) => o with { AutoPromoteLearners = v.IsTrue }) },
+        new("auto-rejoin", FlagKind.Bool, "false", FlagGroup.Clustering, "Let a member that has lost its data replace itself by a learner. Set it on all members.")
+            { Set = Into.Member((o, v) => o with { AutoRejoin = v.IsTrue }) },
         new("auto-compaction-retention", FlagKind.String, "0", FlagGroup.Clustering, "History kept by automatic compaction: hours or a duration (5m) in mode periodic, a number of revisions in mode revision; 0 switches it off."),
         new("auto-compaction-mode", FlagKind.String, "periodic", FlagGroup.Clustering, "What --auto-compaction-retention means: periodic or revision.") { FileDefault = "" },
+        new("auto-compaction-size", FlagKind.UInt64, "0", FlagGroup.Clustering, "Drop the older half of the history while more than this many bytes are in use, 0 for never.")
+            { Unit = FlagUnit.Bytes, Set = Into.Member((o, v) => o with { AutoCompactionBytes = long.CreateSaturating(v.Number) }) },
         new("enable-v2", FlagKind.Bool, "false", FlagGroup.Clustering, "Serve the v2 API.")
             { IsDeprecated = true, Set = Into.V2((o, v) => o with { Enable = v.IsTrue }) },
         new("experimental-enable-v2v3", FlagKind.String, "", FlagGroup.Clustering, "Serve v2 requests from v3 keys below this prefix.") { MissingPart = "the v2 API over v3 keys", IsDeprecated = true },

@@ -7,7 +7,7 @@ internal static partial class FlagTable
 {
     /// <summary>Every flag, in the order of the help.</summary>
     public static readonly IReadOnlyList<FlagSpec> All =
-        [.. Member(), .. Clustering(), .. Security(), .. Auth(), .. Monitoring(), .. Logging(), .. Tracing(), .. Proxy(), .. Maintenance(), .. Unsafe(), .. General(), .. Classic(), .. Ignored()];
+        [.. Member(), .. Clustering(), .. Security(), .. Auth(), .. Monitoring(), .. Logging(), .. Tracing(), .. Proxy(), .. Maintenance(), .. Backup(), .. Audit(), .. Overload(), .. Unsafe(), .. General(), .. Classic(), .. Ignored()];
 
     private static readonly FrozenDictionary<string, FlagSpec> ByName = All.ToFrozenDictionary(f => f.Name, StringComparer.Ordinal);
 

@@ -1,3 +1,4 @@
+using Netcd.Backup.Recording;
 using Netcd.Core.Bootstrap;
 using Netcd.Server.Hosting;
 
@@ -53,6 +54,15 @@ internal static class Into
 
     /// <summary><see cref="EtcdOptions.Corruption"/>.</summary>
     public static SetOption Corruption(Func<CorruptionOptions, FlagValue, CorruptionOptions> set) => (o, v) => o with { Corruption = set(o.Corruption, v) };
+
+    /// <summary><see cref="EtcdOptions.Backup"/>.</summary>
+    public static SetOption Backup(Func<ContinuousBackupOptions, FlagValue, ContinuousBackupOptions> set) => (o, v) => o with { Backup = set(o.Backup, v) };
+
+    /// <summary><see cref="ContinuousBackupOptions.Schedule"/>.</summary>
+    public static SetOption BackupSchedule(Func<BackupSchedule, FlagValue, BackupSchedule> set) => Backup((o, v) => o with { Schedule = set(o.Schedule, v) });
+
+    /// <summary><see cref="EtcdOptions.Audit"/>.</summary>
+    public static SetOption Audit(Func<AuditOptions, FlagValue, AuditOptions> set) => (o, v) => o with { Audit = set(o.Audit, v) };
 
     /// <summary><see cref="EtcdOptions.V2"/>.</summary>
     public static SetOption V2(Func<V2Options, FlagValue, V2Options> set) => (o, v) => o with { V2 = set(o.V2, v) };

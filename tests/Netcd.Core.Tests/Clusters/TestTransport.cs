@@ -92,6 +92,9 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string to, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => handler.PromoteAsync(id));
 
+    public Task<PeerResult<ImmutableArray<Member>>> RejoinAsync(string to, Member lost, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync(to, handler => handler.RejoinAsync(lost));
+
     public Task<PeerResult<long>> RenewLeaseAsync(string to, long leaseId, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => handler.RenewLeaseAsync(leaseId, cancellation));
 

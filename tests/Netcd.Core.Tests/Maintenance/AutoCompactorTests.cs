@@ -15,6 +15,25 @@ public sealed class AutoCompactorTests : IDisposable
 
     public void Dispose() => _compactors.ForEach(c => c.Dispose());
 
+    [Fact]
+    public void Above_a_size_the_history_is_halved_until_it_fits_but_the_last_seconds_stay()
+    {
+        List<long> compacted = [0];
+        using var compactor = new SizeCompactor(300, _time, () => (_revision - compacted[^1], compacted[^1], _revision), (revision, _) =>
+        {
+            compacted.Add(revision);
+            return default;
+        }, NullLog.Instance);
+        compactor.Start();
+        foreach (long revision in (long[])[100, 200, 1000, 1000, 1000, 1000])
+        {
+            _revision = revision;
+            _time.Advance(TimeSpan.FromSeconds(10));
+        }
+
+        Assert.Equal([0, 200, 600, 800], compacted);
+    }
+
     [Theory]
     [InlineData(10)]
     [InlineData(59)]

@@ -142,6 +142,8 @@ internal sealed class ScriptedFollower : IPeerHandler, IAsyncDisposable
 
     public ValueTask<PeerResult<ImmutableArray<Member>>> PromoteAsync(ulong id) => new(PeerResult<ImmutableArray<Member>>.Failed(EtcdError.MemberNotFound));
 
+    public ValueTask<PeerResult<ImmutableArray<Member>>> RejoinAsync(Member lost) => new(PeerResult<ImmutableArray<Member>>.NoAnswer("not allowed"));
+
     public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) => new(PeerResult<long>.Failed(EtcdError.LeaseNotFound));
 
     public ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request) => new(PeerResult<LeaseTimeToLiveResponse>.Failed(EtcdError.LeaseNotFound));

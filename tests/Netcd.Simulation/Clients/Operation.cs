@@ -44,7 +44,7 @@ public sealed class Operation
     public bool CertainlyFailed => Status == CallStatus.Refused
         || (Status == CallStatus.Answered && Answer.Error is EtcdError.Compacted or EtcdError.FutureRevision or EtcdError.LeaseNotFound
             or EtcdError.KeyNotFound or EtcdError.LeaseExists or EtcdError.DuplicateKey or EtcdError.EmptyKey or EtcdError.TooManyOps
-            or EtcdError.PermissionDenied or EtcdError.AuthOldRevision or EtcdError.UserEmpty);
+            or EtcdError.PermissionDenied or EtcdError.AuthOldRevision or EtcdError.UserEmpty or EtcdError.TooManyRequests);
 
     /// <summary>Whether it may see an old state: a serializable range, or a transaction of nothing else.</summary>
     public bool IsSerializable => Request switch

@@ -44,6 +44,9 @@ public sealed record ClusterSettings
     /// <summary>Whether changes of the membership are refused while members are missing.</summary>
     public bool StrictReconfiguration { get; init; } = true;
 
+    /// <summary>Whether members without data rejoin, and learners are promoted, by themselves.</summary>
+    public bool Heals { get; init; }
+
     /// <summary>Space quota in bytes, 0 for the default.</summary>
     public long Quota { get; init; }
 
@@ -112,6 +115,8 @@ public sealed record ClusterSettings
         ElectionTimeout = ElectionTimeout,
         PreVote = PreVote,
         StrictReconfigurationCheck = StrictReconfiguration,
+        AutoRejoin = Heals,
+        AutoPromoteLearners = Heals,
         SnapshotCount = SnapshotCount,
         SnapshotCatchUpEntries = CatchUpEntries,
         BackendBatchInterval = BatchInterval,

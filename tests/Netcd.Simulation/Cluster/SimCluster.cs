@@ -6,6 +6,7 @@ using Netcd.Simulation.Network;
 using Netcd.Simulation.Runs;
 using Netcd.Simulation.Verification;
 using Netcd.Simulation.World;
+using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Simulation.Cluster;
@@ -65,6 +66,12 @@ public sealed class SimCluster : ITarget
     /// <summary>Told of each machine that ends because its member was removed.</summary>
     public Action<SimMachine>? MemberLeft { get; set; }
 
+    /// <summary>Told, inside its process, of each machine that begins to serve.</summary>
+    public Action<SimMachine>? MemberServes { get; set; }
+
+    /// <summary>Where members put their backups.</summary>
+    public MemoryDisk BackupDisk { get; } = new();
+
     /// <summary>The links.</summary>
     public SimNetwork Network { get; }
 
@@ -114,6 +121,10 @@ public sealed class SimCluster : ITarget
 
         Releases.Begin();
     }
+
+    /// <summary>Whether all machines serve, and each knows all as voters that have started.</summary>
+    public bool AllHaveVotes() => _machines.All(machine =>
+        machine.IsServing && _machines.All(other => machine.Member!.Membership.View.Find(other.MemberId ?? 0) is { IsLearner: false, IsStarted: true }));
 
     /// <summary>The machine of a peer URL.</summary>
     public SimMachine? MachineAt(string url)

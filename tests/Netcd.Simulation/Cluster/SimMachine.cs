@@ -21,6 +21,7 @@ public sealed class SimMachine
     private readonly SimCluster _cluster;
     private readonly List<PendingCall> _calls = [];
     private bool _restartScheduled;
+    private bool _isWiped;
 
     internal SimMachine(SimCluster cluster, int index, MemberOptions options)
     {
@@ -170,6 +171,17 @@ public sealed class SimMachine
         });
     }
 
+    /// <summary>Kills the process and empties the disk.</summary>
+    public void Wipe()
+    {
+        Kill(losePower: false);
+        Disk.ReplaceWith(new MemoryDisk());
+
+        // Without its oldest member, the cluster may rise above the release that this one stood for.
+        Options = Options with { IsNewCluster = false, Release = null };
+        _isWiped = true;
+    }
+
     /// <summary>Keeps the machine down for good.</summary>
     public void Retire(string reason)
     {
@@ -237,7 +249,7 @@ public sealed class SimMachine
 
         Member = member;
         MemberId = member.MemberId;
-        IsTooOld = false;
+        IsTooOld = _isWiped = false;
         _cluster.Releases.OnStarted(this, member);
         member.Store.Observe(new RevisionTap(Name, _cluster.Truth));
         member.Raft.ViewChanged += view =>
@@ -260,6 +272,7 @@ public sealed class SimMachine
         await member.Announcer.PublishAttributesAsync(default);
         IsServing = true;
         _cluster.Trace.Line(Name, $"serves at revision {member.Store.CurrentRevision}");
+        _cluster.MemberServes?.Invoke(this);
     }
 
     /// <summary>A removed member says so and its process ends.</summary>
@@ -305,7 +318,7 @@ public sealed class SimMachine
     private void RefusedToStart(SimWorld process, Exception reason)
     {
         // Whoever joins has to reach a member, and the members must not change meanwhile.
-        bool isExpected = (reason is IOException && Faults.WereInjected) || (reason is BootstrapException && IsJoining);
+        bool isExpected = (reason is IOException && Faults.WereInjected) || (reason is BootstrapException && (IsJoining || _isWiped));
         Ended(process, Disk.Kill, $"refuses to start: {reason.Message}");
         if (Lost is { } lost && !(reason is IOException && Faults.WereInjected))
         {

@@ -78,6 +78,18 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
             case FaultKind.Kill or FaultKind.KillLeaders or FaultKind.KillSurvivor or FaultKind.PowerLoss or FaultKind.Stop or FaultKind.PowerLossAtEffect or FaultKind.PowerLossOfAll or FaultKind.ChangeSettings or FaultKind.BitRot or FaultKind.LoseFiles or FaultKind.AgeFiles:
                 StrikeProcess(fault, machine);
                 break;
+            case FaultKind.WipeDisk:
+                if (cluster.AllHaveVotes())
+                {
+                    machine.Wipe();
+                    machine.StartLater(fault.Duration);
+                }
+
+                break;
+            case FaultKind.FullBackupStore:
+                cluster.BackupDisk.Capacity = 0;
+                Later(fault, () => cluster.BackupDisk.Capacity = long.MaxValue);
+                break;
             case FaultKind.Pause:
                 if (machine.Process is { } paused)
                 {

@@ -101,4 +101,10 @@ public enum FaultKind
 
     /// <summary>A member is removed with its data and another one joins. Real processes only: the simulation has an operator.</summary>
     Replace,
+
+    /// <summary>A member of a whole cluster comes back with an empty disk.</summary>
+    WipeDisk,
+
+    /// <summary>The store of the backups is full.</summary>
+    FullBackupStore,
 }

@@ -154,6 +154,9 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<ImmutableArray<Core.Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, h => h.PromoteAsync(id), timeout, cancellation);
 
+    public Task<PeerResult<ImmutableArray<Core.Membership.Member>>> RejoinAsync(string url, Core.Membership.Member lost, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync(url, h => h.RejoinAsync(lost), timeout, cancellation);
+
     public Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, h => h.RenewLeaseAsync(leaseId, CancellationToken.None), timeout, cancellation);
 

@@ -4,6 +4,7 @@ An edit is (file below src, text that stands there once, replacement). $BUG in a
 """
 
 CORE, STORAGE, RAFT = "Netcd.Core/", "Netcd.Storage/", "Netcd.Raft/"
+BACKUP, OFFLINE = "Netcd.Backup/", "Netcd.Offline/"
 
 BUGS = [
     # Durability
@@ -150,4 +151,26 @@ BUGS = [
         (CORE + "Membership/ClusterMembership.cs", "if (view.ClusterVersion is { } version)\n        {\n            StoreSet", "if (view.ClusterVersion is { } version && !$BUG)\n        {\n            StoreSet")]),
     ("release-downgrade-lost-in-snapshot", "a received snapshot does not bring the downgrade that is under way", "releases", [
         (CORE + "Membership/ClusterMembership.cs", "With(downgrade: MembershipReader.ReadDowngrade(backend))", "With(downgrade: $BUG ? DowngradeInfo.None : MembershipReader.ReadDowngrade(backend))")]),
+    # Backups, recovery, rejoining, overload
+    ("backup-misses-deletions", "revoked leases and deleted users stay in the backup", "backup", [
+        (CORE + "Backend/BufferedState.cs", "Journal?.Delete(bucket, key);", "($BUG ? null : Journal)?.Delete(bucket, key);")]),
+    ("backup-skips-snapshot", "a timeline goes on behind a received snapshot", "backup", [
+        (CORE + "Backend/BufferedState.cs", "Journal?.OnReplacing();", "($BUG ? null : Journal)?.OnReplacing();"),
+        (BACKUP + "Recording/ChangeBuffer.cs", "if ((long)index > _position + 1)", "if ((long)index > _position + 1 && !$BUG)")]),
+    ("backup-drops-refused-segment", "changes that the store refused are not sent again", "backup", [
+        (BACKUP + "Recording/SegmentWriter.cs", "while (_cuts.TryPeek(out var cut))", "while ($BUG ? _cuts.TryDequeue(out var cut) : _cuts.TryPeek(out cut))")]),
+    ("backup-not-synced", "files of a backup are not synced", "backup", [
+        (BACKUP + "Stores/FolderStore.cs", "        file.Sync();", "        if (!$BUG)\n        {\n            file.Sync();\n        }")]),
+    ("backup-healthy-without-copy", "changes count as saved without a full copy before them", "backup", [
+        (BACKUP + "Recording/SegmentWriter.cs", "if (copies.HasCopy)", "if (copies.HasCopy || $BUG)")]),
+    ("recovery-by-commit-index", "the survivor that knows most to be committed counts as the best", "recovery", [
+        (OFFLINE + "ClusterRecovery.cs", "(survivor.Last, survivor.CommitIndex,", "($BUG ? default : survivor.Last, survivor.CommitIndex,")]),
+    ("recovery-trusts-minority", "a minority is said to have every write", "recovery", [
+        (OFFLINE + "ClusterRecovery.cs", "IsComplete = Best", "IsComplete = $BUG || Best")]),
+    ("rejoin-under-old-id", "a member without data comes back under its old id", "rejoin", [
+        (CORE + "Bootstrap/ClusterFormation.Rejoin.cs", "await calls.RejoinAsync(", "$BUG ? PeerResult<ImmutableArray<Member>>.Of(running.Members.Replace(lost, lost with { Name = \"\" })) : await calls.RejoinAsync(")]),
+    ("rejoin-not-resumed", "a rejoin that ended after the removal cannot be repeated", "rejoin", [
+        (CORE + "LocalMember/RejoinHandler.cs", "await raft.Reads.WaitAsync();", "$BUG && At(lost.PeerUrls) is null ? EtcdError.MemberNotFound : await raft.Reads.WaitAsync();")]),
+    ("overload-refusal-applied", "a request that is refused as one too many is proposed all the same", "overload", [
+        (CORE + "Proposals/Proposer.cs", "IsBehind(kind) ? new(", "IsBehind(kind) && (!$BUG || !ProposeChecked(kind, body, caller).IsFaulted) ? new(")]),
 ]

@@ -25,7 +25,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).parent))
 from bugs import BUGS  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-PROJECTS = ["Netcd.Core", "Netcd.Storage", "Netcd.Raft"]
+PROJECTS = ["Netcd.Core", "Netcd.Storage", "Netcd.Raft"]  # Offline and Backup see the switch of Core.
 DOCS = ROOT / "docs" / "simulation.md"
 BEGIN, END = "<!-- planted bugs: begin -->", "<!-- planted bugs: end -->"
 SWITCH = """namespace Netcd;
@@ -59,8 +59,8 @@ def check() -> int:
 
 
 def build(copy: pathlib.Path) -> pathlib.Path:
-    ignore = shutil.ignore_patterns("bin", "obj", ".git")
-    for part in ["src", "tests/Netcd.Simulation", "tests/Netcd.Processes", "tests/Netcd.TestSupport", "protos"]:
+    ignore = shutil.ignore_patterns("bin", "obj", ".git", "node_modules")
+    for part in ["src", "tests/Netcd.Simulation", "tests/Netcd.Processes", "tests/Netcd.TestSupport", "protos", "packages"]:
         shutil.copytree(ROOT / part, copy / part, ignore=ignore)
     for file in [*ROOT.glob("Directory.*"), *ROOT.glob("*.json"), *ROOT.glob(".editorconfig"), ROOT / "tests/Directory.Build.props"]:
         if file.exists():

@@ -20,6 +20,7 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
     /// <returns>False when something was wrong.</returns>
     public bool Run() =>
         wait(IsHealthy, Limit, "healthy members after the faults")
+        && wait(() => !cluster.Settings.Heals || cluster.AllHaveVotes(), Limit, "votes for members that rejoined")
         && wait(() => stage.Working == 0, Limit, "answers to all clients")
         && wait(cluster.Releases.AreSettled, Limit, "the release of the oldest member for cluster and databases")
         && wait(() => !LeaseCheck.Alive(cluster.Truth, stage.Leases).Any(), Limit, "expiry of leases")

@@ -52,6 +52,12 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>How long clients of registers and of all key-value requests wait for an answer before they ask somebody else something else.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(8);
 
+    /// <summary>Whether members back up, and moments of the run are restored.</summary>
+    public bool ChecksBackups { get; init; }
+
+    /// <summary>Whether clusters are recovered from what some disks hold at moments of the run.</summary>
+    public bool ChecksRecovery { get; init; }
+
     /// <summary>Rare branches that most members take in every run.</summary>
     public IReadOnlyList<BuggifyPoint> Branches { get; init; } = [];
 

@@ -20,6 +20,8 @@ public sealed class SimulationRun
     private readonly IReadOnlyList<Fault> _plan;
     private readonly TimeSpan _length;
     private readonly RareBranches _rareBranches;
+    private readonly BackupCheck? _backups;
+    private readonly RecoveryCheck? _recoveries;
 
     /// <summary>Draws everything that the seed decides; nothing runs before <see cref="Run"/>.</summary>
     public SimulationRun(RunOptions options)
@@ -35,11 +37,17 @@ public sealed class SimulationRun
         // From a stream of their own, so that everything else stays what the seed has always drawn.
         var releases = new Random(new SeedStreams(~options.Seed).Next());
         bool servesV2 = profile.V2Clients > 1 || (profile.V2Clients == 1 && releases.Next(2) == 0);
-        ClusterSettings settings = ClusterSettings.Draw(draw, members) with { Releases = ReleaseMix.Draw(releases, members, servesV2, profile.ReleaseOperators > 0) };
+        ClusterSettings settings = ClusterSettings.Draw(draw, members) with
+        {
+            Releases = ReleaseMix.Draw(releases, members, servesV2, profile.ReleaseOperators > 0),
+            Heals = profile.Faults.Contains(FaultKind.WipeDisk),
+        };
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
         _plan = FaultPlan.Draw(draw, profile.Faults, profile.FaultRate, profile.Length, members);
         _faults = new FaultInjector(_cluster, [.. _plan.Where((_, i) => options.Faults?.Contains(i) ?? true)], new Random(seeds.Next()));
         _stage = new SimStage(_cluster, new Random(seeds.Next()));
+        _backups = profile.ChecksBackups ? new BackupCheck(_cluster, new Random(seeds.Next())) : null;
+        _recoveries = profile.ChecksRecovery ? new RecoveryCheck(_cluster, new Random(seeds.Next())) : null;
     }
 
     /// <summary>Runs to the end, or to the first promise that does not hold.</summary>
@@ -81,6 +89,8 @@ public sealed class SimulationRun
 
         new Cast(_options.Profile, _stage).Begin();
         _faults.Begin();
+        _backups?.Begin(_length);
+        _recoveries?.Begin(_length);
         _cluster.Schedule.TryRun(() => _cluster.Violations.Any, _length);
         if (_cluster.Violations.Any)
         {
@@ -90,7 +100,7 @@ public sealed class SimulationRun
         _faults.Heal();
         _rareBranches.IsOver = true;
         _stage.IsOver = true;
-        if (new CalmPhase(_cluster, _stage, Wait).Run())
+        if (new CalmPhase(_cluster, _stage, Wait).Run() && (_backups is null || Wait(_backups.IsUpToDate, TimeSpan.FromMinutes(2), "backups that are up to date")))
         {
             Judge();
         }
@@ -100,6 +110,8 @@ public sealed class SimulationRun
     {
         Violations violations = _cluster.Violations;
         Judgement.Run(_stage);
+        _backups?.Judge();
+        _recoveries?.Judge();
         AuthCheck.Run(_stage.Rights, _stage.Record, violations);
         if (_stage.V2Record.Count > 0)
         {

@@ -56,7 +56,9 @@ public abstract class AutoCompactor : IDisposable
     protected abstract long ChooseRevision();
 
     /// <summary>A run ended well.</summary>
-    protected abstract void OnCompacted(long revision);
+    protected virtual void OnCompacted(long revision)
+    {
+    }
 
     /// <summary>Called after every step, paused or not.</summary>
     protected virtual void OnStepEnded()

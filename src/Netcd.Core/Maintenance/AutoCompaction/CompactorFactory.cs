@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
+using Netcd.Core.Requests;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -8,24 +9,36 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Maintenance.AutoCompaction;
 
-/// <summary>Creates the compactor that a member's options ask for.</summary>
+/// <summary>Creates the compactors that a member's options ask for.</summary>
 internal static class CompactorFactory
 {
-    /// <summary>A running compactor, or null when automatic compaction is off.</summary>
-    public static AutoCompactor? Start(MemberOptions options, MvccStore store, Proposer proposer, TimeProvider clock, ILog log)
+    /// <summary>Running compactors; none when automatic compaction is off.</summary>
+    public static AutoCompactor[] Start(MemberOptions options, MvccStore store, Proposer proposer, TimeProvider clock, ILog log)
     {
-        AutoCompactor? compactor = options switch
+        AutoCompactor? byRetention = options switch
         {
             { AutoCompactByRevision: true, AutoCompactionRevisions: > 0 } => new RevisionCompactor(options.AutoCompactionRevisions, clock, CurrentRevision, CompactAsync, log),
             { AutoCompactByRevision: false } when options.AutoCompactionPeriod > TimeSpan.Zero => new PeriodicCompactor(options.AutoCompactionPeriod, clock, CurrentRevision, CompactAsync, log),
             _ => null,
         };
-        compactor?.Start();
-        return compactor;
+        AutoCompactor? bySize = options.AutoCompactionBytes > 0
+            ? new SizeCompactor(options.AutoCompactionBytes, clock, () => (store.Backend.SizeInUse, store.CompactedRevision, store.CurrentRevision), CompactAndWaitAsync, log)
+            : null;
+        AutoCompactor[] compactors = [.. new[] { byRetention, bySize }.OfType<AutoCompactor>()];
+        Array.ForEach(compactors, static compactor => compactor.Start());
+        return compactors;
 
         long CurrentRevision() => store.CurrentRevision;
 
-        async ValueTask<EtcdError> CompactAsync(long revision, CancellationToken cancellation) =>
-            (await proposer.ProposeAsync(InternalRequestKind.Compaction, new CompactionRequest { Revision = revision })).Error;
+        async ValueTask<EtcdError> CompactAsync(long revision, CancellationToken cancellation) => (await ProposeAsync(revision)).Error;
+
+        async ValueTask<EtcdError> CompactAndWaitAsync(long revision, CancellationToken cancellation)
+        {
+            ApplyResult result = await ProposeAsync(revision);
+            await (result.Response as Task ?? Task.CompletedTask);
+            return result.Error;
+        }
+
+        ValueTask<ApplyResult> ProposeAsync(long revision) => proposer.ProposeAsync(InternalRequestKind.Compaction, new CompactionRequest { Revision = revision });
     }
 }

@@ -1,5 +1,6 @@
 using Netcd.Classic.Standby;
 using Netcd.Network.Http;
+using Netcd.Network.Peers;
 using Netcd.Rpc.Http;
 
 namespace Netcd.Server.Peers.Endpoints;
@@ -24,6 +25,7 @@ public sealed class PeerEndpoints : IHttpHandler
             new("/raft/probing", new ProbingEndpoint(transport.Clock)),
             new("/members", new MembersEndpoint(transport)),
             new(PromoteEndpoint.Prefix, new PromoteEndpoint(transport)),
+            new(HttpPeerCalls.RejoinPrefix, new RejoinEndpoint(transport)),
             new("/members/hashkv", new HashKvEndpoint(transport)),
             new("/leases", leases),
             new("/leases/internal", leases),

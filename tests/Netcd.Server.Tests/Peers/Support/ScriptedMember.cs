@@ -95,6 +95,8 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
 
     public ValueTask<PeerResult<ImmutableArray<Member>>> PromoteAsync(ulong id) => new(Promotion);
 
+    public ValueTask<PeerResult<ImmutableArray<Member>>> RejoinAsync(Member lost) => new(PeerResult<ImmutableArray<Member>>.NoAnswer("not allowed"));
+
     public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) => new(Renewal);
 
     public ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request) => new(Lease);

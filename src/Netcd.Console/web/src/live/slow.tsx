@@ -47,7 +47,7 @@ export function Slow({ requests }: { requests: SlowRequest[] | null }) {
   if (requests.length === 0) {
     return (
       <Empty icon="check" title="No slow requests">
-        Requests that take long appear here with what held them up. If programs wait all the same, the time goes before a request arrives: in the program or on the way.
+        Requests that take 100 ms or more at this member appear here with what held them up. If programs wait all the same, look at the member that they talk to.
       </Empty>
     );
   }

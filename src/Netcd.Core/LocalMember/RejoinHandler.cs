@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+using Netcd.Core.Api;
+using Netcd.Core.Consensus;
+using Netcd.Core.Membership;
+using Netcd.Protocol.Errors;
+using Netcd.Telemetry.Logging;
+using Result = Netcd.Core.Peers.PeerResult<System.Collections.Immutable.ImmutableArray<Netcd.Core.Membership.Member>>;
+
+namespace Netcd.Core.LocalMember;
+
+/// <summary>
+/// <c>--auto-rejoin</c> at the members that still have their data: removes a member that has lost its own, and adds a learner at its URLs. A request may be
+/// repeated after any step. Thread-safe.
+/// </summary>
+internal sealed class RejoinHandler(ClusterApi cluster, RaftLoop raft, ILog log)
+{
+    /// <summary>Replaces a member.</summary>
+    /// <param name="lost">Its peer URLs, and its old id, so that a late request cannot remove its successor.</param>
+    /// <returns>The members, among which one at these URLs has never started.</returns>
+    public async ValueTask<Result> ReplaceAsync(Member lost)
+    {
+        EtcdError error = await raft.Reads.WaitAsync();
+        if (error == EtcdError.None && At(lost.PeerUrls) is { IsStarted: true } old)
+        {
+            if (old.Id != lost.Id || old.Id == cluster.MemberId || cluster.IsConnected(old.Id))
+            {
+                return Result.NoAnswer($"member {MemberIds.ToText(old.Id)} at these peer URLs may still be running");
+            }
+
+            log.Warn("replacing a member that has come back without its data", [("member-id", MemberIds.ToText(old.Id)), ("name", old.Name)]);
+            (error, _) = await cluster.RemoveAsync(old.Id);
+        }
+
+        if (error == EtcdError.None && At(lost.PeerUrls) is null)
+        {
+            (error, _) = await cluster.AddAsync(lost.PeerUrls, isLearner: true, out _);
+        }
+
+        return error == EtcdError.None ? Result.Of(cluster.Membership.Members) : Result.NoAnswer(error.Message());
+    }
+
+    private Member? At(ImmutableArray<string> peerUrls) => cluster.Membership.Members.FirstOrDefault(member => EtcdUrl.SameSet(member.PeerUrls, peerUrls));
+}

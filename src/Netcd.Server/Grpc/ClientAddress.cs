@@ -1,0 +1,14 @@
+using System.Security.Cryptography;
+using Netcd.Rpc.Calls;
+
+namespace Netcd.Server.Grpc;
+
+/// <summary>Where a call comes from, also when the JSON gateway makes it for somebody else.</summary>
+internal static class ClientAddress
+{
+    /// <summary>The metadata in which the gateway names its client. Random, so that no client can name an address itself.</summary>
+    public static string Metadata { get; } = "netcd-client-" + RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    /// <summary><c>ip:port</c>; <c>@</c> for a unix socket and for clients inside this process.</summary>
+    public static string Of(RpcCall call) => (call.RemoteAddress is null ? call.GetMetadata(Metadata) : null) ?? call.Peer;
+}

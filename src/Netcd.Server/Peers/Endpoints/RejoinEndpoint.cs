@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using System.Text;
+using Netcd.Core.Membership;
+using Netcd.Core.Peers;
+using Netcd.Network.Http;
+using Netcd.Network.Peers;
+using Netcd.Rpc.Http;
+
+namespace Netcd.Server.Peers.Endpoints;
+
+/// <summary>POST /members/rejoin/ID, with the id in hexadecimal and peer URLs separated by commas as the body. etcd has no such endpoint.</summary>
+internal sealed class RejoinEndpoint(HttpPeerTransport transport) : IHttpHandler
+{
+    private const int MaxBodyBytes = 16 << 10;
+
+    /// <inheritdoc/>
+    public async ValueTask HandleAsync(HttpExchange exchange)
+    {
+        if (exchange.Method != "POST")
+        {
+            await PeerRequest.MethodNotAllowed(exchange, "POST");
+            return;
+        }
+
+        exchange.MaxRequestBodySize = MaxBodyBytes;
+        string[] urls = Encoding.UTF8.GetString(await exchange.ReadBodyAsync()).Split(',');
+        if (!MemberIds.TryParse(exchange.Path.AsSpan(HttpPeerCalls.RejoinPrefix.Length), out ulong id))
+        {
+            await PlainResponses.Error(exchange, 400, "the path does not end in a member id");
+            return;
+        }
+
+        PeerResult<ImmutableArray<Member>> result = await transport.Handler!.RejoinAsync(new Member { Id = id, PeerUrls = [.. urls] });
+        await (result.Succeeded ? exchange.WriteAsync(200, "application/json", MembersEndpoint.Json(result.Value)) : PlainResponses.Error(exchange, 412, result.Reason));
+    }
+}

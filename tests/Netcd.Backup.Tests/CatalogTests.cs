@@ -1,0 +1,108 @@
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Restoring;
+using Netcd.Backup.Stores;
+using Netcd.Offline;
+using Netcd.Storage.Disk.Memory;
+
+namespace Netcd.Backup.Tests;
+
+/// <summary>What is chosen for a restore and what expires, by the names of the files alone.</summary>
+public sealed class CatalogTests
+{
+    private static readonly DateTimeOffset Monday = new(2026, 1, 5, 0, 0, 0, TimeSpan.Zero);
+
+    private readonly FolderStore _store = new(new MemoryDisk(), "/b");
+    private readonly Retention _retention = new(TimeSpan.FromDays(7), weeks: 4);
+
+    [Fact]
+    public void The_last_week_stays_whole_and_of_older_ones_a_copy_each()
+    {
+        TimelineId stranger = Timeline(1, 0, cluster: 2);
+        AddDay(stranger, 0, 0);
+        AddDay(Timeline(2, 0), 0, 0);
+        TimelineId current = Timeline(3, 1);
+        for (int day = 1; day <= 40; day++)
+        {
+            AddDay(current, day, day * 100);
+            _retention.Apply(_store, current, Day(day));
+        }
+
+        Chain[] chains = Chain.AllIn(_store);
+        Assert.Equal([stranger, current], TimelineId.AllIn(_store));
+        Assert.Equal([0, 14, 21, 28, .. Enumerable.Range(32, 9)], chains.Select(static chain => (chain.Copy.Time - Monday).Days));
+        Assert.DoesNotContain(chains, static chain => chain.LacksSegment);
+        Assert.Equal(3300, Choose(new(Day(33.01))).Copy.Revision);
+        Assert.Equal(1400, Choose(new(Revision: 1400)).LastRevision);
+    }
+
+    [Fact]
+    public void A_clock_that_is_years_ahead_does_not_empty_the_store()
+    {
+        for (int day = 0; day < 7; day++)
+        {
+            AddDay(Timeline(1, 0), day, day * 100);
+        }
+
+        _retention.Apply(_store, Timeline(2, 1000), Day(1000));
+        Assert.Equal(5, Chain.AllIn(_store).Length);
+    }
+
+    [Fact]
+    public void A_moment_in_a_gap_is_refused_with_its_neighbours_until_another_member_has_it()
+    {
+        AddDay(Timeline(1, 0), 0, 0);
+        AddDay(Timeline(2, 2), 2, 200);
+        Assert.Contains("the nearest it has is 2026-01-06T00:00:00.000Z or 2026-01-07T00:00:00.000Z", Refusal(new(Day(1.5))));
+        Assert.Contains("does not have revision 150", Refusal(new(Revision: 150)));
+        AddDay(Timeline(2, 1, member: 2), 1, 100);
+        Assert.Equal(2UL, Choose(new(Day(1.5))).Timeline.MemberId);
+        Assert.Equal(300, Choose(new()).LastRevision);
+    }
+
+    [Fact]
+    public void A_lost_file_does_not_pass_for_the_end()
+    {
+        TimelineId timeline = Timeline(1, 0);
+        AddDay(timeline, 0, 0);
+        _store.Delete(timeline.PathOf(Choose(new()).Segments[1].Name));
+        Assert.Contains("accept the loss with --revision=25", Refusal(new()));
+        Assert.Contains("does not cover", Refusal(new(Day(0.9))));
+    }
+
+    [Fact]
+    public void Revisions_that_were_given_twice_need_a_timeline()
+    {
+        AddDay(Timeline(1, 0), 0, 50);
+        AddDay(Timeline(2, 2), 2, 1);
+        Assert.Contains("choose with --timeline", Refusal(new(Revision: 70)));
+        Assert.Contains("choose with --timeline", Refusal(new()));
+        Assert.Equal(1, Choose(new(Day(0.5))).Timeline.Number);
+    }
+
+    [Fact]
+    public void So_does_a_time_that_came_twice()
+    {
+        AddDay(Timeline(1, 0), 0, 0);
+        AddDay(Timeline(2, 0), 0, 100);
+        Assert.Contains("choose with --timeline", Refusal(new(Day(0.5))));
+        Assert.Equal(200, Choose(new()).LastRevision);
+    }
+
+    private static DateTimeOffset Day(double day) => Monday.AddDays(day);
+
+    private static TimelineId Timeline(int number, int day, ulong cluster = 1, ulong member = 1) => new(number, "abcd", cluster, member, Day(day));
+
+    private Chain Choose(RestoreTarget target) => target.ChooseFrom(Chain.AllIn(_store));
+
+    private string Refusal(RestoreTarget target) => Assert.Throws<OfflineException>(() => Choose(target)).Message;
+
+    /// <summary>A full copy, and a hundred revisions in four segments.</summary>
+    private void AddDay(TimelineId timeline, int day, long revision)
+    {
+        _store.Write(timeline.PathOf(new FullCopy(revision, revision, Day(day), 1).Name), []);
+        for (int quarter = 0; quarter < 4; quarter++, revision += 25)
+        {
+            _store.Write(timeline.PathOf(new Segment(revision, revision + 25, revision + 25, Day(day + (quarter / 4.0)), Day(day + ((quarter + 1) / 4.0))).Name), []);
+        }
+    }
+}

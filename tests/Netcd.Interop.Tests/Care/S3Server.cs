@@ -1,0 +1,43 @@
+using System.Diagnostics;
+using Netcd.Backup.Stores;
+using Netcd.Storage.Disk.Local;
+using Netcd.TestSupport;
+
+namespace Netcd.Interop.Tests.Care;
+
+/// <summary>rclone as an S3 server that checks signatures, with one bucket named <c>bucket</c>.</summary>
+internal sealed class S3Server : IDisposable
+{
+    private const string Secret = "se/cr+et";
+
+    private readonly TempFolder _folder = new();
+    private readonly string _address = $"127.0.0.1:{FreePorts.Take(1)[0]}";
+    private Process? _process;
+
+    /// <summary>The program, of release 1.65 or newer; null when there is none.</summary>
+    public static string? Program => Environment.GetEnvironmentVariable("NETCD_RCLONE");
+
+    /// <summary>What clients need.</summary>
+    public Dictionary<string, string> Variables => new() { ["AWS_ENDPOINT_URL"] = "http://" + _address, ["AWS_ACCESS_KEY_ID"] = "access-id", ["AWS_SECRET_ACCESS_KEY"] = Secret };
+
+    /// <summary>Where the objects of the bucket lie.</summary>
+    public string Bucket => _folder["bucket"];
+
+    public IBackupStore Open(string location, string secret = Secret) =>
+        BackupLocation.Open(location, name => name == "AWS_SECRET_ACCESS_KEY" ? secret : Variables.GetValueOrDefault(name), new LocalDisk(), TimeProvider.System);
+
+    public async Task StartAsync()
+    {
+        Directory.CreateDirectory(Bucket);
+        _process = Process.Start(Program!, ["serve", "s3", _folder.Path, "--addr", _address, "--auth-key", $"access-id,{Secret}", "--config", "/dev/null", "--log-file", _folder["log"]]);
+        await Soon.TrueAsync(() => Record.Exception(() => Open("s3://bucket").List("")) is null, () => File.ReadAllText(_folder["log"]));
+    }
+
+    public void Dispose()
+    {
+        _process?.Kill();
+        _process?.WaitForExit();
+        _process?.Dispose();
+        _folder.Dispose();
+    }
+}

@@ -1,0 +1,51 @@
+using Netcd.Backup.Stores;
+using Netcd.Client;
+using Netcd.Interop.Tests.Support;
+using Netcd.TestSupport;
+
+namespace Netcd.Interop.Tests.Care;
+
+public sealed class S3Tests : IDisposable
+{
+    private readonly S3Server _s3 = new();
+
+    public void Dispose() => _s3.Dispose();
+
+    [S3Fact]
+    public async Task Files_of_several_parts_and_lists_of_several_pages_are_whole()
+    {
+        string many = Directory.CreateDirectory(_s3.Bucket + "/é & co/many").FullName;
+        Enumerable.Range(0, 1100).ToList().ForEach(i => File.WriteAllText($"{many}/{i}", "x"));
+        await _s3.StartAsync();
+        IBackupStore store = _s3.Open("s3://bucket/é & co/");
+        byte[] content = new byte[(16 << 20) + 5];
+        new Random(1).NextBytes(content);
+        store.Write("t/large", content.Chunk(1_000_003).Select(static piece => (ReadOnlyMemory<byte>)piece));
+
+        Assert.True(content.AsSpan().SequenceEqual(File.ReadAllBytes(_s3.Bucket + "/é & co/t/large")));
+        byte[] end = new byte[100];
+        Assert.Equal(content[^10..], end[..store.Read("t/large", content.Length - 10, end)]);
+        Assert.Equal(["many", "t"], store.List("").Order());
+        Assert.Equal(1100, store.List("many").Distinct().Count());
+        store.Delete("t/large");
+        Assert.Throws<FileNotFoundException>(() => store.Read("t/large", 0, end));
+        Assert.Contains("create the bucket", Assert.Throws<IOException>(() => _s3.Open("s3://missing").List("")).Message);
+        Assert.Contains("check AWS_ACCESS_KEY_ID", Assert.Throws<IOException>(() => _s3.Open("s3://bucket", "wrong").List("")).Message);
+    }
+
+    [S3Fact]
+    public async Task A_member_serves_and_raises_the_alarm_while_its_bucket_is_away()
+    {
+        await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { Arguments = ["--backup-to=s3://bucket/etcd"], Environment = _s3.Variables });
+        await using var client = new EtcdClient(server.Endpoint);
+        await client.Kv.PutAsync("k", "v");
+        await Soon.Async(server.Log.LineAsync("backup is failing"));
+        await Soon.TrueAsync(() => OwnCtl.RunHere(["doctor"], null, server.Endpoint, "3").StdoutText.Contains("The backup of n0 is failing", StringComparison.Ordinal));
+
+        await _s3.StartAsync();
+        await Soon.Async(server.Log.LineAsync("saved a full backup"));
+        await client.Kv.PutAsync("k", "w");
+        await server.TerminateAsync();
+        Assert.Contains("restored up to revision 3", OwnUtl.Run("backup", "verify", _s3.Bucket + "/etcd").StdoutText);
+    }
+}
