@@ -11,4 +11,7 @@ internal enum BenchMode
 
     /// <summary>Measures how long a cluster without its leader accepts no writes.</summary>
     Failover,
+
+    /// <summary>Measures what backups, audit log and limits on clients cost and bring.</summary>
+    Care,
 }

@@ -27,6 +27,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --out FILE       writes the report there, again after each row; default: to standard output at the end
           --list           names the rows and ends
           --failover       instead of rows: how long a cluster of three accepts no writes when its leader goes (use --rounds 15 or more)
+          --care           instead of rows: netcd with and without backups, audit log and limits on clients
 
         Unary load comes from h2load (Debian package nghttp2-client), that of the v2 API from wrk. Data directories are made under $TMPDIR; the full run needs 20 GB there.
 
@@ -43,7 +44,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         {
             switch (arguments[i])
             {
-                case "--quick" or "--list" or "--failover":
+                case "--quick" or "--list" or "--failover" or "--care":
                     switches.Add(arguments[i]);
                     break;
                 case "--rows" when i + 1 < arguments.Length:
@@ -58,7 +59,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         }
 
         bool isQuick = switches.Contains("--quick");
-        BenchMode mode = switches.Contains("--list") ? BenchMode.List : switches.Contains("--failover") ? BenchMode.Failover : BenchMode.Table;
+        BenchMode mode = switches.Contains("--list") ? BenchMode.List : switches.Contains("--failover") ? BenchMode.Failover : switches.Contains("--care") ? BenchMode.Care : BenchMode.Table;
         int rounds = isQuick ? 1 : 5;
         if (values.TryGetValue("--rounds", out string? given) && (!int.TryParse(given, out rounds) || rounds < 1))
         {

@@ -10,6 +10,9 @@ try
         case BenchMode.Failover:
             await Failover.RunAsync(options, Console.Out);
             return 0;
+        case BenchMode.Care:
+            await CareCost.RunAsync(options, Console.Out);
+            return 0;
         case BenchMode.List:
             AllScenarios.Of(options.Sizes).SelectMany(static s => s.Rows).ToList().ForEach(static row => Console.WriteLine(row.Name));
             return 0;

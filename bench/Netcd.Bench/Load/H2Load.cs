@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
+using Netcd.TestSupport;
 
 namespace Netcd.Bench;
 
@@ -30,8 +31,7 @@ internal static partial class H2Load
         await File.WriteAllBytesAsync(body, Frame(request));
         try
         {
-            string[][] loads = [.. servers.Select(server => (string[])[
-                "-m", Text(streams), "-d", body, "-H", "content-type: application/grpc", "-H", "te: trailers", .. user, $"http://{server}/etcdserverpb.{method}"])];
+            string[][] loads = [.. servers.Select(server => (string[])[.. user, .. ArgumentsOf(server, method, body, streams)])];
             return await MeasureAsync(cost, requests, connections, loads);
         }
         finally
@@ -39,6 +39,17 @@ internal static partial class H2Load
             File.Delete(body);
         }
     }
+
+    /// <summary>Asks as fast as the server lets it for a time, whatever the answers are.</summary>
+    public static async Task FloodAsync(ServerUnderTest server, string method, IMessage request, int connections, int streams, TimeSpan time)
+    {
+        using var folder = new TempFolder();
+        await File.WriteAllBytesAsync(folder["body"], Frame(request));
+        await Generator.RunAsync("h2load", ["-D", Text((int)time.TotalSeconds), "-c", Text(connections), .. ArgumentsOf(server.EndPoint, method, folder["body"], streams)]);
+    }
+
+    private static string[] ArgumentsOf(IPEndPoint server, string method, string body, int streams) =>
+        ["-m", Text(streams), "-d", body, "-H", "content-type: application/grpc", "-H", "te: trailers", $"http://{server}/etcdserverpb.{method}"];
 
     private static async Task<LoadResult> MeasureAsync(ProcessCost cost, int requests, int connections, string[][] loads)
     {
