@@ -73,3 +73,11 @@ groups:
         annotations:
           summary: "etcd member {{ $labels.instance }} runs out of file descriptors"
           description: "New clients are refused at the limit. Raise LimitNOFILE, or look for clients that do not close connections."
+
+      - alert: EtcdBackupFailing
+        expr: netcd_backup_failing{job="etcd"} == 1 or netcd_backup_lag_seconds{job="etcd"} > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The continuous backup of etcd member {{ $labels.instance }} fails or is far behind"
+          description: "The member's log says why. It catches up by itself when the store works again."
