@@ -56,6 +56,7 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
     /// <exception cref="IOException">Reading or writing failed. Nothing was changed.</exception>
     public void RunFrom(Func<string, string> writeDatabase)
     {
+        // Mistakes in the settings show before the long work.
         _ = FormCluster();
         CheckTargets();
         bool isNew = !disk.DirectoryExists(DataDirectory);

@@ -50,6 +50,7 @@ internal sealed partial class OutputNormaliser
         text = StatusRow().Replace(text, "$1 <INDEX> | <INDEX> |");
         text = PanicTrace().Replace(text, "$1<TRACE>");
         text = SnapshotHash().Replace(text, "$1<HASH>$2");
+        text = ClientLogLines().Replace(text, static lines => string.Concat(lines.Groups[1].Captures.Select(static line => line.Value).Order(StringComparer.Ordinal)));
         return TableRule().Replace(TablePadding().Replace(text, " "), "$1");
     }
 
@@ -91,6 +92,10 @@ internal sealed partial class OutputNormaliser
 
     [GeneratedRegex("\"(ts|took)\":[0-9]+\\.[0-9e-]+")]
     private static partial Regex ClientLogSeconds();
+
+    // Go's client logs from several goroutines, in any order.
+    [GeneratedRegex("""(?m)(^\{"level":.*\n){2,}""")]
+    private static partial Regex ClientLogLines();
 
     [GeneratedRegex("client-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")]
     private static partial Regex ClientLogUuid();

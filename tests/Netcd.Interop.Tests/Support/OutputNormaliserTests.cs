@@ -28,6 +28,10 @@ public sealed class OutputNormaliserTests
     }
 
     [Fact]
+    public void The_order_of_a_clients_log_lines_does_not_count() =>
+        Assert.Equal("b\n{\"level\":1}\n{\"level\":2}\na\n", new OutputNormaliser().Normalise("b\n{\"level\":2}\n{\"level\":1}\na\n"));
+
+    [Fact]
     public void Known_texts_and_ids_get_their_own_names()
     {
         var normaliser = new OutputNormaliser();
