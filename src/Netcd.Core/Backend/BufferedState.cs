@@ -1,5 +1,5 @@
-using Netcd.Storage.Bolt;
 using Netcd.Primitives;
+using Netcd.Storage.Bolt;
 
 namespace Netcd.Core.Backend;
 

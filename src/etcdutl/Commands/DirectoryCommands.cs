@@ -5,8 +5,8 @@ using Netcd.CommandLine.Offline;
 using Netcd.Core.Membership;
 using Netcd.Etcdutl.Answers;
 using Netcd.Offline;
-using Netcd.Storage.Disk.Local;
 using Netcd.Primitives.GoText;
+using Netcd.Storage.Disk.Local;
 using Shared = Netcd.CommandLine.Offline.DirectoryCommands;
 
 namespace Netcd.Etcdutl.Commands;

@@ -3,10 +3,10 @@ using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Primitives;
 using Netcd.Simulation.Clients;
-using Netcd.Storage.Disk.Memory;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Verification;
 using Netcd.Simulation.World;
+using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Simulation.Cluster;
 

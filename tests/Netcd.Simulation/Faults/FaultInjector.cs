@@ -1,7 +1,7 @@
 using Netcd.Simulation.Cluster;
-using Netcd.Storage.Disk.Memory;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.World;
+using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Simulation.Faults;
 
@@ -169,7 +169,8 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
                     HeartbeatInterval = cluster.Settings.HeartbeatInterval,
                     ElectionTimeout = cluster.Settings.ElectionTimeout,
                     Releases = cluster.Settings.Releases,
-                }) with { Release = machine.Options.Release };
+                }) with
+                { Release = machine.Options.Release };
                 break;
             case FaultKind.BitRot:
                 machine.Kill(losePower: false);
