@@ -12,7 +12,7 @@ internal static class CareCost
 
     private static readonly PutRequest Put = new() { Key = Filler.Key(0), Value = Filler.Value(256) };
     private static readonly RangeRequest Scan = new() { Key = Filler.Key(0), RangeEnd = Filler.Key(Keys) };
-    private static readonly string[] Limits = ["--max-connection-rate=1000", "--max-concurrent-scans=1", "--max-inflight-bytes=268435456"];
+    private static readonly string[] Limits = ["--max-concurrent-scans=1", "--max-inflight-bytes=268435456"];
 
     /// <summary>Measures all settings in turn and prints Markdown tables of medians.</summary>
     public static async Task RunAsync(BenchOptions options, TextWriter output)
@@ -29,7 +29,10 @@ internal static class CareCost
             puts.Add(("limits that are not reached", await PutsAsync(options, "--max-connection-rate=1000000", "--max-inflight-bytes=268435456")));
             modest.Add(("alone", await ModestAsync(options, greedy: 0, Limits)));
             modest.Add(("ten greedy clients, no limits", await ModestAsync(options, greedy: 10, [])));
-            modest.Add(("ten greedy clients, limits", await ModestAsync(options, greedy: 10, Limits)));
+            foreach (int rate in (int[])[1000, 300])
+            {
+                modest.Add(($"ten greedy clients, {rate} a second for each connection", await ModestAsync(options, greedy: 10, [.. Limits, $"--max-connection-rate={rate}"])));
+            }
         }
 
         Print(output, "puts of 1,000 clients with | per second | CPU µs", puts, static load => load.PerSecond, static load => load.CpuMicroseconds);
