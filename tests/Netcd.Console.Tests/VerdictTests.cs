@@ -83,6 +83,14 @@ public sealed class VerdictTests
         Assert.DoesNotContain(Overview.Of(Sample([member]), 0).Risks, static risk => risk.Title.Contains("backup", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Settings_that_will_stop_the_cluster_are_named()
+    {
+        MemberSample[] members = [.. Enumerable.Range(0, 3).Select(static i => Member(i, true) with { Figures = new MemberFigures { At = Now, Quota = 1L << (30 + i), Compacted = 0 } })];
+        Array.ForEach(members, static member => member.Status!.Header.Revision = 2_000_000);
+        Assert.Equal(["The members have different quotas", "The history was never compacted"], Overview.Of(Sample(members), 0).Risks.Select(static risk => risk.Title));
+    }
+
     private static ClusterSample Sample(params MemberSample[] members) => new(Now, [.. members.OrderBy(static member => member.Name, StringComparer.Ordinal)]);
 
     private static MemberSample Member(int number, bool answers, ulong leader = 1)

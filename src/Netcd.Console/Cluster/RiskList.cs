@@ -26,7 +26,7 @@ internal static class RiskList
             .Concat(Clocks(sample))
             .Concat(Backups(sample))
             .Concat(sample.Members.SelectMany(Records))
-            .Concat(History(sample))
+            .Concat(Settings(sample))
             .Concat(Redundancy(sample))
             .Concat(Versions(sample))
             .OrderBy(static risk => Severity.Rank(risk.Severity)),
@@ -204,8 +204,16 @@ internal static class RiskList
         }
     }
 
-    private static IEnumerable<RiskAnswer> History(ClusterSample sample)
+    private static IEnumerable<RiskAnswer> Settings(ClusterSample sample)
     {
+        if (sample.Members.Where(static member => member.Quota is not null).OrderBy(static member => member.Quota).ToArray() is [var least, .., var most] && least.Quota != most.Quota)
+        {
+            yield return new(
+                Severity.Warning,
+                "The members have different quotas",
+                $"{least.Name} stops all writes at {Amounts.OfBytes(least.Quota!.Value)}, though {most.Name} allows {Amounts.OfBytes(most.Quota!.Value)}. Give all the same --quota-backend-bytes.");
+        }
+
         if (sample.Members.Max(static member => member.Figures?.Compacted) <= 0 && sample.Revision > LongHistory)
         {
             yield return new(

@@ -20,7 +20,8 @@ internal static class DoctorCommand
         Summary = "Says what is wrong with the cluster, or soon will be, and what mends it",
         Description =
             """
-            Looks at all members twice within five seconds: who answers, quota and disk space, slow disks and networks, certificates, clocks, backups, releases.
+            Looks at all members twice within five seconds: who answers, quota and disk space, slow disks and networks, certificates, clocks, backups, releases,
+            settings, and Kubernetes' events and secrets.
             Works with etcd 3.4 to 3.7; netcd's members tell more. Ends with 1 unless all members answer and nothing is critical, so that a script can ask:
 
               etcdctl doctor || notify-somebody
@@ -62,6 +63,11 @@ internal static class DoctorCommand
 
         context.ShowProgress("");
         OverviewAnswer found = Overview.Of(sample, sampler.History.Growth);
+        if (found.State != "down")
+        {
+            found = found with { Risks = [.. found.Risks.Concat(await KubernetesHabits.FindAsync(client.Kv)).OrderBy(static risk => Severity.Rank(risk.Severity))] };
+        }
+
         session.Print(new JsonAnswer<OverviewAnswer>(found, Write));
         return found.State == "healthy" && found.Risks.All(static risk => risk.Severity != Severity.Critical) ? ExitCode.Success : ExitCode.Error;
     }

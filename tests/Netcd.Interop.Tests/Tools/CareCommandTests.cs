@@ -1,3 +1,5 @@
+using Netcd.Client;
+using Netcd.Client.Kv;
 using Netcd.Interop.Tests.Cluster;
 using Netcd.Interop.Tests.Support;
 
@@ -52,6 +54,25 @@ public sealed class CareCommandTests
             Assert.Equal(1, ill.ExitCode);
             Assert.StartsWith($"2 of 3 members answer: no more may fail.\nStart {lost.Name} again.", ill.StdoutText, StringComparison.Ordinal);
         });
+    }
+
+    [NetcdFact]
+    public async Task The_doctor_finds_floods_of_events_and_plain_secrets_of_Kubernetes()
+    {
+        await using EtcdProcess server = await EtcdProcess.StartAsync(RealEtcd.V35.Etcd);
+        await using var client = new EtcdClient(server.Endpoint);
+        await client.Kv.PutAsync("/registry/secrets/default/a", "k8s:enc:aescbc:v1:");
+        Assert.DoesNotContain("Kubernetes", Run(server, "doctor").StdoutText);
+
+        await client.Kv.PutAsync("/registry/secrets/default/a", "k8s\0plain");
+        foreach (int[] events in Enumerable.Range(0, 10_000).Chunk(125))
+        {
+            await client.Kv.Txn().Then([.. events.Select(static i => Operation.Put($"/registry/events/default/{i}", ""))]).CommitAsync();
+        }
+
+        string findings = Run(server, "doctor").StdoutText;
+        Assert.Contains("10000 of 10001 are below /registry/events/", findings);
+        Assert.Contains("Kubernetes stores secrets unencrypted", findings);
     }
 
     private static string Lines(CommandResult result) => string.Concat(result.StdoutText.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal).Select(static line => line + "\n"));
