@@ -14,4 +14,7 @@ internal enum BenchMode
 
     /// <summary>Measures what backups, audit log and limits on clients cost and bring.</summary>
     Care,
+
+    /// <summary>Measures netcd beside Redis, with much data and with crowds.</summary>
+    Limits,
 }

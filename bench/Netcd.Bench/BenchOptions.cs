@@ -28,6 +28,9 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --list           names the rows and ends
           --failover       instead of rows: how long a cluster of three accepts no writes when its leader goes (use --rounds 15 or more)
           --care           instead of rows: netcd with and without backups, audit log and limits on clients
+          --limits         instead of rows: netcd at its limits; --rows chooses among redis, crowds, growth, restart, join and maintenance
+          --keys N         keys of --limits; default 10000000, which needs 45 GB
+          --value-bytes N  size of their values; default 1024
 
         Unary load comes from h2load (Debian package nghttp2-client), that of the v2 API from wrk. Data directories are made under $TMPDIR; the full run needs 20 GB there.
 
@@ -44,13 +47,13 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         {
             switch (arguments[i])
             {
-                case "--quick" or "--list" or "--failover" or "--care":
+                case "--quick" or "--list" or "--failover" or "--care" or "--limits":
                     switches.Add(arguments[i]);
                     break;
                 case "--rows" when i + 1 < arguments.Length:
                     rows.Add(arguments[++i]);
                     break;
-                case "--real" or "--real-v2" or "--netcd" or "--rounds" or "--out" when i + 1 < arguments.Length:
+                case "--real" or "--real-v2" or "--netcd" or "--rounds" or "--out" or "--keys" or "--value-bytes" when i + 1 < arguments.Length:
                     values[arguments[i]] = arguments[++i];
                     break;
                 default:
@@ -59,14 +62,10 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         }
 
         bool isQuick = switches.Contains("--quick");
-        BenchMode mode = switches.Contains("--list") ? BenchMode.List : switches.Contains("--failover") ? BenchMode.Failover : switches.Contains("--care") ? BenchMode.Care : BenchMode.Table;
-        int rounds = isQuick ? 1 : 5;
-        if (values.TryGetValue("--rounds", out string? given) && (!int.TryParse(given, out rounds) || rounds < 1))
-        {
-            throw new ArgumentException($"--rounds {given}: not a number of rounds");
-        }
-
-        var options = new BenchOptions("", "", "", rounds, isQuick ? Sizes.Quick : Sizes.Full, rows, values.GetValueOrDefault("--out"), mode);
+        BenchMode mode = Enum.GetValues<BenchMode>().FirstOrDefault(mode => switches.Contains($"--{mode}".ToLowerInvariant()));
+        Sizes sizes = isQuick ? Sizes.Quick : Sizes.Full;
+        sizes = sizes with { LargeKeys = Number("--keys", sizes.LargeKeys), LargeValueBytes = Number("--value-bytes", sizes.LargeValueBytes) };
+        var options = new BenchOptions("", "", "", Number("--rounds", isQuick ? 1 : 5), sizes, rows, values.GetValueOrDefault("--out"), mode);
         if (mode == BenchMode.List)
         {
             return options;
@@ -80,12 +79,16 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
             }
         }
 
-        return options with
+        options = options with { Netcd = Program("--netcd", static () => Path.Combine(RepositoryPaths.Root, "artifacts", "netcd", "etcd")) };
+        return mode is BenchMode.Limits or BenchMode.Care ? options : options with
         {
             Real = Program("--real", static () => Fetched(static () => RealEtcd.V35)),
             RealV2 = Program("--real-v2", static () => Fetched(static () => RealEtcd.V34)),
-            Netcd = Program("--netcd", static () => Path.Combine(RepositoryPaths.Root, "artifacts", "netcd", "etcd")),
         };
+
+        int Number(string flag, int fallback) => !values.TryGetValue(flag, out string? given) ? fallback
+            : int.TryParse(given, out int number) && number > 0 ? number
+            : throw new ArgumentException($"{flag} {given}: not a positive number");
 
         string Program(string flag, Func<string> fallback)
         {

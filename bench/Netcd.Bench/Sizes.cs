@@ -22,6 +22,10 @@ internal sealed record Sizes
         MostKeys = null,
         GrowthPuts = 5_000,
         Revisions = 50_000,
+        Nodes = 500,
+        Renewals = 6,
+        Crowd = 20_000,
+        LargeKeys = 200_000,
         Settling = TimeSpan.FromSeconds(1),
     };
 
@@ -63,6 +67,21 @@ internal sealed record Sizes
 
     /// <summary>Revisions to compact.</summary>
     public int Revisions { get; private init; } = 1_000_000;
+
+    /// <summary>Nodes of the Kubernetes cluster.</summary>
+    public int Nodes { get; private init; } = 5_000;
+
+    /// <summary>Renewals of each node, two a second.</summary>
+    public int Renewals { get; private init; } = 30;
+
+    /// <summary>Watchers, and leases, at the limits.</summary>
+    public int Crowd { get; private init; } = 1_000_000;
+
+    /// <summary>Keys at the limits.</summary>
+    public int LargeKeys { get; init; } = 10_000_000;
+
+    /// <summary>Size of their values.</summary>
+    public int LargeValueBytes { get; init; } = 1024;
 
     /// <summary>Pause before memory is read.</summary>
     public TimeSpan Settling { get; private init; } = TimeSpan.FromSeconds(5);

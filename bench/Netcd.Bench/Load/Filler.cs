@@ -18,13 +18,19 @@ internal static class Filler
     public static Task FillAsync(ServerUnderTest server, int from, int to, int valueSize, int distinct = int.MaxValue)
     {
         ByteString value = Value(valueSize);
+        return FillAsync(server, from, to, number => new PutRequest { Key = Key(number % distinct), Value = value });
+    }
+
+    /// <summary>The same with any puts; several threads ask for them.</summary>
+    public static Task FillAsync(ServerUnderTest server, int from, int to, Func<int, PutRequest> put)
+    {
         return ClosedLoop.RunAsync(server, "KV/Txn", Clients / 2, Clients, (to - from + Batch - 1) / Batch, number =>
         {
             var txn = new TxnRequest();
             int first = from + (number * Batch);
             for (int i = first; i < Math.Min(first + Batch, to); i++)
             {
-                txn.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = Key(i % distinct), Value = value } });
+                txn.Success.Add(new RequestOp { RequestPut = put(i) });
             }
 
             return txn.ToByteArray();

@@ -48,6 +48,14 @@ internal static partial class H2Load
         await Generator.RunAsync("h2load", ["-D", Text((int)time.TotalSeconds), "-c", Text(connections), .. ArgumentsOf(server.EndPoint, method, folder["body"], streams)]);
     }
 
+    /// <summary>Makes one call and throws its answer away, however large it is.</summary>
+    public static async Task CallAsync(ServerUnderTest server, string method, IMessage request)
+    {
+        using var folder = new TempFolder();
+        await File.WriteAllBytesAsync(folder["body"], Frame(request));
+        await LoadAsync(null, 1, 1, ArgumentsOf(server.EndPoint, method, folder["body"], 1));
+    }
+
     private static string[] ArgumentsOf(IPEndPoint server, string method, string body, int streams) =>
         ["-m", Text(streams), "-d", body, "-H", "content-type: application/grpc", "-H", "te: trailers", $"http://{server}/etcdserverpb.{method}"];
 

@@ -16,6 +16,9 @@ internal sealed record LoadResult(long Operations, double Seconds, TimeSpan Cpu,
     /// <summary>CPU of the servers per operation.</summary>
     public double CpuMicroseconds => Cpu.TotalMicroseconds / Operations;
 
+    /// <summary>Latencies alone, in any order.</summary>
+    public static LoadResult Of(IReadOnlyCollection<double> latencies) => new(latencies.Count, 0, TimeSpan.Zero, [.. latencies.Order()]);
+
     /// <summary>Two loads, one after the other, as one.</summary>
     public static LoadResult operator +(LoadResult first, LoadResult second) =>
         new(first.Operations + second.Operations, first.Seconds + second.Seconds, first.Cpu + second.Cpu, [.. first.Latencies.Concat(second.Latencies).Order()]);

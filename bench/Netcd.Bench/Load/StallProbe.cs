@@ -15,8 +15,8 @@ internal sealed class StallProbe : IDisposable
     private readonly RpcChannel _reader;
     private readonly RpcChannel _writer;
     private readonly CancellationTokenSource _end = new();
-    private Task<double> _read = Task.FromResult(0.0);
-    private Task<double> _write = Task.FromResult(0.0);
+    private Task<LoadResult> _read = Task.FromResult(LoadResult.None);
+    private Task<LoadResult> _write = Task.FromResult(LoadResult.None);
     private long _from;
 
     private StallProbe(ServerUnderTest server)
@@ -36,8 +36,8 @@ internal sealed class StallProbe : IDisposable
         return probe;
     }
 
-    /// <summary>Stops and returns the longest wait of a linearizable read and of a put in milliseconds.</summary>
-    public async Task<(double Read, double Write)> StopAsync()
+    /// <summary>Stops and returns the waits of linearizable reads and of puts.</summary>
+    public async Task<(LoadResult Read, LoadResult Write)> StopAsync()
     {
         await _end.CancelAsync();
         return (await _read, await _write);
@@ -51,18 +51,22 @@ internal sealed class StallProbe : IDisposable
         _end.Dispose();
     }
 
-    private async Task<double> AskAsync(RpcChannel channel, string method, IMessage request)
+    private async Task<LoadResult> AskAsync(RpcChannel channel, string method, IMessage request)
     {
         byte[] body = request.ToByteArray();
-        double longest = 0;
-        while (!_end.IsCancellationRequested)
+        var waits = new List<double>();
+        while (!_end.IsCancellationRequested || waits.Count == 0)
         {
             long sent = Stopwatch.GetTimestamp();
             await channel.UnaryAsync($"/etcdserverpb.{method}", body);
-            longest = Stopwatch.GetTimestamp() >= Volatile.Read(ref _from) ? Math.Max(longest, Stopwatch.GetElapsedTime(sent).TotalMilliseconds) : longest;
+            if (Stopwatch.GetTimestamp() >= Volatile.Read(ref _from))
+            {
+                waits.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
+            }
+
             await Task.Delay(BetweenRequests);
         }
 
-        return longest;
+        return LoadResult.Of(waits);
     }
 }

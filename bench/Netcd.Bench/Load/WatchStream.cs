@@ -20,13 +20,12 @@ internal sealed class WatchStream
     }
 
     /// <summary>Creates watchers and waits until the server has confirmed them.</summary>
-    public Task CreateAsync(ByteString key, int watchers)
+    public Task CreateAsync(Func<int, WatchCreateRequest> create, int watchers)
     {
         Task created = ReceiveAsync(watchers, null);
-        byte[] request = new WatchRequest { CreateRequest = new WatchCreateRequest { Key = key } }.ToByteArray();
         for (int w = 0; w < watchers; w++)
         {
-            _stream.Send(request);
+            _stream.Send(new WatchRequest { CreateRequest = create(w) }.ToByteArray());
         }
 
         return created;

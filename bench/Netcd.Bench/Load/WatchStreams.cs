@@ -1,8 +1,9 @@
 using Google.Protobuf;
+using Netcd.Protocol.Rpc;
 
 namespace Netcd.Bench;
 
-/// <summary>Watch streams with many watchers of one key.</summary>
+/// <summary>Watch streams with many watchers.</summary>
 internal sealed class WatchStreams : IDisposable
 {
     private readonly BulkConnection[] _connections;
@@ -21,15 +22,22 @@ internal sealed class WatchStreams : IDisposable
     /// <summary>Watchers of all streams.</summary>
     public int Watchers => _streams.Length * WatchersPerStream;
 
-    /// <summary>Opens streams and creates their watchers.</summary>
-    public static async Task<WatchStreams> OpenAsync(ServerUnderTest server, ByteString key, int connections, int streams, int watchers)
+    /// <summary>A stream by its number.</summary>
+    public WatchStream this[int stream] => _streams[stream];
+
+    /// <summary>Opens streams whose watchers all watch one key.</summary>
+    public static Task<WatchStreams> OpenAsync(ServerUnderTest server, ByteString key, int connections, int streams, int watchers) =>
+        OpenAsync(server, _ => new WatchCreateRequest { Key = key }, connections, streams, watchers);
+
+    /// <summary>Opens streams and creates their watchers, which are numbered through all streams.</summary>
+    public static async Task<WatchStreams> OpenAsync(ServerUnderTest server, Func<int, WatchCreateRequest> create, int connections, int streams, int watchers)
     {
         BulkConnection[] opened = [.. Enumerable.Range(0, connections).Select(_ => new BulkConnection(server.EndPoint))];
         WatchStream[] all = [.. Enumerable.Range(0, streams).Select(s => new WatchStream(opened[s % connections]))];
         Array.ForEach(opened, static connection => connection.Start());
-        foreach (WatchStream stream in all)
+        foreach ((int number, WatchStream stream) in all.Index())
         {
-            await stream.CreateAsync(key, watchers);
+            await stream.CreateAsync(watcher => create((number * watchers) + watcher), watchers);
         }
 
         return new WatchStreams(opened, all, watchers);

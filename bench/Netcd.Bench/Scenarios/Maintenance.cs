@@ -19,11 +19,11 @@ internal static class Maintenance
         long started = Stopwatch.GetTimestamp();
         await operateAsync(channel);
         TimeSpan time = Stopwatch.GetElapsedTime(started);
-        (double read, double write) = await probe.StopAsync();
+        (LoadResult read, LoadResult write) = await probe.StopAsync();
         trial.Record(row, Metric.Time, time.TotalMilliseconds);
         trial.Record(row, Metric.CpuTime, (server.Cost.Cpu - cpu).TotalMilliseconds);
-        trial.Record(row, Metric.ReadStall, read);
-        trial.Record(row, Metric.WriteStall, write);
+        trial.Record(row, Metric.ReadStall, read.Percentile(1));
+        trial.Record(row, Metric.WriteStall, write.Percentile(1));
         trial.Record(row, Metric.Resident, server.Cost.ResidentMegabytes);
     }
 }

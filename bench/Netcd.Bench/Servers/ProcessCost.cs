@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 
 namespace Netcd.Bench;
 
@@ -11,6 +12,11 @@ internal sealed class ProcessCost(params IReadOnlyList<int> processes)
 
     /// <summary>Resident memory in megabytes, pages of mapped files included.</summary>
     public double ResidentMegabytes => Sum(static p => p.WorkingSet64) / 1e6;
+
+    /// <summary>Resident memory in megabytes without pages of files, which the kernel takes back when it needs them.</summary>
+    public double OwnMegabytes => Sum(static p => 1024 * double.Parse(
+        File.ReadLines($"/proc/{p.Id}/status").First(static line => line.StartsWith("RssAnon:", StringComparison.Ordinal))["RssAnon:".Length..^"kB".Length],
+        CultureInfo.InvariantCulture)) / 1e6;
 
     private double Sum(Func<Process, double> figure)
     {

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Net;
 using Netcd.Processes;
+using Netcd.Protocol.Rpc;
+using Netcd.Rpc.Client;
 using Netcd.TestSupport;
 
 namespace Netcd.Bench;
@@ -8,16 +10,17 @@ namespace Netcd.Bench;
 /// <summary>A server process on free ports with an empty data directory.</summary>
 internal sealed class ServerUnderTest : IAsyncDisposable
 {
-    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(15);
 
     private readonly string _program;
     private readonly string[] _flags;
     private readonly TempFolder _folder = new();
-    private readonly int[] _ports = FreePorts.Take(2);
+    private readonly int[] _ports;
     private Process? _process;
 
-    private ServerUnderTest(string program, string[] flags)
+    private ServerUnderTest(string program, int[] ports, string[] flags)
     {
+        _ports = ports;
         _program = program;
         _flags = flags;
     }
@@ -31,10 +34,61 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>What the process has used since its last start.</summary>
     public ProcessCost Cost => new(_process!.Id);
 
+    /// <summary>Path of the database file.</summary>
+    public string Database => _folder["data/member/snap/db"];
+
     /// <summary>Starts a server and waits until it is healthy.</summary>
-    public static async Task<ServerUnderTest> StartAsync(string program, params string[] flags)
+    public static Task<ServerUnderTest> StartAsync(string program, params string[] flags) => StartAsync(new ServerUnderTest(program, FreePorts.Take(2), flags));
+
+    /// <summary>Starts a learner beside this server and waits until it has caught up.</summary>
+    public async Task<ServerUnderTest> AddLearnerAsync()
     {
-        var server = new ServerUnderTest(program, flags);
+        int[] ports = FreePorts.Take(2);
+        string peer = $"http://127.0.0.1:{ports[1]}";
+        using var channel = new RpcChannel(EndPoint);
+        await channel.UnaryAsync("/etcdserverpb.Cluster/MemberAdd", new MemberAddRequest { PeerURLs = { peer }, IsLearner = true }, MemberAddResponse.Parser);
+        string[] flags = [.. _flags, "--name", "learner", "--initial-cluster-state", "existing", "--initial-cluster", $"bench=http://127.0.0.1:{_ports[1]},learner={peer}"];
+        return await StartAsync(new ServerUnderTest(_program, ports, flags));
+    }
+
+    /// <summary>Makes this server the whole cluster again.</summary>
+    public async Task RemoveLearnersAsync()
+    {
+        using var channel = new RpcChannel(EndPoint);
+        MemberListResponse list = await channel.UnaryAsync("/etcdserverpb.Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser);
+        foreach (Member learner in list.Members.Where(static member => member.IsLearner))
+        {
+            await channel.UnaryAsync("/etcdserverpb.Cluster/MemberRemove", new MemberRemoveRequest { ID = learner.ID }, MemberRemoveResponse.Parser);
+        }
+    }
+
+    /// <summary>Kills the process, if it runs.</summary>
+    public async Task KillAsync()
+    {
+        AppDomain.CurrentDomain.ProcessExit -= KillAtExit;
+        if (Interlocked.Exchange(ref _process, null) is { } process)
+        {
+            process.Kill();
+            await process.WaitForExitAsync();
+            process.Dispose();
+        }
+    }
+
+    /// <summary>Kills the process and starts it on the same directory.</summary>
+    public async Task RestartAsync()
+    {
+        await KillAsync();
+        await LaunchAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
+        _folder.Dispose();
+    }
+
+    private static async Task<ServerUnderTest> StartAsync(ServerUnderTest server)
+    {
         try
         {
             await server.LaunchAsync();
@@ -45,19 +99,6 @@ internal sealed class ServerUnderTest : IAsyncDisposable
             await server.DisposeAsync();
             throw;
         }
-    }
-
-    /// <summary>Kills the process and starts it on the same directory.</summary>
-    public async Task RestartAsync()
-    {
-        await EndAsync();
-        await LaunchAsync();
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await EndAsync();
-        _folder.Dispose();
     }
 
     private async Task LaunchAsync()
@@ -87,7 +128,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
                 throw new TimeoutException($"{_program} was not healthy within {StartLimit}");
             }
 
-            await Task.Delay(2);
+            await Task.Delay(Stopwatch.GetElapsedTime(started).TotalSeconds < 0.5 ? 2 : 25);
         }
 
         StartTime = Stopwatch.GetElapsedTime(started);
@@ -107,15 +148,4 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     }
 
     private void KillAtExit(object? sender, EventArgs e) => _process?.Kill();
-
-    private async Task EndAsync()
-    {
-        AppDomain.CurrentDomain.ProcessExit -= KillAtExit;
-        if (Interlocked.Exchange(ref _process, null) is { } process)
-        {
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
-        }
-    }
 }

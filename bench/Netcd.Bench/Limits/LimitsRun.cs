@@ -1,0 +1,56 @@
+namespace Netcd.Bench.Limits;
+
+/// <summary>netcd at its limits: beside Redis, with much data, under maintenance, with crowds of watchers and leases.</summary>
+internal static class LimitsRun
+{
+    private static readonly string[] Parts = ["redis", "crowds", "growth", "restart", "join", "maintenance"];
+
+    /// <summary>Measures the parts that are asked for and prints each line of a Markdown table when it is known.</summary>
+    /// <exception cref="ArgumentException">No part has such a name.</exception>
+    public static async Task RunAsync(BenchOptions options, TextWriter output)
+    {
+        if (!Parts.Any(options.Selects))
+        {
+            throw new ArgumentException($"--rows: the parts of --limits are {string.Join(", ", Parts)}");
+        }
+
+        var table = new LimitsTable(output);
+        if (options.Selects("redis"))
+        {
+            await RedisComparison.RunAsync(options, table);
+        }
+
+        if (options.Selects("crowds"))
+        {
+            await Crowds.WatchAsync(options, table);
+            await Crowds.LeaseAsync(options, table);
+        }
+
+        if (Parts[2..].Any(options.Selects))
+        {
+            await RunLargeAsync(options, table);
+        }
+    }
+
+    private static async Task RunLargeAsync(BenchOptions options, LimitsTable table)
+    {
+        await using ServerUnderTest server = await ServerUnderTest.StartAsync(options.Netcd, LargeStore.Quota);
+        var store = new LargeStore(server, options.Sizes, table);
+        var upkeep = new Upkeep(server, options, table);
+        await store.GrowAsync();
+        if (options.Selects("restart"))
+        {
+            await store.RestartAsync();
+        }
+
+        if (options.Selects("join"))
+        {
+            await upkeep.JoinAsync();
+        }
+
+        if (options.Selects("maintenance"))
+        {
+            await upkeep.AllAtOnceAsync();
+        }
+    }
+}
