@@ -248,7 +248,7 @@ public sealed class RpcServer : IAsyncDisposable
         });
         if (protocol == WireProtocol.Tls)
         {
-            listen.Use(next => new TlsMiddleware(next, listener, this).OnConnectionAsync);
+            listen.Use(next => new TlsMiddleware(next).OnConnectionAsync);
         }
 
         listen.Use(next => connection =>

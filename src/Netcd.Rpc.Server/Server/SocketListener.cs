@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading.Channels;
@@ -16,7 +17,7 @@ namespace Netcd.Rpc.Server;
 
 /// <summary>
 /// A listening socket whose connections may speak HTTP/1.1, HTTP/2 or TLS: the first bytes decide, and stay unread. One accept
-/// loop, one short task per connection until it is decided. HTTP/2 is served from the socket, and HTTP/1.1 while its requests are simple; the
+/// loop, one short task per connection until it is decided. HTTP/2 is served from the socket, with or without TLS, and plain HTTP/1.1 while its requests are simple; the
 /// rest goes to Kestrel.
 /// </summary>
 internal sealed class SocketListener(RpcListener listener, RpcServer server) : IAsyncDisposable
@@ -30,6 +31,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
     private readonly CancellationTokenSource _stop = new();
     private readonly SocketConnectionContextFactory _kestrelSockets = new(new SocketConnectionFactoryOptions(), NullLogger.Instance);
     private readonly RpcServerOptions _options = server.Options;
+    private readonly TlsHandshake _handshake = new(listener, server.Options);
     private Socket? _socket;
     private Task _accepting = Task.CompletedTask;
     private volatile bool _isStopping;
@@ -231,11 +233,15 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             {
                 var connection = new FastHttp1Connection(socket, Application, _options, server.Date);
                 await server.Connections.RunAsync(connection);
-                isPassed = connection.Rest is { } rest && await PassAsync(socket, protocol, rest);
+                isPassed = connection.Rest is { } rest && await PassAsync(_kestrelSockets.Create(socket), protocol, rest);
+            }
+            else if (protocol == WireProtocol.Tls)
+            {
+                isPassed = await ServeTlsAsync(socket);
             }
             else if (seen > 0)
             {
-                isPassed = await PassAsync(socket, protocol, default);
+                isPassed = await PassAsync(_kestrelSockets.Create(socket), protocol, default);
             }
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ObjectDisposedException or ChannelClosedException)
@@ -248,6 +254,40 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             {
                 socket.Dispose();
                 server.Limiter.Leave();
+            }
+        }
+    }
+
+    /// <returns>Whether the connection is Kestrel's now.</returns>
+    private async Task<bool> ServeTlsAsync(Socket socket)
+    {
+        var transport = new TlsTransport(new NetworkStream(socket, ownsSocket: false));
+        var ssl = new SslStream(transport);
+        bool isPassed = false;
+        try
+        {
+            if (!await _handshake.RunAsync(socket, ssl, _stop.Token))
+            {
+                return false;
+            }
+
+            if (ssl.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2)
+            {
+                transport.ContinueOn(new NetworkStream(socket, ownsSocket: true));
+                await server.Connections.RunAsync(NewHttp2Connection(ssl, socket.RemoteEndPoint, ssl.RemoteCertificate as X509Certificate2, isTls: true));
+                return false;
+            }
+
+            ConnectionContext connection = _kestrelSockets.Create(socket);
+            transport.ContinueOn(new DuplexPipeStream(connection.Transport));
+            connection.Features.Set(ssl);
+            return isPassed = await PassAsync(connection, WireProtocol.Tls, default);
+        }
+        finally
+        {
+            if (!isPassed)
+            {
+                await ssl.DisposeAsync();
             }
         }
     }
@@ -271,13 +311,12 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
         server.Connections.RunAsync(NewHttp2Connection(transport, remote, null, isTls: false));
 
     /// <summary>Gives a connection to Kestrel; while its first bytes do not tell the protocol, waits for more.</summary>
-    /// <param name="socket">The connection.</param>
+    /// <param name="connection">The connection.</param>
     /// <param name="protocol">Its protocol if that is known.</param>
     /// <param name="read">What was read from the socket and is still to be served.</param>
     /// <returns>Whether the connection is Kestrel's now.</returns>
-    private async Task<bool> PassAsync(Socket socket, WireProtocol? protocol, ReadOnlyMemory<byte> read)
+    private async Task<bool> PassAsync(ConnectionContext connection, WireProtocol? protocol, ReadOnlyMemory<byte> read)
     {
-        ConnectionContext connection = _kestrelSockets.Create(socket);
         if (!read.IsEmpty)
         {
             IDuplexPipe pipes = connection.Transport;

@@ -1,0 +1,62 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Rpc.Server;
+
+/// <summary>The TLS handshakes of one listener. Thread-safe.</summary>
+internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions options)
+{
+    private static readonly List<SslApplicationProtocol> DefaultProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
+    private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>Authenticates a connection, on the thread pool.</summary>
+    /// <returns>False when it is refused, which goes to the log.</returns>
+    public async Task<bool> RunAsync(Socket socket, SslStream ssl, CancellationToken stop)
+    {
+        await Task.Yield();
+        EndPoint? remote = socket.RemoteEndPoint;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(options.HandshakeTimeout);
+        if (await RefuseAsync(ssl, remote, limit.Token) is not { } reason)
+        {
+            return true;
+        }
+
+        stop.ThrowIfCancellationRequested();
+        options.Log.Warn($"rejected connection on {listener.Purpose} endpoint", [("remote-addr", remote), ("server-name", ssl.TargetHostName), ("error", reason)]);
+
+        // A socket that is closed with unread bytes is reset, and the client would not learn why.
+        await using var rest = new NetworkStream(socket);
+        socket.Shutdown(SocketShutdown.Send);
+        limit.CancelAfter(LingerTime);
+        await rest.CopyToAsync(Stream.Null, limit.Token);
+        return false;
+    }
+
+    private async Task<string?> RefuseAsync(SslStream ssl, EndPoint? remote, CancellationToken limit)
+    {
+        string? refused = null;
+        try
+        {
+            SslServerAuthenticationOptions settings = await listener.Tls!(limit);
+            settings.ApplicationProtocols ??= DefaultProtocols;
+            if (listener.RefuseClient is { } refuse)
+            {
+                settings.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                    (refused = refuse(certificate as X509Certificate2, chain, errors)) is null;
+            }
+
+            await ssl.AuthenticateAsServerAsync(settings, limit);
+            return ssl.RemoteCertificate is X509Certificate2 shown && listener.RefuseAddressAsync is { } refuseAddress
+                ? await refuseAddress(shown, (remote as IPEndPoint)?.Address, limit)
+                : refused;
+        }
+        catch (Exception e)
+        {
+            return refused ?? (e is OperationCanceledException ? "TLS handshake timed out" : TlsFailureText.Of(e));
+        }
+    }
+}
