@@ -44,6 +44,20 @@ public sealed class HpackDecoderTests
     }
 
     [Fact]
+    public void The_same_literal_means_the_same_unless_its_name_is_in_the_dynamic_table()
+    {
+        var decoder = new HpackDecoder();
+        Assert.Equal(("GET", "/a", "", "", ""), Decode(decoder, "8204022f61"));
+        Assert.Equal(("GET", "/a", "", "", ""), Decode(decoder, "8204022f61"));
+        Assert.Equal(("GET", "/ab", "", "", ""), Decode(decoder, "8204032f6162"));
+        foreach (char name in "xy")
+        {
+            Decode(decoder, $"82844001{(int)name:x}0131");
+            Assert.Equal(("GET", "/", "", "", $"{name}: 2"), Decode(decoder, "82840f2f0132"));
+        }
+    }
+
+    [Fact]
     public void Old_entries_leave_a_full_table()
     {
         var decoder = new HpackDecoder();

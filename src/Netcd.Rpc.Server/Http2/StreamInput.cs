@@ -10,6 +10,9 @@ namespace Netcd.Rpc.Http2;
 /// </summary>
 internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSource<ReadResult>
 {
+    // A small buffer stays for the next request: with many in flight, the shared pool costs two locks each time.
+    private const int KeptBytes = 1024;
+
     private readonly Lock _gate = new();
 
     // The continuation of a reader runs on the connection's loop: a message is handled without a thread switch.
@@ -268,7 +271,7 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
 
     private void Free()
     {
-        if (_bytes.Length > 0)
+        if (_bytes.Length > KeptBytes)
         {
             ArrayPool<byte>.Shared.Return(_bytes);
             _bytes = [];

@@ -18,12 +18,7 @@ namespace Netcd.Rpc.Server;
 /// <param name="opened">Ends when gRPC calls are answered; cancelled when the server stops before.</param>
 internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplication application, CallSettings settings, Task opened) : IStreamDispatcher
 {
-    // A handler that held the loop this long runs on pool threads for its next calls, so that it does not hold up the other calls again.
-    private static readonly long SlowTicks = Stopwatch.Frequency / 4000;
-    private const byte CallsOnPool = 100;
-
-    // For each method how many of its next calls run on pool threads. For the connection's loop.
-    private byte[] _callsOnPool = [];
+    private readonly SlowMethods _slow = new();
 
     /// <inheritdoc/>
     public Task Opened { get; } = services is null ? Task.CompletedTask : opened;
@@ -46,14 +41,10 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
         stream.Endpoint = method;
         switch (method?.Kind)
         {
-            case RpcMethodKind.Unary when !TakesPool(method):
+            case RpcMethodKind.Unary when !_slow.TakesPool(method.Index):
                 long start = Stopwatch.GetTimestamp();
                 Run(stream);
-                if (Stopwatch.GetTimestamp() - start > SlowTicks)
-                {
-                    MoveToPool(method);
-                }
-
+                _slow.OnRun(method.Index, Stopwatch.GetElapsedTime(start));
                 break;
             case RpcMethodKind.BidiStream:
                 Run(stream);
@@ -123,26 +114,5 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
         stream.Connection.EndResponse(
             stream, ResponseHead.Of(StatusCodes.Status415UnsupportedMediaType, GrpcContentType.Value, null), ResponseTrailers.Of(status, null));
         stream.Connection.HandlerEnded(stream, isReusable: true);
-    }
-
-    private bool TakesPool(RpcMethod method)
-    {
-        if (method.Index >= _callsOnPool.Length || _callsOnPool[method.Index] == 0)
-        {
-            return false;
-        }
-
-        _callsOnPool[method.Index]--;
-        return true;
-    }
-
-    private void MoveToPool(RpcMethod method)
-    {
-        if (method.Index >= _callsOnPool.Length)
-        {
-            Array.Resize(ref _callsOnPool, method.Index + 1);
-        }
-
-        _callsOnPool[method.Index] = CallsOnPool;
     }
 }

@@ -16,6 +16,8 @@ public sealed partial class WriteAheadLog : IDisposable
     /// <summary>Pending bytes beyond which a batch is written, unsynced, before it is complete. Bounds memory, not batches.</summary>
     private const int SpillBytes = 4 << 20;
 
+    private const int LargeBatchBytes = 128 << 10;
+
     private static readonly TimeSpan SlowSync = TimeSpan.FromSeconds(1);
 
     private readonly IDisk _disk;
@@ -61,7 +63,7 @@ public sealed partial class WriteAheadLog : IDisposable
     /// <summary>False once a write or sync has failed, and after the end.</summary>
     public bool IsUsable => _failure is null;
 
-    /// <summary>Segments begun since the log was opened.</summary>
+    /// <summary>Segments begun since the log was opened. Any thread may read it.</summary>
     public int SegmentsCut { get; private set; }
 
     /// <summary>Whether the next segment is preallocated. Thread-safe.</summary>
@@ -202,7 +204,9 @@ public sealed partial class WriteAheadLog : IDisposable
         _options.Metrics?.WriteSeconds.Observe(_options.Clock.GetElapsedTime(began).TotalSeconds);
         _options.Metrics?.WrittenBytes.Add(pending.Length);
         _encoder.Clear();
-        if (_offset > _zeroedTo)
+
+        // For a large batch, writing every byte twice costs more than the flush that it saves.
+        if (_offset > _zeroedTo && pending.Length < LargeBatchBytes)
         {
             WriteZerosAhead();
         }

@@ -11,6 +11,7 @@ internal sealed class HpackDecoder
     private const int TableSize = 4096;
 
     private readonly DynamicTable _table = new(TableSize);
+    private RepeatedLiterals? _repeated;
 
     /// <summary>Decodes a whole header block.</summary>
     /// <param name="block">The block, without frames.</param>
@@ -19,6 +20,7 @@ internal sealed class HpackDecoder
     public void Decode(ReadOnlySpan<byte> block, RequestHead? head)
     {
         int at = 0;
+        int literals = 0;
         bool maySetSize = true;
         while (at < block.Length)
         {
@@ -37,22 +39,43 @@ internal sealed class HpackDecoder
 
                 continue;
             }
+            else if ((first & 0x40) != 0)
+            {
+                HeaderField field = ReadLiteral(ReadNumber(block, ref at, 6), block, ref at);
+                head?.Add(field);
+                _table.Add(field);
+            }
             else
             {
-                bool isIndexed = (first & 0x40) != 0;
-                int name = ReadNumber(block, ref at, isIndexed ? 6 : 4);
-                string nameText = name == 0 ? ReadString(block, ref at) : Lookup(name).Name;
-                HeaderField field = HeaderField.Of(nameText, ReadString(block, ref at));
+                HeaderField field = ReadUnindexed(literals++, block, ref at);
                 head?.Add(field);
-                if (isIndexed)
-                {
-                    _table.Add(field);
-                }
             }
 
             maySetSize = false;
         }
     }
+
+    private HeaderField ReadUnindexed(int slot, ReadOnlySpan<byte> block, ref int at)
+    {
+        _repeated ??= new RepeatedLiterals();
+        if (_repeated.TryTake(slot, block, ref at, out HeaderField field))
+        {
+            return field;
+        }
+
+        int start = at;
+        int name = ReadNumber(block, ref at, 4);
+        field = ReadLiteral(name, block, ref at);
+        if (name <= StaticTable.Length)
+        {
+            _repeated.Keep(slot, block[start..at], field);
+        }
+
+        return field;
+    }
+
+    private HeaderField ReadLiteral(int name, ReadOnlySpan<byte> block, ref int at) =>
+        HeaderField.Of(name == 0 ? ReadString(block, ref at) : Lookup(name).Name, ReadString(block, ref at));
 
     private HeaderField Lookup(int index)
     {
