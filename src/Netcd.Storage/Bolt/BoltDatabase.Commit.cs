@@ -102,6 +102,7 @@ public sealed partial class BoltDatabase
             FreelistPage = freelist.Length > 0 ? freelist.Start : PageLayout.NoFreelist,
             HighWater = highWater,
             TransactionId = writer.Id,
+            Stamp = Stamp,
         };
         Failpoint.Fail("beforeWriteMetaError");
         WriteMeta(meta);
@@ -174,7 +175,7 @@ public sealed partial class BoltDatabase
     private void Publish(Meta meta)
     {
         Snapshot old = Current;
-        var next = new Snapshot(meta, _file, _mapping, _space!.FreePages + _space.HeldPages);
+        var next = new Snapshot(meta, _file, _mapping, _space!.FreePages + _space.HeldPages) { Lookups = old.Lookups ?? LookupsFor(_file.Value, meta, Options) };
         _replaced.Add(old);
         Volatile.Write(ref _current, next);
         old.Release();

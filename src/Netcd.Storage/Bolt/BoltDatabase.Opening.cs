@@ -51,7 +51,7 @@ public sealed partial class BoltDatabase
         var mapping = new RefCounted<IFileMapping>(file.Value.Map(RoundUp(reserve, meta.PageSize)));
         try
         {
-            var snapshot = new Snapshot(meta, file, mapping, 0);
+            var snapshot = new Snapshot(meta, file, mapping, 0) { Lookups = LookupsFor(file.Value, meta, options) };
             try
             {
                 bool stored = meta.FreelistPage != PageLayout.NoFreelist;
@@ -59,11 +59,11 @@ public sealed partial class BoltDatabase
                 FreeSpace? space = null;
                 if (!options.ReadOnly)
                 {
-                    free ??= ReachablePages.FindFree(snapshot);
+                    free ??= ReachablePages.FindFree(snapshot, meta.Stamp != 0 ? options.FlatBucket : null);
                     space = new FreeSpace(free);
                 }
 
-                var current = new Snapshot(meta, file, mapping, free?.Count ?? 0);
+                var current = new Snapshot(meta, file, mapping, free?.Count ?? 0) { Lookups = snapshot.Lookups };
                 return new BoltDatabase(file, mapping, current, space, options, log);
             }
             finally
@@ -82,6 +82,9 @@ public sealed partial class BoltDatabase
             throw;
         }
     }
+
+    private static LookupReads? LookupsFor(IDiskFile file, Meta meta, BoltOptions options) =>
+        (long)meta.HighWater * meta.PageSize < options.LargeSize ? null : new LookupReads(file, meta.PageSize);
 
     private static void Lock(IDiskFile file, BoltOptions options)
     {

@@ -71,6 +71,15 @@ public sealed partial class BoltDatabase : IDisposable
     /// <summary>Length of the file in bytes; it exceeds <see cref="Size"/> by up to the growth step. Thread-safe.</summary>
     public long FileSize => Volatile.Read(ref _fileSize);
 
+    /// <summary>
+    /// A number that the next commits store; 0 after opening. Commits of bbolt store 0 too, and images lack it: who finds a stamp again knows that
+    /// nobody else has committed since. For the thread that commits.
+    /// </summary>
+    public ulong Stamp { get; set; }
+
+    /// <summary>The <see cref="Stamp"/> of the last commit. Thread-safe.</summary>
+    public ulong StoredStamp => Current.Meta.Stamp;
+
     private Snapshot Current => Volatile.Read(ref _current) ?? throw Unusable();
 
     /// <summary>Starts a snapshot of the last commit. Thread-safe, does not wait, costs an interlocked increment and one small object.</summary>

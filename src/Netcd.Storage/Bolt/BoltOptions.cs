@@ -12,11 +12,20 @@ public sealed record BoltOptions
     /// </summary>
     public bool NoFreelistSync { get; init; } = true;
 
+    /// <summary>
+    /// Name of a large top-level bucket that never holds nested ones. In a file with a <see cref="BoltDatabase.Stamp"/> that walk skips most of its
+    /// leaves, so damage in them shows only when they are read.
+    /// </summary>
+    public byte[]? FlatBucket { get; init; }
+
     /// <summary>Page size in bytes of a file that is created, a power of two from 1024 to 65536. An existing file keeps its own.</summary>
     public int PageSize { get; init; } = 4096;
 
     /// <summary>Address space in bytes reserved for the file to grow without a new mapping.</summary>
     public long ReservedMapSize { get; init; } = 10L << 30;
+
+    /// <summary>Size from which a lookup reads only its own pages from the disk. A smaller file is soon cached as a whole.</summary>
+    public long LargeSize { get; init; } = 1L << 30;
 
     /// <summary>Bytes the file grows by beyond what is needed; 0 grows it page by page.</summary>
     public long GrowthStep { get; init; } = 16L << 20;

@@ -5,9 +5,10 @@ namespace Netcd.Storage.Bolt;
 /// <summary>One compacting copy under way, a commit per 10,000 keys or 64 MiB.</summary>
 internal sealed class CompactingCopy : IDisposable
 {
+    public const double FillPercent = 0.9;
+
     private const int KeysPerCommit = 10_000;
     private const long BytesPerCommit = 64L << 20;
-    private const double FillPercent = 0.9;
 
     private readonly BoltDatabase _target;
     private readonly Action<long>? _progress;
@@ -26,6 +27,9 @@ internal sealed class CompactingCopy : IDisposable
         _transaction = target.BeginWrite();
     }
 
+    /// <summary>Name of a top-level bucket to leave out.</summary>
+    public byte[] Skipped { get; init; } = [];
+
     /// <summary>Copies everything below a bucket.</summary>
     /// <returns>Number of keys copied.</returns>
     public long Run(ReadBucket root)
@@ -43,6 +47,11 @@ internal sealed class CompactingCopy : IDisposable
         WriteBucket target = Target();
         while (cursor.Next())
         {
+            if (_path.Count == 0 && cursor.Key.SequenceEqual(Skipped))
+            {
+                continue;
+            }
+
             if (cursor.IsBucket)
             {
                 if (_path.Count == PageLayout.MaxNesting)

@@ -16,6 +16,9 @@ public ref struct LeafPosition
     private PageView _branch;
     private int _child;
 
+    /// <summary>How far the leaves lie below the root; 0 until it is known.</summary>
+    internal int LeafLevel { get; set; }
+
     /// <summary>Remembers an entry that was found.</summary>
     /// <param name="leaf">Its page.</param>
     /// <param name="index">Its place there.</param>
@@ -46,7 +49,7 @@ public ref struct LeafPosition
     private bool TryTurnPage(Snapshot snapshot, scoped ReadOnlySpan<byte> key, out Entry entry)
     {
         entry = default;
-        if (_child + 1 >= _branch.Count)
+        if (_child + 1 >= _branch.Count || !_branch.Key(_child + 1).SequenceEqual(key))
         {
             return false;
         }

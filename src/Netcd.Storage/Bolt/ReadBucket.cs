@@ -20,6 +20,9 @@ public readonly struct ReadBucket
     /// <summary>Id of the page at the root of its tree; 0 when the bucket is stored inline.</summary>
     public ulong RootPage => _root.Page;
 
+    /// <summary>Whether the file is so large that lookups read single pages.</summary>
+    public bool IsWorthAnnouncing => _transaction.Snapshot.Lookups is not null;
+
     /// <summary>Finds a value. The span points into the mapped file and ends with the transaction.</summary>
     /// <returns>False when the key is missing or names a nested bucket.</returns>
     public bool TryGet(scoped ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
@@ -68,6 +71,30 @@ public readonly struct ReadBucket
 
         stored = new StoredValue(entry.At + entry.KeySize, entry.ValueSize);
         return !entry.IsBucket;
+    }
+
+    /// <summary>
+    /// Has the disk begin to read the leaf of a key that a series will look up soon, so that many reads are under way at once. Of use only
+    /// when <see cref="IsWorthAnnouncing"/>.
+    /// </summary>
+    public void Announce(scoped ReadOnlySpan<byte> key, scoped ref LeafPosition position)
+    {
+        Snapshot snapshot = _transaction.Snapshot;
+        PageView page = _root.Open(snapshot);
+        int level = 0;
+        while (!page.IsLeaf && level < PageLayout.MaxDepth)
+        {
+            ulong child = page.Child(page.ChildIndex(key));
+            if (++level == position.LeafLevel)
+            {
+                snapshot.Lookups?.Announce(child, 1);
+                return;
+            }
+
+            page = snapshot.LonePage(child);
+        }
+
+        position.LeafLevel = level;
     }
 
     /// <summary>A value that <see cref="TryLocate"/> found, as long as the transaction lasts.</summary>

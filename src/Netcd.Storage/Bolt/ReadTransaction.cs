@@ -124,8 +124,9 @@ public sealed class ReadTransaction : BoltTransaction
     private static byte[] ImageMetas(Snapshot snapshot)
     {
         byte[] head = new byte[2 * snapshot.PageSize];
-        snapshot.Meta.Write(head, 0);
-        (snapshot.Meta with { TransactionId = snapshot.Meta.TransactionId - 1 }).Write(head.AsSpan(snapshot.PageSize), 1);
+        Meta meta = snapshot.Meta with { Stamp = 0 };
+        meta.Write(head, 0);
+        (meta with { TransactionId = meta.TransactionId - 1 }).Write(head.AsSpan(snapshot.PageSize), 1);
         return head;
     }
 }

@@ -33,6 +33,21 @@ public static class DiskExtensions
         }
     }
 
+    /// <summary>Deletes a file that does no harm if it stays.</summary>
+    /// <returns>False when the disk failed.</returns>
+    public static bool TryDelete(this IDisk disk, string path)
+    {
+        try
+        {
+            disk.Delete(path);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The directory that holds the name of a file or directory.</summary>
     public static string ParentOf(string path)
     {

@@ -16,6 +16,16 @@ public interface IDiskFile : IDisposable
     /// <summary>Writes all of <paramref name="data"/>. Not durable before a sync.</summary>
     void Write(ReadOnlySpan<byte> data, long offset);
 
+    /// <summary>A hint that some bytes will be read soon. Does not wait for them.</summary>
+    void Prefetch(long offset, long length)
+    {
+    }
+
+    /// <summary>A hint to begin writing some bytes to the disk, which shortens the next sync. Promises nothing.</summary>
+    void StartWriteBack(long offset, long length)
+    {
+    }
+
     /// <summary>Cuts or extends (with zeros) the file.</summary>
     void SetLength(long length);
 

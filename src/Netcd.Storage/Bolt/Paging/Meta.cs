@@ -13,6 +13,9 @@ internal sealed record Meta
     /// <summary>Bytes a meta takes on its page, header included.</summary>
     public const int Size = ChecksumAt + 8;
 
+    /// <summary>Bytes with the <see cref="Stamp"/> behind it, which lies in the same sector.</summary>
+    public const int StampedSize = Size + 8;
+
     public required int PageSize { get; init; }
     public uint Flags { get; init; }
     public required ulong RootPage { get; init; }
@@ -22,6 +25,9 @@ internal sealed record Meta
     /// <summary>First page id never used.</summary>
     public required ulong HighWater { get; init; }
     public required ulong TransactionId { get; init; }
+
+    /// <summary>Stands where bbolt reads nothing and writes zeros.</summary>
+    public ulong Stamp { get; init; }
 
     /// <summary>Reads a meta page.</summary>
     /// <param name="page">At least <see cref="Size"/> bytes of the page.</param>
@@ -46,6 +52,7 @@ internal sealed record Meta
             FreelistPage = BinaryPrimitives.ReadUInt64LittleEndian(body[32..]),
             HighWater = BinaryPrimitives.ReadUInt64LittleEndian(body[40..]),
             TransactionId = BinaryPrimitives.ReadUInt64LittleEndian(body[48..]),
+            Stamp = page.Length < StampedSize ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(page[Size..]),
         };
         return true;
     }
@@ -66,6 +73,7 @@ internal sealed record Meta
         BinaryPrimitives.WriteUInt64LittleEndian(body[40..], HighWater);
         BinaryPrimitives.WriteUInt64LittleEndian(body[48..], TransactionId);
         BinaryPrimitives.WriteUInt64LittleEndian(page[ChecksumAt..], Checksum(page));
+        BinaryPrimitives.WriteUInt64LittleEndian(page[Size..], Stamp);
     }
 
     /// <summary>The checksum that a meta page carries.</summary>

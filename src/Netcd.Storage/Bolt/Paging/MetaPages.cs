@@ -39,7 +39,7 @@ internal static class MetaPages
 
     private static Meta? Read(IDiskFile file, long offset, out string problem)
     {
-        Span<byte> page = stackalloc byte[Meta.Size];
+        Span<byte> page = stackalloc byte[Meta.StampedSize];
         int length = file.Read(page, offset);
         if (Meta.TryRead(page[..length], out Meta? meta, out string? reason))
         {

@@ -34,6 +34,9 @@ internal sealed unsafe class Snapshot
 
     public int PageSize => Meta.PageSize;
 
+    /// <summary>Null for a small file.</summary>
+    public LookupReads? Lookups { get; init; }
+
     public IDiskFile File => _file.Value;
 
     /// <summary>Whether nobody uses it any more; final.</summary>
@@ -82,6 +85,24 @@ internal sealed unsafe class Snapshot
     /// <summary>A leaf or branch page with its overflow pages.</summary>
     /// <exception cref="InvalidDatabaseException">There is none of this id.</exception>
     public PageView Page(ulong id) => new(RawPage(id), (long)id * PageSize, id);
+
+    /// <summary>As <see cref="Page"/>, for a reader that will not want its neighbours.</summary>
+    public PageView LonePage(ulong id)
+    {
+        if (Lookups is null)
+        {
+            return Page(id);
+        }
+
+        Lookups.Announce(id, 1);
+        PageView page = Page(id);
+        if (page.Pages > 1)
+        {
+            Lookups.Announce(id + 1, page.Pages - 1);
+        }
+
+        return page;
+    }
 
     /// <summary>The bytes of any page but a meta, with its overflow pages.</summary>
     /// <exception cref="InvalidDatabaseException">It reaches beyond the database.</exception>

@@ -41,7 +41,7 @@ internal static class TreeSearch
             high = index + 1 < page.Count ? SearchKey.PrefixOf(page.Key(index + 1)) : high;
             branch = page;
             child = index;
-            page = snapshot.Page(page.Child(index));
+            page = snapshot.LonePage(page.Child(index));
         }
 
         throw TooDeep(page.Id);

@@ -132,7 +132,7 @@ internal sealed class FreeSpace
     /// <summary>Adds all free and held pages to a set: what a stored freelist says.</summary>
     public void CopyTo(PageBitmap all)
     {
-        for (ulong page = _free.NextMember(0); page != 0; page = _free.NextMember(page + 1))
+        foreach (ulong page in _free.Members())
         {
             Invariant.That(all.Add(page, 1), "bolt: a page is free twice");
         }

@@ -63,7 +63,7 @@ internal static class FreelistPage
             BinaryPrimitives.WriteUInt64LittleEndian(writer.Reserve(8), pages.Count);
         }
 
-        for (ulong page = pages.NextMember(0); page != 0; page = pages.NextMember(page + 1))
+        foreach (ulong page in pages.Members())
         {
             BinaryPrimitives.WriteUInt64LittleEndian(writer.Reserve(8), page);
         }

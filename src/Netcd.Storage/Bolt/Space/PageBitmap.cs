@@ -84,6 +84,15 @@ internal sealed class PageBitmap
         return end;
     }
 
+    /// <summary>The pages of a set that lacks page 0, ascending.</summary>
+    public IEnumerable<ulong> Members()
+    {
+        for (ulong page = NextMember(0); page != 0; page = NextMember(page + 1))
+        {
+            yield return page;
+        }
+    }
+
     /// <summary>First page of the set at or after a page; 0 when there is none.</summary>
     public ulong NextMember(ulong from)
     {

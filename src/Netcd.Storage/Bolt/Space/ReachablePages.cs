@@ -6,12 +6,20 @@ namespace Netcd.Storage.Bolt.Space;
 internal static class ReachablePages
 {
     /// <summary>The pages that no bucket uses.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="flatBucket">Name of a bucket for <see cref="FlatTreeWalk"/>; null reads every page.</param>
     /// <exception cref="InvalidDatabaseException">A page is damaged or used twice: such a file must not be written to.</exception>
-    public static PageBitmap FindFree(Snapshot snapshot)
+    public static PageBitmap FindFree(Snapshot snapshot, byte[]? flatBucket = null)
     {
         var used = new PageBitmap();
         used.Add(0, (uint)PageLayout.FirstDataPage);
-        Walk(snapshot, snapshot.Meta.RootPage, used, 0);
+        ulong flat = flatBucket is null ? 0 : RootOf(snapshot, flatBucket);
+        Walk(snapshot, snapshot.Meta.RootPage, used, skipped: flat, 0);
+        if (flat != 0 && !FlatTreeWalk.TryAdd(snapshot, flat, used))
+        {
+            return FindFree(snapshot);
+        }
+
         var free = new PageBitmap();
         for (ulong id = PageLayout.FirstDataPage; id < snapshot.Meta.HighWater; id++)
         {
@@ -24,7 +32,12 @@ internal static class ReachablePages
         return free;
     }
 
-    private static void Walk(Snapshot snapshot, ulong id, PageBitmap used, int depth)
+    private static ulong RootOf(Snapshot snapshot, byte[] bucket) =>
+        TreeSearch.TryFind(snapshot, snapshot.Page(snapshot.Meta.RootPage), bucket, out Entry entry) && entry.IsBucket
+            ? BucketRoot.Read(snapshot.Bytes(entry.At + entry.KeySize, entry.ValueSize), entry.At + entry.KeySize, snapshot.PageSize).Page
+            : 0;
+
+    private static void Walk(Snapshot snapshot, ulong id, PageBitmap used, ulong skipped, int depth)
     {
         PageView page = snapshot.Page(id);
         if (!used.Add(id, page.Pages))
@@ -34,7 +47,7 @@ internal static class ReachablePages
 
         if (page.IsLeaf)
         {
-            WalkBuckets(snapshot, page, used, depth);
+            WalkBuckets(snapshot, page, used, skipped, depth);
             return;
         }
 
@@ -46,11 +59,11 @@ internal static class ReachablePages
 
         for (int i = 0; i < page.Count; i++)
         {
-            Walk(snapshot, page.Child(i), used, depth + 1);
+            Walk(snapshot, page.Child(i), used, skipped, depth + 1);
         }
     }
 
-    private static void WalkBuckets(Snapshot snapshot, PageView leaf, PageBitmap used, int depth)
+    private static void WalkBuckets(Snapshot snapshot, PageView leaf, PageBitmap used, ulong skipped, int depth)
     {
         for (int i = 0; i < leaf.Count; i++)
         {
@@ -66,13 +79,13 @@ internal static class ReachablePages
                 throw TreeSearch.TooNested();
             }
 
-            if (root.Page != 0)
+            if (root.Page == 0)
             {
-                Walk(snapshot, root.Page, used, depth + 1);
+                WalkBuckets(snapshot, root.Open(snapshot), used, skipped, depth + 1);
             }
-            else
+            else if (root.Page != skipped)
             {
-                WalkBuckets(snapshot, root.Open(snapshot), used, depth + 1);
+                Walk(snapshot, root.Page, used, skipped, depth + 1);
             }
         }
     }

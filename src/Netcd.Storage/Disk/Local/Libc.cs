@@ -35,6 +35,9 @@ internal static unsafe partial class Libc
     public const int MapShared = 1;
     public const int MapNoReserve = 0x4000;
 
+    public const int AdviceWillNeed = 3;
+    public const uint SyncRangeWrite = 2;
+
     private const string Library = "libc";
 
     [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
@@ -60,6 +63,12 @@ internal static unsafe partial class Libc
 
     [LibraryImport(Library, EntryPoint = "fsync", SetLastError = true)]
     public static partial int Sync(SafeHandle file);
+
+    [LibraryImport(Library, EntryPoint = "sync_file_range")]
+    public static partial int SyncRange(SafeHandle file, long offset, long length, uint flags);
+
+    [LibraryImport(Library, EntryPoint = "posix_fadvise")]
+    public static partial int Advise(SafeHandle file, long offset, long length, int advice);
 
     [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
     public static partial int Control(SafeHandle file, int command, LockRange* range);

@@ -52,6 +52,11 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
         }
     }
 
+    public void Prefetch(long offset, long length) => _ = Libc.Advise(handle, offset, length, Libc.AdviceWillNeed);
+
+    // It does not wait, so a failed write is still reported by the next sync.
+    public void StartWriteBack(long offset, long length) => _ = Libc.SyncRange(handle, offset, length, Libc.SyncRangeWrite);
+
     public void SetLength(long length)
     {
         while (Libc.Truncate(handle, length) != 0)

@@ -1,0 +1,82 @@
+using Netcd.Storage.Bolt.Paging;
+
+namespace Netcd.Storage.Bolt.Space;
+
+/// <summary>
+/// Finds the pages of a bucket without nested buckets while reading few of its leaves. Branches say where each leaf begins, and a leaf that another
+/// page follows at once has no overflow pages.
+/// </summary>
+internal static class FlatTreeWalk
+{
+    private const ulong SamplesPerLevel = 64;
+
+    // Pages that lie closer together than this come with the kernel's own read-ahead.
+    private const ulong SparseDistance = 32;
+
+    /// <summary>Adds the pages of a tree to those of everything else.</summary>
+    /// <returns>False when a page is used twice or the leaves are not all on one level: <paramref name="used"/> is void.</returns>
+    /// <exception cref="InvalidDatabaseException">A page is damaged.</exception>
+    public static bool TryAdd(Snapshot snapshot, ulong root, PageBitmap used)
+    {
+        var level = new PageBitmap();
+        if (!TryClaim(snapshot, root, level, used))
+        {
+            return false;
+        }
+
+        while (!IsOfLeaves(snapshot, level))
+        {
+            var below = new PageBitmap();
+            foreach (ulong id in Prefetched(snapshot, level))
+            {
+                PageView branch = snapshot.Page(id);
+                bool isSound = !branch.IsLeaf && used.Add(id + 1, branch.Pages - 1);
+                for (int i = 0; i < branch.Count && isSound; i++)
+                {
+                    isSound = TryClaim(snapshot, branch.Child(i), below, used);
+                }
+
+                if (!isSound)
+                {
+                    return false;
+                }
+            }
+
+            level = below;
+        }
+
+        return TryAddOverflow(snapshot, level, used);
+    }
+
+    private static bool TryClaim(Snapshot snapshot, ulong id, PageBitmap level, PageBitmap used) => id < snapshot.Meta.HighWater && used.Add(id, 1) && level.Add(id, 1);
+
+    private static bool IsOfLeaves(Snapshot snapshot, PageBitmap level)
+    {
+        ulong step = 1 + (level.Count / SamplesPerLevel);
+        return level.Members().Where((_, position) => (ulong)position % step == 0).All(id => snapshot.LonePage(id).IsLeaf);
+    }
+
+    private static bool TryAddOverflow(Snapshot snapshot, PageBitmap leaves, PageBitmap used)
+    {
+        var beforeGaps = new PageBitmap();
+        foreach (ulong id in leaves.Members().Where(id => !used.Contains(id + 1)))
+        {
+            beforeGaps.Add(id, 1);
+        }
+
+        return Prefetched(snapshot, beforeGaps).All(id => snapshot.Page(id) is { IsLeaf: true } leaf && used.Add(id + 1, leaf.Pages - 1));
+    }
+
+    private static IEnumerable<ulong> Prefetched(Snapshot snapshot, PageBitmap pages)
+    {
+        if (pages.Count < snapshot.Meta.HighWater / SparseDistance)
+        {
+            foreach (ulong id in pages.Members())
+            {
+                snapshot.File.Prefetch((long)id * snapshot.PageSize, snapshot.PageSize);
+            }
+        }
+
+        return pages.Members();
+    }
+}

@@ -1,0 +1,68 @@
+using System.Buffers.Binary;
+using Netcd.Primitives.Checksums;
+
+namespace Netcd.Storage.Disk;
+
+/// <summary>
+/// A file that is written, or read, from front to back in blocks: length, CRC-32C of all blocks so far (four bytes each, little-endian), content.
+/// For one thread at a time.
+/// </summary>
+/// <param name="file">Closed with this.</param>
+public sealed class BlockFile(IDiskFile file) : IDisposable
+{
+    private const int HeaderSize = 2 * sizeof(uint);
+    private const int ReadAhead = 16 << 20;
+
+    private byte[] _block = [];
+    private uint _crc;
+
+    /// <summary>Bytes written or read so far.</summary>
+    public long Position { get; private set; }
+
+    /// <summary>Appends a block and waits for the disk, so that the syncs of other files never stand behind more than one block.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void Append(ReadOnlySpan<byte> block)
+    {
+        Span<byte> header = stackalloc byte[HeaderSize];
+        _crc = Crc32C.Append(_crc, block);
+        BinaryPrimitives.WriteInt32LittleEndian(header, block.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[sizeof(int)..], _crc);
+        file.Write(header, Position);
+        file.Write(block, Position + HeaderSize);
+        file.SyncData();
+        Position += HeaderSize + block.Length;
+    }
+
+    /// <summary>The next block; valid until the next call.</summary>
+    /// <exception cref="InvalidDataException">There is none, or it is damaged.</exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public ReadOnlySpan<byte> Read()
+    {
+        Span<byte> header = stackalloc byte[HeaderSize];
+        int length = file.Read(header, Position) == HeaderSize ? BinaryPrimitives.ReadInt32LittleEndian(header) : 0;
+        if (length <= 0 || length > file.Length - Position - HeaderSize)
+        {
+            throw new InvalidDataException($"there is no whole block at byte {Position}");
+        }
+
+        if (_block.Length < length)
+        {
+            _block = GC.AllocateUninitializedArray<byte>(Math.Max(length, Math.Min(2 * _block.Length, ReadAhead)));
+        }
+
+        Span<byte> block = _block.AsSpan(0, length);
+        file.Prefetch(Position + ReadAhead, HeaderSize + length);
+        file.Read(block, Position + HeaderSize);
+        _crc = Crc32C.Append(_crc, block);
+        if (_crc != BinaryPrimitives.ReadUInt32LittleEndian(header[sizeof(int)..]))
+        {
+            throw new InvalidDataException($"the block at byte {Position} has a wrong checksum");
+        }
+
+        Position += HeaderSize + length;
+        return block;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => file.Dispose();
+}
