@@ -1,3 +1,4 @@
+using System.Buffers;
 using Netcd.Core.Consensus;
 using Netcd.Core.Peers;
 using Netcd.Raft;
@@ -12,6 +13,10 @@ namespace Netcd.Core.Maintenance;
 /// <summary>The database of a snapshot that a peer sends: written to a temporary file, checked, then named after its index.</summary>
 internal sealed class IncomingSnapshot : IIncomingSnapshot
 {
+    // Bytes arrive in pieces of a few kilobytes.
+    private const int WriteBytes = 1 << 20;
+
+    private readonly ArrayBufferWriter<byte> _gathered = new();
     private readonly IDisk _disk;
     private readonly string _path;
     private readonly string _directory;
@@ -46,14 +51,22 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     public void Write(ReadOnlySpan<byte> bytes)
     {
         ObjectDisposedException.ThrowIf(_file is null, this);
-        _file.Write(bytes, _length);
-        _length += bytes.Length;
+        while (_gathered.WrittenCount + bytes.Length >= WriteBytes)
+        {
+            int room = WriteBytes - _gathered.WrittenCount;
+            _gathered.Write(bytes[..room]);
+            bytes = bytes[room..];
+            WriteGathered(_file);
+        }
+
+        _gathered.Write(bytes);
     }
 
     /// <inheritdoc/>
     public PeerReceipt Complete()
     {
         ObjectDisposedException.ThrowIf(_file is null, this);
+        WriteGathered(_file);
         _file.Sync();
         _file.Dispose();
         _file = null;
@@ -82,8 +95,16 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
         {
             _file.Dispose();
             _file = null;
-            _disk.Delete(_temporary);
+            _disk.TryDelete(_temporary);
         }
+    }
+
+    private void WriteGathered(IDiskFile file)
+    {
+        file.Write(_gathered.WrittenSpan, _length);
+        file.StartWriteBack(_length, _gathered.WrittenCount);
+        _length += _gathered.WrittenCount;
+        _gathered.ResetWrittenCount();
     }
 
     private void Check()

@@ -33,6 +33,8 @@ public sealed class HttpPeerTransport(PeerHttpClient http, PeerMetrics metrics, 
 
     internal PeerMetrics Metrics => metrics;
 
+    internal ResumableUploads Uploads { get; } = new(http.Options.Clock);
+
     internal ILog Log => log;
 
     internal PeerTransportOptions Options => http.Options;
@@ -166,6 +168,7 @@ public sealed class HttpPeerTransport(PeerHttpClient http, PeerMetrics metrics, 
             stopping = [.. _stopping];
         }
 
+        Uploads.Replace(null);
         Task.WhenAll(stopping).GetAwaiter().GetResult();
     }
 

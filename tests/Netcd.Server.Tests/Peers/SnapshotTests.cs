@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Netcd.Core.Backend;
 using Netcd.Core.Peers;
 using Netcd.Raft;
+using Netcd.Server.Peers.Links;
 using Netcd.Server.Tests.Peers.Support;
 using Netcd.Server.World;
 using Netcd.Storage.Disk.Local;
@@ -83,6 +84,58 @@ public sealed class SnapshotTests : IDisposable
         await Soon.TrueAsync(() => node.Log.Has("failed to save incoming database snapshot"), node.Log.ToString);
         Assert.True(node.Member.Incoming.TryDequeue(out ReceivedSnapshot? received));
         Assert.True(received.IsDisposed && !received.IsComplete);
+    }
+
+    [Fact]
+    public async Task A_large_snapshot_gets_through_connections_that_all_break()
+    {
+        await using PeerNode left = await PeerNode.StartAsync(1);
+        await using PeerNode right = await PeerNode.StartAsync(2);
+        using var relay = new BreakingRelay(right.EndPoint, limit: 12 << 20);
+        left.Transport.AddPeer(2, [relay.Url]);
+        byte[] value = new byte[30 << 20];
+        new Random(1).NextBytes(value);
+        using (BackendEntry entry = _backend.BeginLocal())
+        {
+            _backend.Put(BucketId.Meta, "large"u8, value);
+            entry.Complete();
+        }
+
+        OutgoingSnapshot snapshot = await NewSnapshotAsync(to: 2);
+        var expected = new MemoryStream();
+        snapshot.Database.WriteTo(expected);
+        left.Transport.SendSnapshot(snapshot);
+        await Soon.TrueAsync(() => left.Member.HasReport(2, succeeded: true), left.Log.ToString);
+        Assert.True(Assert.Single(right.Member.Incoming).Database.AsSpan().SequenceEqual(expected.ToArray()));
+        Assert.True(left.Log.Has("resuming database snapshot"));
+    }
+
+    [Fact]
+    public async Task The_rest_of_an_upload_is_refused_when_its_beginning_is_not_there()
+    {
+        await using PeerNode node = await PeerNode.StartAsync(1);
+        byte[] request = RawHttp.Request("POST /raft/snapshot", Frame(Snap(from: 2, to: 1), 10), (SnapshotUpload.IdHeader, "a"), (SnapshotUpload.OffsetHeader, "5"));
+        Assert.Contains("no kept upload ends where this one begins", await RawHttp.ExchangeAsync(node.EndPoint, request), StringComparison.Ordinal);
+        Assert.Empty(node.Member.Incoming);
+    }
+
+    [Fact]
+    public void A_broken_upload_waits_a_while_for_its_own_next_byte()
+    {
+        var clock = new ManualTimeProvider();
+        var uploads = new ResumableUploads(clock);
+        var received = new ReceivedSnapshot(Snap(from: 2, to: 1), null);
+        var upload = new SnapshotUpload("a", received) { Length = 5, IsWaiting = true };
+        uploads.Replace(upload);
+        Assert.Null(uploads.Resume("a", 5));
+        uploads.Release(upload);
+        Assert.Null(uploads.Resume("a", 4) ?? uploads.Resume("b", 5));
+        Assert.Same(upload, uploads.Resume("a", 5));
+        clock.Advance(ResumableUploads.Patience);
+        uploads.Release(upload);
+        Assert.False(received.IsDisposed);
+        clock.Advance(ResumableUploads.Patience);
+        Assert.True(received.IsDisposed && !uploads.TryFind("a", out _));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Netcd.Classic.Standby;
 using Netcd.Network.Http;
 using Netcd.Network.Peers;
 using Netcd.Rpc.Http;
+using Netcd.Server.Peers.Links;
 
 namespace Netcd.Server.Peers.Endpoints;
 
@@ -22,6 +23,7 @@ public sealed class PeerEndpoints : IHttpHandler
             new("/raft", new MessageEndpoint(transport)),
             new("/raft/stream/", new StreamEndpoint(transport)),
             new("/raft/snapshot", new SnapshotEndpoint(transport)),
+            new(SnapshotUpload.ProgressPath, new SnapshotProgressEndpoint(transport.Uploads)),
             new("/raft/probing", new ProbingEndpoint(transport.Clock)),
             new("/members", new MembersEndpoint(transport)),
             new(PromoteEndpoint.Prefix, new PromoteEndpoint(transport)),

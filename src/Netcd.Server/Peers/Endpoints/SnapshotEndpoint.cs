@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.IO.Pipelines;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -102,17 +103,44 @@ internal sealed class SnapshotEndpoint(HttpPeerTransport transport) : IHttpHandl
 
     private async Task<PeerReceipt> SaveAsync(HttpExchange exchange, IPeerHandler handler, Message message, CancellationTokenSource limit, LogField[] fields, long start)
     {
-        using IIncomingSnapshot? incoming = handler.BeginSnapshot(message, out PeerReceipt refused);
-        if (incoming is null)
+        if (Open(exchange, handler, message, out PeerReceipt refused) is not { } upload)
         {
             return refused;
         }
 
-        long size = await CopyAsync(exchange.RequestBody, incoming, limit);
-        transport.Metrics.ReceivedBytes.With(MemberIds.ToText(message.From)).Add(size);
-        PeerReceipt receipt = incoming.Complete();
-        transport.Log.Info("received and saved database snapshot", [.. fields, ("incoming-snapshot-size-bytes", size), ("incoming-snapshot-size", ByteSize.ToText(size)), ("download-took", transport.Clock.GetElapsedTime(start))]);
-        return receipt;
+        try
+        {
+            await CopyAsync(exchange.RequestBody, upload, limit);
+            long size = upload.Length;
+            transport.Metrics.ReceivedBytes.With(MemberIds.ToText(message.From)).Add(size);
+            PeerReceipt receipt = upload.Incoming.Complete();
+            transport.Log.Info("received and saved database snapshot", [.. fields, ("incoming-snapshot-size-bytes", size), ("incoming-snapshot-size", ByteSize.ToText(size)), ("download-took", transport.Clock.GetElapsedTime(start))]);
+            return receipt;
+        }
+        finally
+        {
+            transport.Uploads.Release(upload);
+        }
+    }
+
+    private SnapshotUpload? Open(HttpExchange exchange, IPeerHandler handler, in Message message, out PeerReceipt refused)
+    {
+        refused = default;
+        string id = exchange.RequestHeaders[SnapshotUpload.IdHeader].ToString();
+        string offset = exchange.RequestHeaders[SnapshotUpload.OffsetHeader].ToString();
+        if (offset.Length > 0)
+        {
+            return transport.Uploads.Resume(id, long.Parse(offset, CultureInfo.InvariantCulture)) ?? throw new InvalidDataException("no kept upload ends where this one begins");
+        }
+
+        if (handler.BeginSnapshot(message, out refused) is not { } incoming)
+        {
+            return null;
+        }
+
+        var upload = new SnapshotUpload(id, incoming);
+        transport.Uploads.Replace(upload);
+        return upload;
     }
 
     private async Task<Message> ReadMessageAsync(PipeReader body, int maxSize, CancellationTokenSource limit)
@@ -138,22 +166,23 @@ internal sealed class SnapshotEndpoint(HttpPeerTransport transport) : IHttpHandl
         }
     }
 
-    private async Task<long> CopyAsync(PipeReader body, IIncomingSnapshot incoming, CancellationTokenSource limit)
+    private async Task CopyAsync(PipeReader body, SnapshotUpload upload, CancellationTokenSource limit)
     {
-        long size = 0;
         while (true)
         {
+            upload.IsWaiting = true;
             ReadResult result = await ReadAsync(body, limit);
+            upload.IsWaiting = false;
             foreach (ReadOnlyMemory<byte> part in result.Buffer)
             {
-                incoming.Write(part.Span);
-                size += part.Length;
+                upload.Incoming.Write(part.Span);
+                upload.Length += part.Length;
             }
 
             body.AdvanceTo(result.Buffer.End);
             if (result.IsCompleted)
             {
-                return size;
+                return;
             }
         }
     }

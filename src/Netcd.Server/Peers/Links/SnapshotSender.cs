@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Net;
 using Netcd.Core.Peers;
 using Netcd.Network.Peers;
 using Netcd.Raft;
@@ -8,6 +10,10 @@ namespace Netcd.Server.Peers.Links;
 /// <summary>Sends snapshots to a peer, each on a task of its own. Thread-safe.</summary>
 internal sealed class SnapshotSender(LinkContext context)
 {
+    // A smaller database is sent again sooner than the receiver is asked.
+    private const long ResumableBytes = 8 << 20;
+
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
@@ -62,7 +68,7 @@ internal sealed class SnapshotSender(LinkContext context)
         string? failure;
         try
         {
-            failure = await PostAsync(url, snapshot);
+            failure = await UploadAsync(url, snapshot, fields);
         }
         catch (Exception e)
         {
@@ -84,11 +90,72 @@ internal sealed class SnapshotSender(LinkContext context)
         context.Metrics.SnapshotSendSeconds.With(context.PeerText).Observe(context.Clock.GetElapsedTime(start).TotalSeconds);
     }
 
-    private async Task<string?> PostAsync(string url, OutgoingSnapshot snapshot)
+    /// <summary>Posts until the receiver answers, or an attempt brings it no further.</summary>
+    private async Task<string?> UploadAsync(string url, OutgoingSnapshot snapshot, LogField[] fields)
+    {
+        string? id = snapshot.Database.Size < ResumableBytes ? null : Guid.NewGuid().ToString("N");
+        for (long offset = 0; ;)
+        {
+            var content = new SnapshotContent(snapshot, offset);
+            try
+            {
+                return await PostAsync(url, content, id, offset);
+            }
+            catch (Exception e) when (id is not null && content.HasBegun && !_stop.IsCancellationRequested)
+            {
+                long arrived = await AskProgressAsync(url, id);
+                if (arrived <= offset || arrived > snapshot.Database.Size)
+                {
+                    throw;
+                }
+
+                offset = arrived;
+                context.Log.Info("resuming database snapshot", [.. fields, ("offset", offset), ("error", FailureText.Of(e))]);
+            }
+        }
+    }
+
+    /// <returns>Bytes that the receiver has kept; 0 when it does not say.</returns>
+    private async Task<long> AskProgressAsync(string url, string id)
+    {
+        for (long began = context.Clock.GetTimestamp(); context.Clock.GetElapsedTime(began) < ResumableUploads.Patience; await Task.Delay(AskInterval, context.Clock, _stop.Token))
+        {
+            using HttpRequestMessage request = PeerHttpClient.Request(HttpMethod.Get, url, SnapshotUpload.ProgressPath);
+            request.Headers.Add(SnapshotUpload.IdHeader, id);
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            limit.CancelAfter(AnswerLimit);
+            try
+            {
+                using HttpResponseMessage response = await context.Http.SendAsync(request, limit.Token);
+                if (response.StatusCode != HttpStatusCode.Conflict)
+                {
+                    return response.Headers.TryGetValues(SnapshotUpload.OffsetHeader, out var values) ? long.Parse(values.First(), CultureInfo.InvariantCulture) : 0;
+                }
+            }
+            catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+            {
+                context.Log.Debug("failed to ask for the progress of a snapshot", [("remote-peer-id", context.PeerText), ("error", FailureText.Of(e))]);
+            }
+        }
+
+        return 0;
+    }
+
+    private async Task<string?> PostAsync(string url, SnapshotContent content, string? id, long offset)
     {
         using HttpRequestMessage request = PeerHttpClient.Request(HttpMethod.Post, url, "/raft/snapshot");
         PeerHeaders.AddSender(request.Headers, context.Handler);
-        request.Content = new SnapshotContent(snapshot);
+        if (id is not null)
+        {
+            request.Headers.Add(SnapshotUpload.IdHeader, id);
+        }
+
+        if (offset > 0)
+        {
+            request.Headers.Add(SnapshotUpload.OffsetHeader, offset.ToString(CultureInfo.InvariantCulture));
+        }
+
+        request.Content = content;
         using HttpResponseMessage response = await context.Http.SendAsync(request, _stop.Token);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
         limit.CancelAfter(AnswerLimit);
