@@ -5,19 +5,24 @@ namespace Netcd.Core.Backend;
 /// <summary>Long work of the backend loop, one job after the other and slice by slice. <see cref="Add"/> and <see cref="SetDue"/> are thread-safe, the rest belongs to the backend loop.</summary>
 internal sealed class BackendJobs
 {
-    private readonly ConcurrentQueue<IBackendJob> _added = new();
+    private readonly ConcurrentQueue<(IBackendJob Job, bool IsFirst)> _added = new();
     private readonly List<IBackendJob> _jobs = [];
+    private CommitVolume _written;
     private bool _isDue;
 
-    /// <summary>Adds a job behind those that wait. The loop must be woken.</summary>
-    public void Add(IBackendJob job)
+    /// <summary>Adds a job behind those that wait, or ahead of all, which then rest until it is done. The loop must be woken.</summary>
+    public void Add(IBackendJob job, bool isFirst)
     {
-        _added.Enqueue(job);
+        _added.Enqueue((job, isFirst));
         SetDue();
     }
 
     /// <summary>The pause after the last slice is over.</summary>
     public void SetDue() => Volatile.Write(ref _isDue, true);
+
+    /// <summary>Counts a commit for the next slice.</summary>
+    public void OnCommitted(RevisionBuffer records) =>
+        _written = _jobs.Count == 0 ? default : new CommitVolume(_written.Records + records.Count, _written.Bytes + records.Bytes);
 
     /// <summary>Runs a slice of the first job if it is due.</summary>
     /// <returns>Pause before the next slice, or null when there is nothing to wait for.</returns>
@@ -30,7 +35,8 @@ internal sealed class BackendJobs
         }
 
         Volatile.Write(ref _isDue, false);
-        TimeSpan pause = _jobs[0].RunSlice();
+        (CommitVolume written, _written) = (_written, default);
+        TimeSpan pause = _jobs[0].RunSlice(written);
         if (pause == Timeout.InfiniteTimeSpan)
         {
             _jobs.RemoveAt(0);
@@ -54,9 +60,10 @@ internal sealed class BackendJobs
 
     private void TakeAdded()
     {
-        while (_added.TryDequeue(out IBackendJob? job))
+        while (_added.TryDequeue(out var added))
         {
-            _jobs.Add(job);
+            _jobs.Insert(added.IsFirst ? 0 : _jobs.Count, added.Job);
+            _written = added.IsFirst ? default : _written;
         }
     }
 }

@@ -15,10 +15,13 @@ public sealed record BackendOptions
     public int BatchLimit { get; init; } = 10_000;
 
     /// <summary>
-    /// Bytes in the current buffer at which <see cref="BackendStore.IsBacklogged"/> turns on: the disk cannot keep up, or a defragment
-    /// of a large file holds commits back. At a quarter of it a commit starts at once.
+    /// Bytes in the current buffer at which <see cref="BackendStore.IsBacklogged"/> turns on: the disk cannot keep up.
+    /// At a quarter of it a commit starts at once.
     /// </summary>
     public long BacklogBytes { get; init; } = 256L << 20;
+
+    /// <summary>Bytes that long work writes and syncs at once: what a sync of the log may have to wait for.</summary>
+    public int SliceBytes { get; init; } = 1 << 20;
 
     /// <summary>Free bytes of the file beyond which they are given back to the file system, if they are a quarter of it too.</summary>
     public long ReturnedSpace { get; init; } = 64L << 20;

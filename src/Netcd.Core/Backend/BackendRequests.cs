@@ -32,10 +32,9 @@ internal sealed class BackendRequests
         return waiter.Task;
     }
 
-    /// <summary>Waits for work that the backend loop does after a commit.</summary>
-    public Task<T> Add<T>(Func<T> work)
+    /// <summary>Queues work that the backend loop does after a commit.</summary>
+    public void Add(IBackendRequest request)
     {
-        var request = new BackendRequest<T>(work);
         lock (_gate)
         {
             if (_isClosed)
@@ -47,8 +46,6 @@ internal sealed class BackendRequests
                 _requests.Enqueue(request);
             }
         }
-
-        return request.Task;
     }
 
     /// <summary>Takes those who wait for a commit that begins now.</summary>

@@ -28,9 +28,17 @@ public sealed partial class BackendStore
         _loop.Wake();
     }
 
-    internal void AddJob(IBackendJob job)
+    /// <summary>Commits everything that is written together with a <see cref="Stamp"/>. Backend loop only.</summary>
+    internal void CommitStamp(ulong stamp)
     {
-        _jobs.Add(job);
+        _database.Stamp = stamp;
+        CommitPending();
+    }
+
+    /// <inheritdoc cref="BackendJobs.Add"/>
+    internal void AddJob(IBackendJob job, bool isFirst = false)
+    {
+        _jobs.Add(job, isFirst);
         _loop.Wake();
     }
 
@@ -120,7 +128,11 @@ public sealed partial class BackendStore
             ArmCommitTimer();
         }
 
-        if (pause is { } next)
+        if (pause == TimeSpan.Zero)
+        {
+            OnJobTimer();
+        }
+        else if (pause is { } next)
         {
             _jobTimer.Change(next, Timeout.InfiniteTimeSpan);
         }
@@ -134,7 +146,8 @@ public sealed partial class BackendStore
         {
             // Before the freeze: an entry that comes too late for it arms the timer again.
             Volatile.Write(ref _timerArmed, false);
-            if (_buffered.Freeze(isForced: !_jobWrites.IsEmpty || _space.WantsCommit, _durableIndex, out ulong index, out ulong term) is { } frozen)
+            bool isForced = !_jobWrites.IsEmpty || _space.WantsCommit || _database.Stamp != _database.StoredStamp;
+            if (_buffered.Freeze(isForced, _durableIndex, out ulong index, out ulong term) is { } frozen)
             {
                 BacklogCleared?.Invoke();
                 Commit(frozen, index, term);
@@ -183,6 +196,7 @@ public sealed partial class BackendStore
         Volatile.Write(ref _durableIndex, index);
         _metrics.Commit.Observe(_world.Clock.GetElapsedTime(start).TotalSeconds);
         jobWrites.Complete();
+        _jobs.OnCommitted(frozen.Revisions);
         _space.OnCommitted(_database);
         if (_space.IsActive)
         {

@@ -1,25 +1,30 @@
 using Netcd.Storage.Bolt;
-using Netcd.Telemetry.Failpoints;
-using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Backend;
 
 /// <summary>The database file as a whole: images, hashes, defragmentation, and its replacement by a received one.</summary>
 public sealed partial class BackendStore
 {
+    // Closing a deleted file of this size takes the kernel longer than a commit may wait.
+    private const long LargeFile = 64L << 20;
+
+    private DefragmentJob? _defragmentation;
+
     /// <summary>Commits, then freezes an image of the database file for a backup or a raft snapshot. Dispose it soon: it holds pages back from reuse.</summary>
     public Task<BackendImage> OpenImageAsync() => Ask(() =>
         new BackendImage(_database.BeginRead(), DurableIndex, Term, _world.Clock, _metrics.Snapshot));
 
     /// <summary>
-    /// Rewrites the file densely. Meanwhile writes go to the buffer and reads to the old file; the new file takes its place by a rename.
+    /// Rewrites the file densely while commits go on; the new file takes its place by a rename. Joins a defragmentation that is under way.
     /// Fails without harm when the copy cannot be made, for example for want of space.
     /// </summary>
-    public Task DefragmentAsync() => Ask(() =>
+    public Task DefragmentAsync()
     {
-        Defragment();
-        return true;
-    });
+        var finished = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _requests.Add(new DefragmentRequest(this, finished));
+        _loop.Wake();
+        return finished.Task;
+    }
 
     /// <summary>CRC-32C over every bucket but the applied position: what <c>Maintenance.Hash</c> answers.</summary>
     public async Task<uint> HashAsync()
@@ -54,7 +59,8 @@ public sealed partial class BackendStore
             _buffered.BeginReplacing();
             _jobs.Abandon(new OperationCanceledException("the database was replaced by a received snapshot"));
             _jobWrites = new JobWrites();
-            SwapFile(received, receivedPath, dropBuffer: true);
+            _world.Disk.Rename(receivedPath, _options.Path);
+            SwitchTo(received, dropBuffer: true);
             ReadAppliedPosition();
         }
     }
@@ -68,59 +74,9 @@ public sealed partial class BackendStore
         }
     }
 
-    private Task<T> Ask<T>(Func<T> work)
+    /// <summary>Goes on with a database that has just been given the name of the present one.</summary>
+    internal void SwitchTo(BoltDatabase next, bool dropBuffer)
     {
-        Task<T> answer = _requests.Add(work);
-        _loop.Wake();
-        return answer;
-    }
-
-    private void Defragment()
-    {
-        long start = _world.Clock.GetTimestamp();
-        _metrics.DefragmentInflight.Set(1);
-        string temporary = $"{_options.Path}.tmp.{(uint)_world.Random.Next():x8}";
-        long before = _database.Size;
-        try
-        {
-            _log.Info("defragmenting", [("path", _options.Path), ("current-db-size-bytes", before), ("current-db-size-in-use-bytes", _database.SizeInUse)]);
-            BoltDatabase dense = CopyDensely(temporary);
-            Failpoint.Reach("defragBeforeRename");
-            SwapFile(dense, temporary, dropBuffer: false);
-            _log.Info("finished defragmenting directory", [("path", _options.Path), ("current-db-size-bytes-diff", _database.Size - before), ("current-db-size-bytes", _database.Size), ("took", _world.Clock.GetElapsedTime(start))]);
-        }
-        finally
-        {
-            _metrics.DefragmentInflight.Set(0);
-            _metrics.Defragment.Observe(_world.Clock.GetElapsedTime(start).TotalSeconds);
-        }
-    }
-
-    private BoltDatabase CopyDensely(string temporary)
-    {
-        try
-        {
-            Failpoint.Fail("defragOpenFileError");
-            _world.Disk.Delete(temporary);
-            Failpoint.Reach("defragBeforeCopy");
-            Failpoint.Fail("defragdbFail");
-            using (ReadTransaction read = _database.BeginRead())
-            {
-                BoltCompactor.Copy(read, _world.Disk, temporary, _options.Bolt, _log);
-            }
-
-            return BoltDatabase.Open(_world.Disk, temporary, _options.Bolt, _log);
-        }
-        catch
-        {
-            _world.Disk.Delete(temporary);
-            throw;
-        }
-    }
-
-    private void SwapFile(BoltDatabase next, string nextPath, bool dropBuffer)
-    {
-        _world.Disk.Rename(nextPath, _options.Path);
         _world.Disk.SyncDirectory(Path.GetDirectoryName(_options.Path)!);
         BoltDatabase previous = _database;
         _database = next;
@@ -131,6 +87,38 @@ public sealed partial class BackendStore
         }
 
         PublishCommitted();
-        previous.Dispose();
+        if (previous.FileSize < LargeFile)
+        {
+            previous.Dispose();
+        }
+        else
+        {
+            _world.RunInBackground("close database", previous.Dispose);
+        }
+    }
+
+    private Task<T> Ask<T>(Func<T> work)
+    {
+        var request = new BackendRequest<T>(work);
+        _requests.Add(request);
+        _loop.Wake();
+        return request.Task;
+    }
+
+    // Requests run right after a commit, so the removals of a compaction that rests from now on are in the file.
+    private sealed class DefragmentRequest(BackendStore store, TaskCompletionSource finished) : IBackendRequest
+    {
+        public void Run()
+        {
+            if (store._defragmentation is not { Waiters.Count: > 0 })
+            {
+                store._defragmentation = new DefragmentJob(store, store._options, store._world, store._metrics, store._log);
+                store.AddJob(store._defragmentation, isFirst: true);
+            }
+
+            store._defragmentation.Waiters.Add(finished);
+        }
+
+        public void Fail(Exception fault) => finished.TrySetException(fault);
     }
 }

@@ -40,6 +40,7 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
         _log = log;
         _metrics = new BackendMetrics(metrics);
         _space = new SpaceReturn(options, world, log, RequestCommit);
+        database.Stamp = database.StoredStamp;
         CreateBuckets(database);
         _buffered = new BufferedState(new CommittedPages(database.BeginRead(), _metrics.OpenReads));
         ReadAppliedPosition();
@@ -83,6 +84,12 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     /// <summary>Held by whoever changes what readers see.</summary>
     internal Lock Gate => _buffered.Gate;
 
+    /// <summary>Ties other files to this history of the database; 0 when there is none, or something else has written or replaced the file.</summary>
+    internal ulong Stamp => _database.Stamp;
+
+    /// <inheritdoc cref="BackendOptions.SliceBytes"/>
+    internal int SliceBytes => _options.SliceBytes;
+
     internal bool IsClosed => _requests.IsClosed;
 
     /// <summary>Opens or creates the database and makes missing buckets.</summary>
@@ -95,7 +102,7 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     public static BackendStore Open(IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault)
     {
         bool isNew = !world.Disk.FileExists(options.Path);
-        var database = BoltDatabase.Open(world.Disk, options.Path, options.Bolt, log);
+        var database = BoltDatabase.Open(world.Disk, options.Path, options.Bolt with { FlatBucket = BucketNames.Of(BucketId.Key).ToArray() }, log);
         if (isNew)
         {
             world.Disk.SyncDirectory(Path.GetDirectoryName(options.Path)!);

@@ -35,6 +35,20 @@ internal sealed class CommittedPages
         return _keys.TryLocate(key, ref position, out stored);
     }
 
+    /// <summary>Has the disk begin to read revisions that a series will look up next. Those that follow their predecessor come with it.</summary>
+    public void Announce(ReadOnlySpan<Revision> revisions, scoped ref LeafPosition position)
+    {
+        Span<byte> key = stackalloc byte[RevisionKey.Length];
+        for (int i = 1; i < revisions.Length && _keys.IsWorthAnnouncing; i++)
+        {
+            if (revisions[i].Main - revisions[i - 1].Main is not (0 or 1))
+            {
+                RevisionKey.Write(key, revisions[i]);
+                _keys.Announce(key, ref position);
+            }
+        }
+    }
+
     public bool TryAcquire()
     {
         int users = Volatile.Read(ref _users);

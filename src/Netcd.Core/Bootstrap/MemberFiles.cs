@@ -98,6 +98,11 @@ internal sealed class MemberFiles
             options = options with { BacklogBytes = 256 };
         }
 
+        if (_world.Buggify(BuggifyPoint.SmallSlices))
+        {
+            options = options with { SliceBytes = 128 };
+        }
+
         BackendStore backend = BackendStore.Open(_world, options, _metrics, _log, _onFault);
         _log.Info("opened backend db", [("path", options.Path), ("took", _world.Clock.GetElapsedTime(started))]);
         AddAuthRevision(backend);

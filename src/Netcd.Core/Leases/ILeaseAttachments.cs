@@ -14,4 +14,7 @@ public interface ILeaseAttachments
 
     /// <summary>Detaches a key from a lease; no effect when it is not attached.</summary>
     void Detach(long leaseId, ReadOnlySpan<byte> key);
+
+    /// <summary>All keys with their leases. Any thread; keys that are attached or detached meanwhile may be missing or come twice.</summary>
+    IEnumerable<(ReadOnlyMemory<byte> Key, long Lease)> Attachments();
 }

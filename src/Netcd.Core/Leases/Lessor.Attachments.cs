@@ -50,6 +50,10 @@ public sealed partial class Lessor : ILeaseAttachments
         }
     }
 
+    /// <inheritdoc/>
+    public IEnumerable<(ReadOnlyMemory<byte> Key, long Lease)> Attachments() =>
+        _leases.SelectMany(static lease => lease.Value.Keys(), static (lease, key) => (key, lease.Key));
+
     private LeasedKey? Find(ReadOnlySpan<byte> key) =>
         _attached.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out LeasedKey? leased) ? leased : null;
 

@@ -34,7 +34,18 @@ public sealed partial class EtcdMember
     private MvccStore NewStore()
     {
         MemberOptions options = _environment.Options;
-        var settings = new MvccOptions { CompactionBatchLimit = options.CompactionBatchLimit, CompactionPause = options.CompactionSleepInterval, CountsRangesTwice = !Membership.Release.IsSince(EtcdRelease.V36.Line) };
+        var settings = new MvccOptions
+        {
+            CompactionBatchLimit = options.CompactionBatchLimit,
+            CompactionPause = options.CompactionSleepInterval,
+            CheckpointPath = options.DataDirectory + "/member/key-index",
+            CountsRangesTwice = !Membership.Release.IsSince(EtcdRelease.V36.Line),
+        };
+        if (_environment.World.Buggify(BuggifyPoint.SmallCheckpointInterval))
+        {
+            settings = settings with { CheckpointChanges = 5, CheckpointPause = TimeSpan.FromMilliseconds(500) };
+        }
+
         return MvccStore.Open(_environment.World, Backend, settings, Lessor, _environment.Metrics, _environment.Log);
     }
 

@@ -5,15 +5,18 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Maintenance;
 
-/// <summary>Every 30 s deletes the oldest WAL segments and snapshots beyond <c>--max-wals</c> and <c>--max-snapshots</c>.</summary>
+/// <summary>Deletes the oldest WAL segments and snapshots beyond <c>--max-wals</c> and <c>--max-snapshots</c>: every 30 s, and sooner when segments pile up.</summary>
 internal sealed class FilePurger : IDisposable
 {
+    private const int SegmentsPerPurge = 2;
+
     private readonly MemberOptions _options;
     private readonly BootstrappedMember _files;
     private readonly IWorld _world;
     private readonly ILog _log;
     private readonly ITimer _timer;
     private readonly SnapshotTaker _snapshots;
+    private int _cutAtLastPurge;
     private int _running;
 
     public FilePurger(MemberOptions options, BootstrappedMember files, SnapshotTaker snapshots, IWorld world, ILog log)
@@ -32,9 +35,25 @@ internal sealed class FilePurger : IDisposable
         Tell(_files.SnapshotPath, "snap", _options.MaxSnapshots);
         Tell(_files.WalPath, "wal", _options.MaxWals);
         _timer.Change(_options.PurgeInterval, _options.PurgeInterval);
+        _snapshots.Saved += OnSnapshotSaved;
     }
 
-    public void Dispose() => _timer.Dispose();
+    public void Dispose()
+    {
+        _snapshots.Saved -= OnSnapshotSaved;
+        _timer.Dispose();
+    }
+
+    // A start reads every segment that is there, and a busy member writes gigabytes between two ticks.
+    private void OnSnapshotSaved()
+    {
+        int cut = _files.Wal.SegmentsCut;
+        if (cut - _cutAtLastPurge >= SegmentsPerPurge)
+        {
+            _cutAtLastPurge = cut;
+            Begin();
+        }
+    }
 
     private void Tell(string directory, string suffix, int kept) =>
         _log.Info("started to purge file", [("dir", directory), ("suffix", suffix), ("max", kept), ("interval", _options.PurgeInterval)]);

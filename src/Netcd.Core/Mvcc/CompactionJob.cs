@@ -14,6 +14,9 @@ namespace Netcd.Core.Mvcc;
 /// </summary>
 internal sealed class CompactionJob : IBackendJob
 {
+    // Records to look at for each that is written meanwhile: most of them may be ones to keep.
+    private const int Pace = 4;
+
     private readonly MvccStore _store;
     private readonly long _previous;
     private readonly long _revision;
@@ -39,8 +42,10 @@ internal sealed class CompactionJob : IBackendJob
     /// <summary>Ends when everything is removed and that is durable.</summary>
     public Task Finished => _finished.Task;
 
+    private bool IsDone => _recordsDone && _indexPosition is null;
+
     /// <inheritdoc/>
-    public TimeSpan RunSlice()
+    public TimeSpan RunSlice(CommitVolume written)
     {
         if (!_started)
         {
@@ -49,15 +54,19 @@ internal sealed class CompactionJob : IBackendJob
         }
 
         long began = _store.Clock.GetTimestamp();
-        PruneIndex();
-        if (!_recordsDone)
+        long batches = _store.Options.CompactionPause is null ? 1 + (Pace * written.Records / Math.Max(1, _store.Options.CompactionBatchLimit)) : 1;
+        for (; batches > 0 && !IsDone; batches--)
         {
-            Failpoint.Reach("compactBeforeCommitBatch");
-            RemoveRecords();
-            Failpoint.Reach("compactAfterCommitBatch");
+            PruneIndex();
+            if (!_recordsDone)
+            {
+                Failpoint.Reach("compactBeforeCommitBatch");
+                RemoveRecords();
+                Failpoint.Reach("compactAfterCommitBatch");
+            }
         }
 
-        if (_recordsDone && _indexPosition is null)
+        if (IsDone)
         {
             Finish();
             return Timeout.InfiniteTimeSpan;

@@ -8,13 +8,15 @@ namespace Netcd.Core.Mvcc;
 /// <summary>Building the store from the database.</summary>
 public sealed partial class MvccStore
 {
+    private const int RecordsPerProgressLine = 5_000_000;
+
     private void Restore()
     {
-        var index = new KeyIndex();
-        var leased = new Dictionary<byte[], long>(ByteArrayComparer.Instance);
-        var last = RestoreRecords(index, leased);
         long finished = CompactionMeta.Read(_backend, CompactionMeta.Finished);
         long scheduled = CompactionMeta.Read(_backend, CompactionMeta.Scheduled);
+        IndexCheckpoint start = LoadCheckpoint(Math.Max(finished, scheduled)) ?? new IndexCheckpoint(0, new KeyIndex());
+        KeyIndex index = start.Index;
+        long last = RestoreRecords(start.Revision, index, start.Leased);
         lock (_backend.Gate)
         {
             Volatile.Write(ref _index, index);
@@ -22,12 +24,13 @@ public sealed partial class MvccStore
             // The newest record may have been a tombstone that a compaction removed; the revision must not go back.
             _revision = Math.Max(Math.Max(1, last), Math.Max(finished, scheduled));
             _compacted = Math.Max(finished, scheduled);
+            _checkpointed = (start.Revision, 0);
             _sub = 0;
             _changes.Clear();
             _newJobs.Clear();
         }
 
-        foreach (var (key, lease) in leased)
+        foreach (var (key, lease) in start.Leased)
         {
             if (_leases.Exists(lease))
             {
@@ -49,42 +52,47 @@ public sealed partial class MvccStore
         _log.Info("kvstore restored", [("current-rev", _revision)]);
     }
 
-    private long RestoreRecords(KeyIndex index, Dictionary<byte[], long> leased)
+    private long RestoreRecords(long last, KeyIndex index, Dictionary<byte[], long> leased)
     {
         var lookup = leased.GetAlternateLookup<ReadOnlySpan<byte>>();
-        long last = 0;
+        long records = 0;
         var snapshot = _backend.AcquireSnapshot();
         try
         {
-            snapshot.ScanRevisions(default, long.MaxValue, (revision, isTombstone, pair) =>
-        {
-            if (!KeyValueView.TryParse(pair, out var view))
+            snapshot.ScanRevisions(new Revision(last + 1, 0), long.MaxValue, (revision, isTombstone, pair) =>
             {
-                throw new InvalidDataException($"the record of revision {revision.Main} in bucket \"key\" is no key-value pair");
-            }
+                if (!KeyValueView.TryParse(pair, out var view))
+                {
+                    throw new InvalidDataException($"the record of revision {revision.Main} in bucket \"key\" is no key-value pair");
+                }
 
-            last = revision.Main;
-            if (isTombstone)
-            {
-                // A tombstone without anything before it is what a compaction at its revision keeps.
-                index.Delete(view.Key, revision);
-            }
-            else
-            {
-                index.Set(view.Key, revision, view.CreateRevision, view.Version);
-            }
+                last = revision.Main;
+                if (++records % RecordsPerProgressLine == 0)
+                {
+                    _log.Info("building key index", [("records", records), ("revision", last)]);
+                }
 
-            if (!isTombstone && view.Lease != 0)
-            {
-                lookup[view.Key] = view.Lease;
-            }
-            else if (leased.Count > 0)
-            {
-                lookup.Remove(view.Key);
-            }
+                if (isTombstone)
+                {
+                    // A tombstone without anything before it is what a compaction at its revision keeps.
+                    index.Delete(view.Key, revision);
+                }
+                else
+                {
+                    index.Set(view.Key, revision, view.CreateRevision, view.Version);
+                }
 
-            return true;
-        });
+                if (!isTombstone && view.Lease != 0)
+                {
+                    lookup[view.Key] = view.Lease;
+                }
+                else if (leased.Count > 0)
+                {
+                    lookup.Remove(view.Key);
+                }
+
+                return true;
+            });
         }
         finally
         {

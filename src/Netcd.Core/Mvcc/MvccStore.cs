@@ -21,6 +21,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     private readonly ILeaseAttachments _leases;
     private readonly MvccMetrics _metrics;
     private readonly ILog _log;
+    private readonly ITimer _checkpointPause;
 
     // Written under the backend's gate.
     private KeyIndex _index = new();
@@ -41,6 +42,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
         _leases = leases;
         _log = log;
         _metrics = new MvccMetrics(metrics, options.CountsRangesTwice);
+        _checkpointPause = world.Clock.CreateTimer(_ => AllowCheckpoint(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <inheritdoc/>
@@ -88,6 +90,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
         {
             _isReplacing = false;
             PublishView(_backend.Snapshot);
+            CheckpointIfDue();
         }
 
         previous.Release();
@@ -103,6 +106,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
         lock (_backend.Gate)
         {
             PublishView(_backend.Snapshot);
+            CheckpointIfDue();
         }
 
         NotifyObserver();

@@ -15,10 +15,12 @@ internal struct RangePairs : IDisposable
     private const int CountField = 4;
     private const int MaxTail = 16;
     private const int MaxGuess = 16 << 20;
+    private const int AnnouncedAtOnce = 64;
 
     private RevisionList _revisions;
     private StoredValue[]? _stored;
     private int _next;
+    private int _announced;
     private bool _keysOnly;
     private bool _more;
     private long _count;
@@ -67,6 +69,7 @@ internal struct RangePairs : IDisposable
         int written = 0;
         for (int first = _next; _next < _revisions.Count; _next++)
         {
+            Announce(state, _next, ref position);
             ReadOnlySpan<byte> pair = _stored is not null && _stored[_next].Offset != 0
                 ? state.Snapshot.ValueAt(_stored[_next])
                 : state.Pair(_revisions.Items[_next], ref position);
@@ -104,6 +107,7 @@ internal struct RangePairs : IDisposable
         _stored = ArrayPool<StoredValue>.Shared.Rent(_revisions.Count);
         for (int i = _next; i < _revisions.Count; i++)
         {
+            Announce(state, i, ref position);
             bool found = state.Snapshot.TryLocate(_revisions.Items[i], ref position, out _stored[i], out var pair);
             Invariant.That(found, "a revision of the key index is missing in the backend");
             bool isBuffered = _stored[i].Offset == 0;
@@ -131,6 +135,15 @@ internal struct RangePairs : IDisposable
         {
             ArrayPool<StoredValue>.Shared.Return(_stored);
             _stored = null;
+        }
+    }
+
+    private void Announce(in ReadState state, int next, scoped ref LeafPosition position)
+    {
+        if (next >= _announced && next + 1 < _revisions.Count)
+        {
+            _announced = Math.Min(next + AnnouncedAtOnce, _revisions.Count);
+            state.Snapshot.Pages.Announce(_revisions.Items[next.._announced], ref position);
         }
     }
 

@@ -59,4 +59,10 @@ public enum BuggifyPoint
 
     /// <summary>New requests are refused when two entries wait to be applied.</summary>
     SmallApplyLag,
+
+    /// <summary>The key index is saved after a few changes.</summary>
+    SmallCheckpointInterval,
+
+    /// <summary>A defragmentation and the saving of the key index write a few bytes at a time.</summary>
+    SmallSlices,
 }

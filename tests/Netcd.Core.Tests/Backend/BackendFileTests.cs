@@ -82,6 +82,7 @@ public class BackendFileTests
         }
 
         fixture.Delete("gone", "h");
+        fixture.Commit();
         fixture.Compact(fixture.Revision);
         fixture.Pass(3000);
         fixture.Commit();
@@ -95,7 +96,8 @@ public class BackendFileTests
                 fixture.Commit();
             }
 
-            Assert.True(minute > 8 || fixture.Backend.Size >= before, "too early");
+            // Any commit cuts off the few pages that happen to be free at the end.
+            Assert.True(minute > 8 || fixture.Backend.Size >= before * 0.9, "too early");
         }
 
         Assert.True(fixture.Backend.Size < before / 3, $"{before} → {fixture.Backend.Size}, {fixture.Backend.SizeInUse} in use");

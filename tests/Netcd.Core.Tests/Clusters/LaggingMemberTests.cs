@@ -31,7 +31,7 @@ public sealed class LaggingMemberTests
     public void Leases_are_revoked_while_other_requests_are_refused_when_that_is_wanted(bool gate)
     {
         var cluster = new TestCluster(1, 1, o => o with { PriorityRequest = gate });
-        cluster.Members[0].Branches = new RareBranches(new Random(1), any: true, [BuggifyPoint.SmallApplyLag]);
+        cluster.Members[0].Branches = RareBranches.Only(BuggifyPoint.SmallApplyLag);
         TestMember member = Start(cluster, writes: 4);
         Task<EtcdError> put = member.PutAsync("k", "v");
         Task<ApplyResult> revocation = member.Member!.Leases.RevokeAsync(new LeaseRevokeRequest { ID = Lease }).AsTask();

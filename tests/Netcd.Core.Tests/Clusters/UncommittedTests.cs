@@ -14,8 +14,7 @@ public sealed class UncommittedTests
         foreach (TestMember member in cluster.Members)
         {
             // Limits of a few kilobytes instead of a gigabyte, and no other rare branch.
-            member.Branches = new RareBranches(new Random(1), any: true, [BuggifyPoint.SmallRaftBatches]);
-            Assert.StartsWith(nameof(BuggifyPoint.SmallRaftBatches), member.Branches.ToString(), StringComparison.Ordinal);
+            member.Branches = RareBranches.Only(BuggifyPoint.SmallRaftBatches);
         }
 
         cluster.Start().Agree();

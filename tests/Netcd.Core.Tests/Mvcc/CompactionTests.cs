@@ -71,6 +71,7 @@ public class CompactionTests
             fixture.Put("a", $"{i}");
         }
 
+        fixture.Commit();
         using var result = fixture.Compact(100);
         Assert.False(result.Finished!.IsCompleted);
         fixture.Pass(60);

@@ -61,6 +61,38 @@ public class ConcurrentReadTests
     }
 
     [Fact]
+    public async Task The_index_is_packed_as_of_a_revision_while_its_leaves_change_and_split()
+    {
+        const int packed = 20_000;
+        var index = new KeyIndex();
+        Put(1, packed);
+        Task writer = Task.Run(() => Put(packed + 1, 15 * packed));
+        do
+        {
+            var output = new PackedWriter();
+            for (byte[]? start = []; start is not null;)
+            {
+                start = index.PackLeaf(start, packed, new IndexLeaf(), output);
+            }
+
+            var copy = new KeyIndex();
+            for (var input = new PackedReader(output.Written); input.HasMore;)
+            {
+                copy.UnpackLeaf(ref input);
+            }
+
+            Assert.Equal(packed, copy.LiveKeys);
+            Assert.DoesNotContain(Enumerable.Range(1, packed), number => copy.Find(KeyOf(number), long.MaxValue).Revision.Main != number);
+        }
+        while (!writer.IsCompleted);
+        await writer;
+
+        void Put(int from, int to) => Enumerable.Sequence(from, to, 1).ToList().ForEach(number => index.Put(KeyOf(number), new Revision(number, 0)));
+
+        static byte[] KeyOf(int number) => [.. BitConverter.GetBytes(number % (4 * packed)), .. "with a tail"u8];
+    }
+
+    [Fact]
     public async Task Readers_of_the_index_see_pairs_whole_while_keys_come_go_and_are_forgotten()
     {
         var index = new KeyIndex();

@@ -20,7 +20,7 @@ internal sealed class StoreFixture : IDisposable
     private readonly MvccOptions _options;
     private ulong _index;
 
-    public StoreFixture(MemoryDisk? disk = null, MvccOptions? options = null, int batchLimit = 10_000, long backlogBytes = 256 << 20, long returnedSpace = 64 << 20)
+    public StoreFixture(MemoryDisk? disk = null, MvccOptions? options = null, int batchLimit = 10_000, long backlogBytes = 256 << 20, long returnedSpace = 64 << 20, int sliceBytes = 1 << 20)
     {
         Disk = disk ?? new MemoryDisk();
         Disk.CreateDirectory("/data/member/snap");
@@ -30,7 +30,7 @@ internal sealed class StoreFixture : IDisposable
         }
 
         _options = options ?? new MvccOptions { CompactionBatchLimit = 7 };
-        _backendOptions = new BackendOptions { Path = Path, BatchLimit = batchLimit, BacklogBytes = backlogBytes, ReturnedSpace = returnedSpace, Bolt = new() { GrowthStep = 0, ReservedMapSize = 1 << 26 } };
+        _backendOptions = new BackendOptions { Path = Path, BatchLimit = batchLimit, BacklogBytes = backlogBytes, ReturnedSpace = returnedSpace, SliceBytes = sliceBytes, Bolt = new() { GrowthStep = 0, ReservedMapSize = 1 << 26, LargeSize = 64 << 10 } };
         Open();
     }
 
@@ -47,6 +47,8 @@ internal sealed class StoreFixture : IDisposable
     public TestLeases Leases { get; } = new();
 
     public MetricRegistry Metrics { get; private set; } = null!;
+
+    public RecordingLog Log { get; } = new();
 
     public List<Exception> Faults { get; } = [];
 
@@ -146,7 +148,7 @@ internal sealed class StoreFixture : IDisposable
         Metrics = new MetricRegistry();
         Backend = BackendStore.Open(World, _backendOptions, Metrics, NullLog.Instance, Faults.Add);
         Leases.Attached.Clear();
-        Store = MvccStore.Open(World, Backend, _options, Leases, Metrics, NullLog.Instance);
+        Store = MvccStore.Open(World, Backend, _options, Leases, Metrics, Log);
         Store.Observe(Observer);
         Executor = new KvExecutor(Store, Leases);
         _index = Backend.ConsistentIndex;

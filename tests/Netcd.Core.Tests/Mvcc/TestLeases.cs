@@ -23,5 +23,7 @@ internal sealed class TestLeases : ILeaseAttachments
         Attached.Remove(Text(key));
     }
 
+    public IEnumerable<(ReadOnlyMemory<byte> Key, long Lease)> Attachments() => [.. Attached.Select(static pair => (StoreFixture.Bytes(pair.Key).Memory, pair.Value))];
+
     private static string Text(ReadOnlySpan<byte> key) => System.Text.Encoding.Latin1.GetString(key);
 }

@@ -1,5 +1,9 @@
+using System.Net;
 using System.Text.Json;
+using Google.Protobuf;
 using Netcd.Interop.Tests.Support;
+using Netcd.Protocol.Rpc;
+using Netcd.Rpc.Client;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
@@ -27,6 +31,38 @@ public sealed class HandOverTests
         await server.RestartAsync(NetcdServer.Path);
         Assert.Equal(hash, HashOf(server));
         Assert.Equal("from-go\n1\n", server.Ctl(RealEtcd.V35, "get", "from-go").StdoutText);
+    }
+
+    [NetcdFact]
+    public async Task The_saved_key_index_is_used_after_a_kill_and_not_after_real_etcd()
+    {
+        await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path);
+        using (var channel = new RpcChannel(IPEndPoint.Parse(server.Endpoint)))
+        {
+            foreach (int[] keys in Enumerable.Range(0, 110_000).Chunk(128))
+            {
+                var txn = new TxnRequest { Success = { keys.Select(static key => new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8($"{key}") } }) } };
+                await channel.UnaryAsync("/etcdserverpb.KV/Txn", txn, TxnResponse.Parser);
+            }
+        }
+
+        await server.Log.LineAsync("saved key index");
+        await HandOverAsync(NetcdServer.Path, deleted: "1");
+        await server.Log.LineAsync("loaded key index");
+        await HandOverAsync(RealEtcd.V35.Etcd, deleted: "2");
+        await HandOverAsync(NetcdServer.Path, deleted: "3");
+        await server.Log.LineAsync("written by another program");
+
+        async Task HandOverAsync(string program, string deleted)
+        {
+            Assert.Equal(0, server.Ctl(RealEtcd.V35, "del", deleted, "--prefix").ExitCode);
+            (string, string) before = (Keys(), HashOf(server));
+            await server.KillAsync();
+            await server.RestartAsync(program);
+            Assert.Equal(before, (Keys(), HashOf(server)));
+        }
+
+        string Keys() => server.Ctl(RealEtcd.V35, "get", "", "--prefix", "--keys-only", "--command-timeout=25s").StdoutText;
     }
 
     [NetcdFact]

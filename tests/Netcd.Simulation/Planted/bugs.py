@@ -173,4 +173,14 @@ BUGS = [
         (CORE + "LocalMember/RejoinHandler.cs", "await raft.Reads.WaitAsync();", "$BUG && At(lost.PeerUrls) is null ? EtcdError.MemberNotFound : await raft.Reads.WaitAsync();")]),
     ("overload-refusal-applied", "a request that is refused as one too many is proposed all the same", "overload", [
         (CORE + "Proposals/Proposer.cs", "IsBehind(kind) ? new(", "IsBehind(kind) && (!$BUG || !ProposeChecked(kind, body, caller).IsFaulted) ? new(")]),
+    # The saved key index, defragmentation between commits
+    ("checkpoint-behind-compaction", "a saved key index is used although later deletions were compacted away", "checkpoint", [
+        (CORE + "Mvcc/IndexCheckpoint.cs", "Require(compacted <= revision,", "Require(compacted <= revision || $BUG,")]),
+    ("checkpoint-without-leases", "the saved key index forgets which keys have leases", "checkpoint", [
+        (CORE + "Mvcc/IndexCheckpoint.cs", "in leases.Attachments())", "in $BUG ? [] : leases.Attachments())")]),
+    ("checkpoint-ahead-of-database", "a saved key index counts before the database has its changes", "checkpoint", [
+        (CORE + "Mvcc/CheckpointJob.cs", "store.Backend.CommitStamp(_stamp);", "if (!$BUG)\n        {\n            store.Backend.CommitStamp(_stamp);\n        }"),
+        (CORE + "Mvcc/IndexCheckpoint.cs", "input.Number() == stamp,", "input.Number() == stamp || $BUG,")]),
+    ("defragment-skips-record", "a defragmentation loses the record between two slices", "checkpoint", [
+        (STORAGE + "Bolt/OnlineCopy.cs", "_next = hasMore ?", "_next = hasMore && $BUG ? [.. cursor.Key, 0] : hasMore ?")]),
 ]

@@ -16,6 +16,7 @@ public static class Profiles
         new("calm", "nothing goes wrong: what fails here is wrong without any fault", [1, 3, 3, 5], []) { V2Clients = 1, KubernetesClients = 1, LockClients = 2 },
         new("single", "one member: crashes at every disk effect, lost and torn writes", One, [PowerLoss, PowerLossAtEffect, PowerLossAtEffect, Kill, Stop, ChangeSettings]) { FaultRate = 1.5 },
         new("single-compact", "one member under constant compaction and defragmentation, with crashes", One, [PowerLossAtEffect, PowerLoss, Kill]) { FaultRate = 1.5, CompactionInterval = TimeSpan.FromMilliseconds(100), WatchClients = 2 },
+        new("checkpoint", "members save their key index and defragment in small slices, compact, crash and fall behind", [1, 1, 3], [PowerLossAtEffect, PowerLoss, Kill, Kill, Stop, Isolate, SlowLoop]) { Branches = [BuggifyPoint.SmallCheckpointInterval, BuggifyPoint.SmallSlices], FaultRate = 1.5, LeaseClients = 3, CompactionInterval = TimeSpan.FromMilliseconds(300) },
         new("crash", "members are killed and come back", Many, [Kill, Kill, Stop, ChangeSettings, Pause]),
         new("crash-disk", "members lose power: unsynced writes are lost, torn, reordered", Many, [PowerLoss, PowerLossAtEffect, PowerLossAtEffect, PowerLossOfAll]) { FaultRate = 1 },
         new("partition", "the network splits, one way and both ways", Many, [Isolate, Deafen, Mute, Split, CutLink]),

@@ -43,6 +43,9 @@ public sealed class RareBranches
     /// <summary>How often each branch was taken, by the number of its point.</summary>
     public IReadOnlyList<int> Taken => _taken;
 
+    /// <summary>One branch, always, and no other.</summary>
+    public static RareBranches Only(BuggifyPoint point) => new(new Random(0), any: false, []) { _chances = { [(int)point] = 1 } };
+
     /// <summary>Whether to take a branch now.</summary>
     public bool Takes(BuggifyPoint point)
     {

@@ -5,17 +5,21 @@ namespace Netcd.Core.Mvcc.Index;
 /// Because the order is that of the superseding revision, a compaction only cuts off the front; links to places before the
 /// front lead nowhere. One writer, readers of any thread.
 /// </summary>
-internal sealed class HistoryLog
+/// <param name="firstPlace">Place of the first change; above <see cref="None"/>.</param>
+internal sealed class HistoryLog(long firstPlace = 1)
 {
     /// <summary>No place.</summary>
     public const long None = 0;
 
     private HistoryChunk?[] _table = new HistoryChunk?[4];
-    private long _front = 1;
-    private long _next = 1;
+    private long _front = firstPlace;
+    private long _next = firstPlace;
 
     /// <summary>Changes held.</summary>
     public long Count => _next - _front;
+
+    /// <summary>The first place held, and the next one to be used.</summary>
+    public (long First, long End) Places => (_front, _next);
 
     /// <summary>Appends a change.</summary>
     /// <returns>Its place.</returns>

@@ -4,28 +4,18 @@ namespace Netcd.Core.Mvcc.Index;
 /// A leaf: up to 64 keys in order and their states. What all keys begin with is stored once, the next bytes of each as its
 /// <see cref="KeyHead"/> inside this object, and the tails of longer keys one behind the other.
 /// </summary>
-internal sealed class IndexLeaf : IndexNode
+internal sealed partial class IndexLeaf : IndexNode
 {
     public const int MaxEntries = HeadArray.Capacity;
 
-    private const int GrowthStep = 8;
     private const int MaxTailBytes = 64 << 10;
 
-    private KeyState[] _entries;
+    private StateList _entries = new();
     private byte[] _bytes = [];
     private int _prefixLength;
     private HeadArray _heads;
 
-    public IndexLeaf()
-        : this(GrowthStep)
-    {
-    }
-
-    private IndexLeaf(int entries)
-    {
-        _entries = new KeyState[entries];
-        Heads.Fill(long.MaxValue);
-    }
+    public IndexLeaf() => Heads.Fill(long.MaxValue);
 
     /// <summary>Keys that exist.</summary>
     public int LiveCount;
@@ -37,7 +27,7 @@ internal sealed class IndexLeaf : IndexNode
     public bool IsFull => Count == MaxEntries || (Count > 1 && TailBytes >= MaxTailBytes);
 
     /// <summary>A look at the leaf that survives concurrent changes; what it shows counts only after validation.</summary>
-    public LeafView View => new(_heads, _entries, _bytes, _prefixLength, Count);
+    public LeafView View => new(_heads, in _entries, _bytes, _prefixLength, Count);
 
     private Span<long> Heads => _heads;
 
@@ -65,15 +55,13 @@ internal sealed class IndexLeaf : IndexNode
         tail.CopyTo(Tails[start..]);
         Heads[position..Count].CopyTo(Heads[(position + 1)..]);
         Heads[position] = head;
-        Array.Copy(_entries, position, _entries, position + 1, Count - position);
-        _entries[position] = state;
-        _entries[position].TailEnd = start;
-        Count++;
-        for (int i = position; i < Count; i++)
+        for (int i = Count; i > position; i--)
         {
-            _entries[i].TailEnd += tail.Length;
+            MoveState(i - 1, i, tail.Length);
         }
 
+        _entries[position] = state with { TailEnd = start + tail.Length };
+        Count++;
         LiveCount += state.IsLive ? 1 : 0;
         MaxModified = Math.Max(MaxModified, state.Modified);
     }
@@ -88,10 +76,9 @@ internal sealed class IndexLeaf : IndexNode
         LiveCount -= _entries[position].IsLive ? 1 : 0;
         Count--;
         Heads[Count] = long.MaxValue;
-        Array.Copy(_entries, position + 1, _entries, position, Count - position);
         for (int i = position; i < Count; i++)
         {
-            _entries[i].TailEnd -= length;
+            MoveState(i + 1, i, -length);
         }
     }
 
@@ -100,12 +87,11 @@ internal sealed class IndexLeaf : IndexNode
     /// <param name="keys">The keys of this leaf.</param>
     public IndexLeaf SplitAt(int position, KeyList keys)
     {
-        var right = new IndexLeaf(RoundUp(Count - position + 1)) { Count = Count - position };
-        Array.Copy(_entries, position, right._entries, 0, right.Count);
+        var right = new IndexLeaf { Count = Count - position };
+        _entries.MoveTo(position, right.Count, ref right._entries);
         right.Encode(keys, position, keys.CommonPrefix(position, right.Count));
         right.Recount();
         Count = position;
-        _entries = _entries.AsSpan(0, position).ToArray();
         Encode(keys, 0, keys.CommonPrefix(0, Count));
         Recount();
         return right;
@@ -119,18 +105,21 @@ internal sealed class IndexLeaf : IndexNode
         keys.Clear();
         View.CopyKeys(0, Count, keys);
         right.View.CopyKeys(0, right.Count, keys);
-        if (keys.Count > _entries.Length)
-        {
-            Array.Resize(ref _entries, RoundUp(keys.Count));
-        }
-
-        Array.Copy(right._entries, 0, _entries, Count, right.Count);
+        right._entries.CopyTo(0, right.Count, ref _entries, Count);
         Count = keys.Count;
         Encode(keys, 0, keys.CommonPrefix(0, Count));
         Recount();
     }
 
-    private static int RoundUp(int entries) => Math.Min((entries + GrowthStep - 1) & ~(GrowthStep - 1), MaxEntries);
+    // Room for the tails of a full leaf of such keys, so that the array is seldom outgrown.
+    private static int TailCapacity(int tailBytes, int keys) => (int)Math.Max(tailBytes, Math.Min((long)tailBytes * MaxEntries / Math.Max(1, keys), MaxTailBytes));
+
+    private void MoveState(int from, int to, int tailShift)
+    {
+        ref KeyState moved = ref _entries[to];
+        moved = _entries[from];
+        moved.TailEnd += tailShift;
+    }
 
     // Makes what all keys begin with short enough for one more key.
     private void FitPrefix(ReadOnlySpan<byte> key, KeyList keys)
@@ -158,7 +147,8 @@ internal sealed class IndexLeaf : IndexNode
             tailBytes += Math.Max(0, keys[from + i].Length - prefixLength - KeyHead.Length);
         }
 
-        var bytes = new byte[prefixLength + tailBytes];
+        int capacity = prefixLength + TailCapacity(tailBytes, Count);
+        byte[] bytes = _bytes.Length >= prefixLength + tailBytes && _bytes.Length <= 2 * capacity ? _bytes : new byte[capacity];
         if (prefixLength > 0)
         {
             keys[from][..prefixLength].CopyTo(bytes);
@@ -180,18 +170,13 @@ internal sealed class IndexLeaf : IndexNode
         _bytes = bytes;
     }
 
-    // Arrays are replaced, not resized in place, so that a reader never sees an array shorter than it was.
     private void MakeRoom(int tailLength)
     {
-        if (Count == _entries.Length)
-        {
-            Array.Resize(ref _entries, Count + GrowthStep);
-        }
-
+        _entries.Reserve(Count + 1);
         int needed = TailBytes + tailLength;
         if (_prefixLength + needed > _bytes.Length)
         {
-            Array.Resize(ref _bytes, _prefixLength + Math.Max(needed, Math.Min(needed + (needed / 8), MaxTailBytes)));
+            Array.Resize(ref _bytes, _prefixLength + TailCapacity(needed, Count + 1));
         }
     }
 

@@ -112,12 +112,13 @@ internal sealed partial class KeyIndex
         }
         else
         {
-            InsertKey(key, state);
+            InsertKey(key, leaf, position, state);
         }
     }
 
     private void Supersede(IndexLeaf leaf, int position, ref KeyState next)
     {
+        Changes++;
         ref var state = ref leaf[position];
         next.History = _history.Append(new HistoryNode
         {
@@ -137,12 +138,13 @@ internal sealed partial class KeyIndex
         Volatile.Write(ref _liveKeys, _liveKeys + lives);
     }
 
-    private void InsertKey(ReadOnlySpan<byte> key, in KeyState state)
+    private void InsertKey(ReadOnlySpan<byte> key, IndexLeaf leaf, int position, in KeyState state)
     {
-        var leaf = DescendForInsert(key, out bool isLast);
-        int position = leaf.View.LowerBound(key, out _);
+        Changes++;
         if (leaf.IsFull)
         {
+            DescendForInsert(key, out bool isLast);
+
             // Ascending keys leave full leaves behind.
             int at = isLast && position == leaf.Count ? leaf.Count : leaf.Count / 2;
             var right = SplitLeaf(leaf, at, key);

@@ -6,15 +6,19 @@ namespace Netcd.Core.Mvcc.Index;
 /// Ordered map from key to the revisions of its changes. The writer members are for the holder of the backend's gate;
 /// the reader members for any thread at any time.
 /// </summary>
-internal sealed partial class KeyIndex
+/// <param name="firstPlace">Where the log of superseded changes begins.</param>
+internal sealed partial class KeyIndex(long firstPlace = 1)
 {
-    private readonly HistoryLog _history = new();
+    private readonly HistoryLog _history = new(firstPlace);
     private IndexNode _root = new IndexLeaf();
     private long _prunedThrough = long.MinValue;
     private long _liveKeys;
 
     /// <summary>Keys that exist in the newest state. Any thread.</summary>
     public long LiveKeys => Volatile.Read(ref _liveKeys);
+
+    /// <summary>Changes recorded since it was created or unpacked. Writer.</summary>
+    public long Changes { get; private set; }
 
     /// <summary>Superseded changes held. Writer.</summary>
     public long HistoryCount => _history.Count;

@@ -7,7 +7,7 @@ namespace Netcd.Core.Mvcc.Index;
 internal readonly ref struct LeafView
 {
     private readonly ReadOnlySpan<long> _heads;
-    private readonly ReadOnlySpan<KeyState> _entries;
+    private readonly ref readonly StateList _entries;
     private readonly ReadOnlySpan<byte> _prefix;
     private readonly ReadOnlySpan<byte> _tails;
 
@@ -16,16 +16,17 @@ internal readonly ref struct LeafView
     /// <param name="bytes">What all keys begin with, and the tails of the keys one behind the other.</param>
     /// <param name="prefixLength">Length of what all begin with.</param>
     /// <param name="count">Number of keys.</param>
-    public LeafView(ReadOnlySpan<long> heads, KeyState[] entries, byte[] bytes, int prefixLength, int count)
+    public LeafView(ReadOnlySpan<long> heads, ref readonly StateList entries, byte[] bytes, int prefixLength, int count)
     {
         _heads = heads;
-        _entries = entries.AsSpan(0, Math.Clamp(count, 0, entries.Length));
+        _entries = ref entries;
+        Count = count;
         int prefix = Math.Clamp(prefixLength, 0, bytes.Length);
         _prefix = bytes.AsSpan(0, prefix);
         _tails = bytes.AsSpan(prefix);
     }
 
-    public int Count => _entries.Length;
+    public int Count { get; }
 
     public ref readonly KeyState this[int position] => ref _entries[position];
 

@@ -1,0 +1,95 @@
+using Netcd.Core.World;
+using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
+using Netcd.Telemetry.Failpoints;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Backend;
+
+/// <summary>
+/// Rewrites the database into a new file between commits. It runs ahead of compactions, so records are only added meanwhile, and it copies them
+/// faster than they come. Backend loop.
+/// </summary>
+internal sealed class DefragmentJob(BackendStore backend, BackendOptions options, IWorld world, BackendMetrics metrics, ILog log) : IBackendJob
+{
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
+
+    private readonly string _temporary = $"{options.Path}.tmp.{(uint)world.Random.Next():x8}";
+    private readonly long _started = world.Clock.GetTimestamp();
+    private readonly long _sizeBefore = backend.Size;
+    private TimeSpan _nextProgress = ProgressInterval;
+    private BoltDatabase? _dense;
+    private OnlineCopy? _copy;
+
+    /// <summary>Those who wait for the new file; empty after the end.</summary>
+    public List<TaskCompletionSource> Waiters { get; } = [];
+
+    private TimeSpan Elapsed => world.Clock.GetElapsedTime(_started);
+
+    /// <inheritdoc/>
+    public TimeSpan RunSlice(CommitVolume written)
+    {
+        try
+        {
+            _copy ??= Begin();
+            _dense!.Stamp = backend.Stamp;
+            if (!_copy.Continue(backend.Snapshot.Pages.Read, options.SliceBytes + (2 * written.Bytes)))
+            {
+                ShowProgress(_dense.Size);
+                return TimeSpan.Zero;
+            }
+
+            Failpoint.Reach("defragBeforeRename");
+            world.Disk.Rename(_temporary, options.Path);
+        }
+        catch (IOException e)
+        {
+            Abandon(e);
+            return Timeout.InfiniteTimeSpan;
+        }
+
+        // The old file has lost its name: a failure from here on stops the member.
+        backend.SwitchTo(_dense, dropBuffer: false);
+        log.Info("finished defragmenting directory", [("path", options.Path), ("current-db-size-bytes-diff", backend.Size - _sizeBefore), ("current-db-size-bytes", backend.Size), ("took", Elapsed)]);
+        End(static waiter => waiter.SetResult());
+        return Timeout.InfiniteTimeSpan;
+    }
+
+    /// <inheritdoc/>
+    public void Abandon(Exception reason)
+    {
+        _dense?.Dispose();
+        world.Disk.TryDelete(_temporary);
+        End(waiter => waiter.SetException(reason));
+    }
+
+    private OnlineCopy Begin()
+    {
+        metrics.DefragmentInflight.Set(1);
+        log.Info("defragmenting", [("path", options.Path), ("current-db-size-bytes", _sizeBefore), ("current-db-size-in-use-bytes", backend.SizeInUse)]);
+        Failpoint.Fail("defragOpenFileError");
+        world.Disk.Delete(_temporary);
+        _dense = BoltDatabase.Open(world.Disk, _temporary, options.Bolt, log);
+        Failpoint.Reach("defragBeforeCopy");
+        Failpoint.Fail("defragdbFail");
+        return new OnlineCopy(_dense, BucketNames.Of(BucketId.Key).ToArray());
+    }
+
+    private void ShowProgress(long copied)
+    {
+        if (Elapsed >= _nextProgress)
+        {
+            _nextProgress = Elapsed + ProgressInterval;
+            log.Info("defragmentation goes on", [("copied-bytes", copied), ("current-db-size-in-use-bytes", backend.SizeInUse)]);
+        }
+    }
+
+    private void End(Action<TaskCompletionSource> tell)
+    {
+        (_dense, _copy) = (null, null);
+        metrics.DefragmentInflight.Set(0);
+        metrics.Defragment.Observe(Elapsed.TotalSeconds);
+        Waiters.ForEach(tell);
+        Waiters.Clear();
+    }
+}

@@ -1,0 +1,95 @@
+using Netcd.Primitives;
+
+namespace Netcd.Core.Mvcc.Index;
+
+/// <summary>The index as of a revision, as bytes. Packing is a reader's work while writes go on, but nothing may be pruned meanwhile.</summary>
+internal sealed partial class KeyIndex
+{
+    /// <summary>The places of the superseded changes. Writer.</summary>
+    public (long First, long End) HistoryPlaces => _history.Places;
+
+    /// <summary>Writes a superseded change.</summary>
+    public void PackChange(long place, PackedWriter output)
+    {
+        Invariant.That(_history.TryGet(place, out HistoryNode node), "the key index was pruned while it was packed");
+        output.Number(node.Main);
+        output.Number(node.SupersededBy - node.Main);
+        output.Number(place - node.Previous);
+        output.Number(((long)node.Sub << 1) | (node.IsTombstone ? 1L : 0));
+    }
+
+    /// <summary>Appends a change that <see cref="PackChange"/> has written.</summary>
+    public void UnpackChange(ref PackedReader input)
+    {
+        long main = input.Number();
+        var node = new HistoryNode { Main = main, SupersededBy = main + input.Number(), Previous = _history.Places.End - input.Number() };
+        long sub = input.Number();
+        _history.Append(node with { Sub = (int)(sub >> 1), IsTombstone = (sub & 1) != 0 });
+    }
+
+    /// <summary>
+    /// Writes one leaf as it was at a revision. A key that has changed since lacks its version and create revision, so whoever unpacks the index must
+    /// apply the later changes.
+    /// </summary>
+    /// <param name="start">Empty for the first leaf, then what the last call returned.</param>
+    /// <param name="revision">The revision.</param>
+    /// <param name="copy">Place to work in.</param>
+    /// <param name="output">Takes the leaf.</param>
+    /// <returns>Where the next leaf starts; null after the last one.</returns>
+    public byte[]? PackLeaf(byte[] start, long revision, IndexLeaf copy, PackedWriter output)
+    {
+        IndexLeaf leaf;
+        int version;
+        byte[]? upper;
+        do
+        {
+            leaf = Descend(start, out version, out upper);
+            leaf.CopyTo(copy);
+        }
+        while (!leaf.Version.IsUnchanged(version));
+
+        for (int i = copy.Count - 1; i >= 0; i--)
+        {
+            if (!TryRewind(ref copy[i], revision))
+            {
+                copy.Remove(i);
+            }
+        }
+
+        output.Bytes(start);
+        copy.Pack(output);
+        return upper;
+    }
+
+    /// <summary>Appends a leaf that <see cref="PackLeaf"/> has written. Before anybody reads the index.</summary>
+    public void UnpackLeaf(ref PackedReader input)
+    {
+        byte[] start = input.Bytes().ToArray();
+        var leaf = IndexLeaf.Unpack(ref input);
+        _liveKeys += leaf.LiveCount;
+        if (start.Length == 0)
+        {
+            _root = leaf;
+        }
+        else if (leaf.Count > 0)
+        {
+            LinkRight(DescendForInsert(start, out _), start, leaf);
+        }
+    }
+
+    // False when the key came later.
+    private bool TryRewind(ref KeyState state, long revision)
+    {
+        while (state.Modified > revision)
+        {
+            if (!_history.TryGet(state.History, out HistoryNode node))
+            {
+                return false;
+            }
+
+            state = state with { Modified = node.Main, Sub = node.Sub, Created = node.Main, Version = node.IsTombstone ? 0 : 1, History = node.Previous };
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,94 @@
+using Netcd.Core.Mvcc.Index;
+using Netcd.Storage.Disk;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Mvcc;
+
+/// <summary>When an <see cref="IndexCheckpoint"/> is saved and used; the saving is done by <see cref="CheckpointJob"/>.</summary>
+public sealed partial class MvccStore
+{
+    // A checkpoint is due after a sixteenth of the index has changed, so its cost per write is the same at every size.
+    private const int ChangedShare = 16;
+
+    // Checkpoints take a fifth of the time at most.
+    private const int PauseFactor = 4;
+
+    // Under the backend's gate.
+    private (long Revision, long Changes) _checkpointed;
+    private bool _isCheckpointing;
+
+    /// <summary>Fixes the revision of a checkpoint. Backend loop.</summary>
+    /// <returns>The steps that write it; null while the index is not that of the database.</returns>
+    internal IEnumerable<int>? BeginCheckpoint(ulong stamp, PackedWriter output)
+    {
+        lock (_backend.Gate)
+        {
+            if (_isReplacing)
+            {
+                return null;
+            }
+
+            _checkpointed = (_revision, _index.Changes);
+            return IndexCheckpoint.Write(stamp, _revision, _index, _index.HistoryPlaces, _leases, output);
+        }
+    }
+
+    /// <summary>Allows the next checkpoint after a pause.</summary>
+    internal void EndCheckpoint(TimeSpan took)
+    {
+        if (!_backend.IsClosed)
+        {
+            _checkpointPause.Change(_options.CheckpointPause + (PauseFactor * took), Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void AllowCheckpoint()
+    {
+        lock (_backend.Gate)
+        {
+            _isCheckpointing = false;
+            CheckpointIfDue();
+        }
+    }
+
+    private void CheckpointIfDue()
+    {
+        long size = _index.LiveKeys + _index.HistoryCount;
+        bool isBehind = size >= _options.CheckpointChanges && _index.Changes - _checkpointed.Changes >= Math.Max(_options.CheckpointChanges, size / ChangedShare);
+        bool isOvertaken = _checkpointed.Revision > 0 && _compacted > _checkpointed.Revision;
+        if ((isBehind || isOvertaken) && !_isCheckpointing && _options.CheckpointPath is { } path)
+        {
+            _isCheckpointing = true;
+            _backend.AddJob(new CheckpointJob(this, _world, path), isFirst: true);
+        }
+    }
+
+    private IndexCheckpoint? LoadCheckpoint(long compacted)
+    {
+        if (_options.CheckpointPath is not { } path)
+        {
+            return null;
+        }
+
+        _world.Disk.TryDelete(CheckpointJob.Temporary(path));
+        if (!_world.Disk.FileExists(path))
+        {
+            return null;
+        }
+
+        try
+        {
+            long started = _world.Clock.GetTimestamp();
+            using var file = new BlockFile(_world.Disk.Open(path, OpenMode.Read));
+            var checkpoint = IndexCheckpoint.Read(file, _backend.Stamp, compacted);
+            _log.Info("loaded key index", [("path", path), ("revision", checkpoint.Revision), ("took", _world.Clock.GetElapsedTime(started))]);
+            return checkpoint;
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException)
+        {
+            _log.Info("saved key index is not usable; rebuilding it from the database", [("path", path), ("reason", e.Message)]);
+            _world.Disk.TryDelete(path);
+            return null;
+        }
+    }
+}
