@@ -7,12 +7,12 @@ namespace Netcd.Server.Grpc;
 
 /// <summary>
 /// The answer to a large range, copied from where the pairs are stored while the client takes it. That holds pages back from reuse, so of
-/// an answer that takes long the rest is copied at once.
+/// an answer that the client takes slowly the rest is copied at once.
 /// </summary>
 internal sealed class LargeRange : IMessagePieces, IDisposable
 {
     private const int PieceBytes = 64 << 10;
-    private static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(1);
+    private const int SlowBytesPerSecond = 16 << 20;
 
     private readonly ReadOnlyMemory<byte> _header;
     private readonly PooledBuffer _start;
@@ -31,7 +31,7 @@ internal sealed class LargeRange : IMessagePieces, IDisposable
         _start = start;
         _rest = rest;
         Size = header.Length + start.Length + rest.Size;
-        _timer = clock.CreateTimer(static rest => ((RangeRest)rest!).Release(), rest, MaxHold, Timeout.InfiniteTimeSpan);
+        _timer = clock.CreateTimer(static rest => ((RangeRest)rest!).Release(), rest, TimeSpan.FromSeconds(1 + (Size / SlowBytesPerSecond)), Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Bytes of the whole message.</summary>

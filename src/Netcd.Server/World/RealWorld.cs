@@ -7,6 +7,8 @@ namespace Netcd.Server.World;
 /// <summary>The world of a production member: system clock, real disk, threads and the thread pool.</summary>
 public sealed class RealWorld : IWorld, IDisposable
 {
+    private const int WaitingThreads = 6;
+
     private readonly LoopThreads? _threads;
 
     /// <summary>Creates the world over a disk.</summary>
@@ -30,9 +32,9 @@ public sealed class RealWorld : IWorld, IDisposable
             return;
         }
 
-        // A thread of the pool may be waiting for the write-ahead log's sync; more than that costs a lone client switches between threads.
+        // Threads of the pool wait for the disk in snapshots, large ranges and syncs of the log. Beyond its minimum the pool adds two a second.
         ThreadPool.GetMinThreads(out int workers, out int ports);
-        ThreadPool.SetMinThreads(Math.Max(workers, 2), ports);
+        ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + WaitingThreads), ports);
     }
 
     /// <inheritdoc/>
