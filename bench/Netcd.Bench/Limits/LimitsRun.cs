@@ -38,6 +38,11 @@ internal static class LimitsRun
         var store = new LargeStore(server, options.Sizes, table);
         var upkeep = new Upkeep(server, options, table);
         await store.GrowAsync();
+        if (options.Selects("growth"))
+        {
+            await store.CompareAsync(options.Netcd, options.Rounds);
+        }
+
         if (options.Selects("restart"))
         {
             await store.RestartAsync();
