@@ -8,6 +8,9 @@ public sealed partial class BackendStore
     // Closing a deleted file of this size takes the kernel longer than a commit may wait.
     private const long LargeFile = 64L << 20;
 
+    // A segment of the log and a large commit.
+    private const long ReservedSpace = 128L << 20;
+
     private DefragmentJob? _defragmentation;
 
     /// <summary>Commits, then freezes an image of the database file for a backup or a raft snapshot. Dispose it soon: it holds pages back from reuse.</summary>
@@ -71,6 +74,17 @@ public sealed partial class BackendStore
         lock (_disk)
         {
             return _database.Check();
+        }
+    }
+
+    /// <summary>For a job whose file stays until its next slice: the job should fail for want of space, not a commit in between.</summary>
+    /// <exception cref="IOException">The disk is nearly full.</exception>
+    internal void RequireSpace()
+    {
+        string directory = Path.GetDirectoryName(_options.Path)!;
+        if (_world.Disk.FreeBytes(directory) < ReservedSpace)
+        {
+            throw new IOException($"{directory}: no space left on device, as the last {ReservedSpace >> 20} MiB are kept for writes; make room and try again");
         }
     }
 

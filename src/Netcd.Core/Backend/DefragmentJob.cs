@@ -35,6 +35,7 @@ internal sealed class DefragmentJob(BackendStore backend, BackendOptions options
             _dense!.Stamp = backend.Stamp;
             if (!_copy.Continue(backend.Snapshot.Pages.Read, options.SliceBytes + (2 * written.Bytes)))
             {
+                backend.RequireSpace();
                 ShowProgress(_dense.Size);
                 return TimeSpan.Zero;
             }
@@ -42,7 +43,7 @@ internal sealed class DefragmentJob(BackendStore backend, BackendOptions options
             Failpoint.Reach("defragBeforeRename");
             world.Disk.Rename(_temporary, options.Path);
         }
-        catch (IOException e)
+        catch (Exception e)
         {
             Abandon(e);
             return Timeout.InfiniteTimeSpan;

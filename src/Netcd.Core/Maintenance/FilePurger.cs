@@ -8,7 +8,7 @@ namespace Netcd.Core.Maintenance;
 /// <summary>Deletes the oldest WAL segments and snapshots beyond <c>--max-wals</c> and <c>--max-snapshots</c>: every 30 s, and sooner when segments pile up.</summary>
 internal sealed class FilePurger : IDisposable
 {
-    private const int SegmentsPerPurge = 2;
+    private const long BytesPerPurge = 100L << 20;
 
     private readonly MemberOptions _options;
     private readonly BootstrappedMember _files;
@@ -48,7 +48,7 @@ internal sealed class FilePurger : IDisposable
     private void OnSnapshotSaved()
     {
         int cut = _files.Wal.SegmentsCut;
-        if (cut - _cutAtLastPurge >= SegmentsPerPurge)
+        if ((cut - _cutAtLastPurge) * _options.WalSegmentBytes >= BytesPerPurge)
         {
             _cutAtLastPurge = cut;
             Begin();

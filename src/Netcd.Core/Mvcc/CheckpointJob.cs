@@ -57,6 +57,7 @@ internal sealed class CheckpointJob(MvccStore store, IWorld world, string path) 
                 hasMore = items.MoveNext();
             }
             while (hasMore && items.Current < store.Backend.SliceBytes);
+            store.Backend.RequireSpace();
             _file.Append(_block.Written);
         }
 

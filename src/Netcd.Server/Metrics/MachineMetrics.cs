@@ -1,5 +1,6 @@
 using Netcd.Network.Tls;
 using Netcd.Server.Hosting;
+using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Server.Metrics;
@@ -14,23 +15,11 @@ internal static class MachineMetrics
     /// <param name="peer">TLS of the peer port; null for none.</param>
     public static void Register(MetricRegistry registry, EtcdOptions options, TlsEndpoint? client, TlsEndpoint? peer)
     {
-        registry.GaugesFrom("netcd_disk_free_bytes", "Free space of the disk that holds the data directory.", [], () => FreeBytes(options.DataDir) is { } free ? [new([], free)] : []);
+        registry.GaugesFrom("netcd_disk_free_bytes", "Free space of the disk that holds the data directory.", [], () => new LocalDisk().FreeBytes(options.DataDir) is { } free ? [new([], free)] : []);
         registry.GaugesFrom("netcd_certificate_expiry_timestamp_seconds", "When the certificate of a port expires, in Unix seconds.", ["port"], () =>
         [
             .. client?.CertificateEnds is { } shown ? [new(["client"], shown.ToUnixTimeSeconds())] : (KeyValuePair<string[], double>[])[],
             .. peer?.CertificateEnds is { } told ? [new(["peer"], told.ToUnixTimeSeconds())] : (KeyValuePair<string[], double>[])[],
         ]);
-    }
-
-    private static double? FreeBytes(string directory)
-    {
-        try
-        {
-            return Directory.Exists(directory) ? new DriveInfo(Path.GetFullPath(directory)).AvailableFreeSpace : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
     }
 }

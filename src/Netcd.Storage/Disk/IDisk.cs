@@ -35,6 +35,9 @@ public interface IDisk
     /// <exception cref="IOException">It exists and <paramref name="mode"/> is <see cref="OpenMode.CreateNew"/>, or the disk failed.</exception>
     IDiskFile Open(string path, OpenMode mode);
 
+    /// <summary>Bytes that are left on the file system of a directory; null when that cannot be determined.</summary>
+    long? FreeBytes(string directory) => null;
+
     /// <summary>Another user of a file in words, such as <c>process 17 (etcd)</c>, for messages about a locked file; null when it cannot be determined.</summary>
     string? DescribeUser(string path) => null;
 }

@@ -68,7 +68,7 @@ internal static partial class FlagTable
             { Gate = "LeaseCheckpointPersist", Set = Into.Leases((o, v) => o with { CheckpointPersist = v.IsTrue }) },
         .. Renamed("compaction-batch-limit", FlagKind.Int, "1000", FlagGroup.Maintenance, "Revisions removed in one slice of a compaction.",
             Into.Compaction((o, v) => o with { BatchLimit = v.Int })),
-        .. Renamed("compaction-sleep-interval", FlagKind.Duration, "10ms", FlagGroup.Maintenance, "Pause between two slices."),
+        .. Renamed("compaction-sleep-interval", FlagKind.Duration, "10ms", FlagGroup.Maintenance, "Pause between two slices; unless it is set, a compaction keeps pace with the writes."),
         .. Renamed("watch-progress-notify-interval", FlagKind.Duration, "10m0s", FlagGroup.Maintenance, "Interval of progress notifications to watches that asked for them.",
             (o, v) => o with { WatchProgressNotifyInterval = v.Duration }),
         .. Renamed("downgrade-check-time", FlagKind.Duration, "5s", FlagGroup.Maintenance, "Interval of checks while the cluster is downgraded.",

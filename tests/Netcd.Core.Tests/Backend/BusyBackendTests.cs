@@ -57,6 +57,18 @@ public class BusyBackendTests
         Assert.Equal(["db"], fixture.Disk.List("/data/member/snap"));
     }
 
+    [Fact]
+    public void A_defragmentation_gives_up_before_it_takes_the_space_of_commits()
+    {
+        using var fixture = new StoreFixture(batchLimit: PutsPerCommit, sliceBytes: 100);
+        Write(fixture, commits: 20);
+        fixture.Disk.Capacity = 2 * fixture.Backend.Size;
+        Task defragmented = fixture.Backend.DefragmentAsync();
+        Write(fixture, commits: 12);
+        Assert.Contains("kept for writes", defragmented.Exception!.Message, StringComparison.Ordinal);
+        Assert.Equal(fixture.AppliedIndex, fixture.Backend.DurableIndex);
+    }
+
     private static void Write(StoreFixture fixture, int commits)
     {
         for (int i = 1; i <= commits * PutsPerCommit; i++)

@@ -34,4 +34,18 @@ public sealed class LocalDisk : IDisk
 
     /// <inheritdoc/>
     public string? DescribeUser(string path) => _system.DescribeUser(path);
+
+    /// <inheritdoc/>
+    public long? FreeBytes(string directory)
+    {
+        try
+        {
+            // Some network file systems report no size at all.
+            return Directory.Exists(directory) && new DriveInfo(Path.GetFullPath(directory)) is { TotalSize: > 0 } drive ? drive.AvailableFreeSpace : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
 }

@@ -72,6 +72,15 @@ public sealed partial class MemoryDisk : IDisk
     /// <summary>The machine stops here: everything fails until <see cref="Crash"/> or <see cref="Kill"/>.</summary>
     public void PowerOff() => _off = true;
 
+    /// <inheritdoc/>
+    public long? FreeBytes(string directory)
+    {
+        lock (Gate)
+        {
+            return Capacity == long.MaxValue ? null : Capacity - _root.Files().Sum(static file => file.Length);
+        }
+    }
+
     internal long NextSequence() => ++_sequence;
 
     /// <summary>Counts an operation and injects its fault, if any.</summary>
@@ -110,7 +119,7 @@ public sealed partial class MemoryDisk : IDisk
 
     internal void ThrowIfFull(DiskOperation operation, long growth)
     {
-        if (growth > 0 && Capacity != long.MaxValue && _root.Files().Sum(f => f.Length) + growth > Capacity)
+        if (growth > 0 && growth > FreeBytes("/"))
         {
             throw new IOException($"{Verb(operation.Kind)} {operation.Path}: no space left on device", NoSpaceErrno);
         }
