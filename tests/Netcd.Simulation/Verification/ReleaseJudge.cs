@@ -3,9 +3,10 @@ using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Raft;
 using Netcd.Simulation.Cluster;
-using Netcd.Storage.Disk.Memory;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.World;
+using Netcd.Storage.Disk.Memory;
+using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -217,7 +218,17 @@ public sealed class ReleaseJudge(SimCluster cluster)
             return;
         }
 
-        StoredLog log = StoredLog.Read(files, applied);
+        StoredLog log;
+        try
+        {
+            log = StoredLog.Read(files, applied);
+        }
+        catch (WalException e)
+        {
+            cluster.Violations.Add("restart", $"{machine.Name} leaves a log that cannot be read: {e.Message}");
+            return;
+        }
+
         if (log.OldForm > 0 && seen.AboveOldFormSince < cluster.Schedule.Now - Grace.Ticks)
         {
             cluster.Violations.Add("3.7 reads the log", $"{machine.Name} leaves an announcement in the form of 3.4 at entry {log.OldForm}, behind its newest snapshot");
