@@ -14,6 +14,7 @@ namespace Netcd.Bench.Load;
 internal sealed class KubernetesLoad
 {
     private const int ApiServers = 3;
+    private const int WritesInFlight = 200;
     private const int PodsPerNode = 30;
     private const int RenewalsPerEvent = 20;
     private const long EventLease = 1;
@@ -26,6 +27,7 @@ internal sealed class KubernetesLoad
 
     private readonly RpcChannel[] _channels;
     private readonly ConcurrentBag<double> _latencies = [];
+    private readonly SemaphoreSlim _seats = new(ApiServers * WritesInFlight);
     private readonly long _started = Stopwatch.GetTimestamp();
     private int _writes;
 
@@ -40,6 +42,8 @@ internal sealed class KubernetesLoad
         RpcChannel[] channels = ClosedLoop.Open(server.EndPoint, ApiServers * Resources.Length);
         try
         {
+            // The generator's code is compiled before anything is measured.
+            await ClosedLoop.RunAsync(server, "KV/Txn", ApiServers, WritesInFlight, nodes * 10, static _ => []);
             TimeSpan cpu = server.Cost.Cpu;
             StatusResponse status = await channels[0].UnaryAsync("/etcdserverpb.Maintenance/Status", new StatusRequest(), StatusResponse.Parser);
             await channels[0].UnaryAsync("/etcdserverpb.KV/Compact", new CompactionRequest { Revision = status.Header.Revision }.ToByteArray());
@@ -90,9 +94,17 @@ internal sealed class KubernetesLoad
             Success = { new RequestOp { RequestPut = put } },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = put.Key } } },
         };
-        TxnResponse answer = await channel.UnaryAsync("/etcdserverpb.KV/Txn", txn, TxnResponse.Parser);
-        Interlocked.Increment(ref _writes);
-        return answer.Succeeded ? answer.Header.Revision : throw new InvalidOperationException($"{put.Key.ToStringUtf8()} was not at revision {revision}");
+        await _seats.WaitAsync();
+        try
+        {
+            TxnResponse answer = await channel.UnaryAsync("/etcdserverpb.KV/Txn", txn, TxnResponse.Parser);
+            Interlocked.Increment(ref _writes);
+            return answer.Succeeded ? answer.Header.Revision : throw new InvalidOperationException($"{put.Key.ToStringUtf8()} was not at revision {revision}");
+        }
+        finally
+        {
+            _seats.Release();
+        }
     }
 
     private async Task ListUntilAsync(Task end)
