@@ -20,9 +20,17 @@ public sealed class SharedWatchTests
     [Fact]
     public async Task Many_watches_need_one_stream()
     {
-        await using FakeMember member = await ServeAsync(static (create, id, writer) => writer.WriteAsync(Batch(id, 11)));
+        // No watch ends before all have begun: a stream without watches is closed.
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using FakeMember member = await ServeAsync(async (create, id, writer) =>
+        {
+            await begun.Task;
+            await writer.WriteAsync(Batch(id, 11));
+        });
         await using var client = new EtcdClient(member.Endpoint);
-        long[] seen = await Task.WhenAll(Enumerable.Range(0, 300).Select(async i => (await FirstAsync(client, $"key-{i}")).ModRevision));
+        Task<long[]> watches = Task.WhenAll(Enumerable.Range(0, 300).Select(async i => (await FirstAsync(client, $"key-{i}")).ModRevision));
+        begun.SetResult();
+        long[] seen = await watches;
         Assert.All(seen, static revision => Assert.Equal(11, revision));
         Assert.Equal(300, _created.Count);
         Assert.Equal(1, _streams);
