@@ -51,15 +51,19 @@ internal static partial class Expectation
     }
 
     private static bool IsLine(string wanted, string got) =>
-        Regex.IsMatch(got, $"^{string.Join(".*", wanted.Split(Anything).Select(Regex.Escape))}$");
+        Regex.IsMatch(got, $"^{string.Join(".*", wanted.Split(Anything).Select(static part => Identifier().Replace(Regex.Escape(part), "[0-9a-f]+")))}$");
 
     /// <summary>The lines that count. Clients log to a pipe what they do not tell a person.</summary>
     private static string[] Lines(string text) =>
         [.. text.Split('\n').Where(static line => !line.StartsWith("{\"level\":", StringComparison.Ordinal)).Select(static line => Blanks().Replace(Variable().Replace(line, "#"), " ").Trim()).Where(static line => line.Length > 0)];
 
-    /// <summary>What differs from run to run: times, sizes, ids and hashes, numbers of processes, dates, netcd's own version.</summary>
-    [GeneratedRegex(@"\b\d+(\.\d+)?(ns|µs|ms|s)\b|\b\d+(\.\d+)? ?([kKMG]i?)?B\b|\b(?=[a-f]*\d)[0-9a-f]{8,}\b|(?<=process )\d+|(?<=netcd )\d+\.\d+\.\d+\S*|\d{4}-\d\d-\d\d")]
+    /// <summary>What differs from run to run: times, sizes, numbers of processes, dates, netcd's own version.</summary>
+    [GeneratedRegex(@"\b\d+(\.\d+)?(ns|µs|ms|s)\b|\b\d+(\.\d+)? ?([kKMG]i?)?B\b|(?<=process )\d+|(?<=netcd )\d+\.\d+\.\d+\S*|\d{4}-\d\d-\d\d")]
     private static partial Regex Variable();
+
+    /// <summary>An id or a hash in the text. It stands for one of any length, since they are printed without leading zeros.</summary>
+    [GeneratedRegex(@"\b(?=[a-f]*\d)[0-9a-f]{8,}\b")]
+    private static partial Regex Identifier();
 
     [GeneratedRegex(@"\s+|[─-]{3,}")]
     private static partial Regex Blanks();

@@ -132,7 +132,7 @@ internal sealed partial class OutputNormaliser
     private static partial Regex PanicTrace();
 
     // The hash of a backup covers the ids in it: first column of the plain output and of the table, and two spellings of the field.
-    [GeneratedRegex("(?m)(^|^[|│] +|\"hash\":|\"Hash\" : )(?:[0-9a-f]{6,8}|[0-9]{7,10})(, [0-9]+, [0-9]+, | [|│] +[0-9]+ [|│] +[0-9]+ [|│]|,\"revision\":|\n\"Revision\" : )")]
+    [GeneratedRegex("(?m)(^|^[|│] +|\"hash\":|\"Hash\" : )(?:[0-9a-f]{4,8}|[0-9]{9,10})(, [0-9]+, [0-9]+, | [|│] +[0-9]+ [|│] +[0-9]+ [|│]|,\"revision\":|\n\"Revision\" : )")]
     private static partial Regex SnapshotHash();
 
     [GeneratedRegex("(?<=[|│].*) {2,}(?=.*[|│])")]
