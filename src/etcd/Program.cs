@@ -27,8 +27,6 @@ if (Environment.GetEnvironmentVariable(PooledArrays) is null)
     Environment.SetEnvironmentVariable(PooledArrays, "512");
 }
 
-_ = HeapTrimmer.RunAsync();
-
 var environment = new Dictionary<string, string>(StringComparer.Ordinal);
 foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
 {

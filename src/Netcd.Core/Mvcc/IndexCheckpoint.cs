@@ -14,7 +14,7 @@ namespace Netcd.Core.Mvcc;
 internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
 {
     // Leaves are stored as they lie in memory: a change of their layout needs a new number.
-    private const int Format = 1;
+    private const int Format = 2;
 
     private enum Item
     {

@@ -2,59 +2,53 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.Core.Mvcc.Index;
 
-/// <summary>A leaf as bytes: heads, prefix and tails as they lie in memory, then the numbers of each state.</summary>
+/// <summary>A leaf as bytes: heads and body as they lie in memory, its totals, and the lengths of the prefix and of each entry.</summary>
 internal sealed partial class IndexLeaf
 {
-    /// <summary>Reads what <see cref="Pack"/> has written.</summary>
-    public static IndexLeaf Unpack(ref PackedReader input)
+    /// <summary>Reads what <see cref="Pack"/> has written into this new leaf.</summary>
+    public void Unpack(ref PackedReader input)
     {
         ReadOnlySpan<byte> heads = input.Bytes();
-        int count = heads.Length / sizeof(long);
-        var leaf = new IndexLeaf { Count = count, _prefixLength = (int)input.Number(), _bytes = input.Bytes().ToArray() };
-        heads.CopyTo(MemoryMarshal.AsBytes(leaf.Heads));
-        leaf._entries.Reserve(count);
-        for (int i = 0, tailEnd = 0; i < count; i++)
+        ReadOnlySpan<byte> body = input.Bytes();
+        Count = heads.Length / sizeof(long);
+        LiveCount = (int)input.Number();
+        MaxModified = input.Number();
+        int at = (int)input.Number();
+        _page = new LeafPage(CapacityFor(at, body.Length - at, Count), isPinned);
+        heads.CopyTo(MemoryMarshal.AsBytes(_page.Heads));
+        body.CopyTo(_page.Body);
+        _page.Starts[0] = at;
+        foreach (ref int start in _page.Starts.Slice(1, Count))
         {
-            ref KeyState state = ref leaf._entries[i];
-            state.TailEnd = tailEnd += (int)input.Number();
-            state.Modified = input.Number();
-            state.Sub = (int)input.Number();
-            state.Created = state.Modified - input.Number();
-            state.Version = input.Number();
-            state.History = input.Number();
+            start = at += (int)input.Number();
         }
-
-        leaf.Recount();
-        return leaf;
     }
 
     /// <summary>Writes a leaf that nobody changes.</summary>
     public void Pack(PackedWriter output)
     {
-        output.Bytes(MemoryMarshal.AsBytes(Heads[..Count]));
-        output.Number(_prefixLength);
-        output.Bytes(_bytes.AsSpan(0, _prefixLength + TailBytes));
-        for (int i = 0, tailEnd = 0; i < Count; i++)
+        output.Bytes(MemoryMarshal.AsBytes(_page.Heads[..Count]));
+        output.Bytes(_page.Body[..End]);
+        output.Number(LiveCount);
+        output.Number(MaxModified);
+        int at = 0;
+        foreach (int start in _page.Starts[..(Count + 1)])
         {
-            ref readonly KeyState state = ref _entries[i];
-            output.Number(state.TailEnd - tailEnd);
-            output.Number(state.Modified);
-            output.Number(state.Sub);
-            output.Number(state.Modified - state.Created);
-            output.Number(state.Version);
-            output.Number(state.History);
-            tailEnd = state.TailEnd;
+            output.Number(start - at);
+            at = start;
         }
     }
 
     /// <summary>Reader: copies the keys and states into a leaf of the caller's. They count only when the version is unchanged afterwards.</summary>
     public void CopyTo(IndexLeaf copy)
     {
-        byte[] bytes = _bytes;
-        copy._bytes = copy._bytes.Length < bytes.Length ? new byte[bytes.Length] : copy._bytes;
-        bytes.AsSpan().CopyTo(copy._bytes);
-        copy._heads = _heads;
-        (copy._prefixLength, copy.Count) = (_prefixLength, Count);
-        _entries.CopyTo(0, copy.Count, ref copy._entries, 0);
+        LeafPage page = _page;
+        if (copy._page.Capacity <= page.Capacity)
+        {
+            copy._page = new LeafPage(page.Capacity + Slack, isPinned: false);
+        }
+
+        page.CopyTo(copy._page);
+        (copy.Count, copy.LiveCount, copy.MaxModified) = (Count, LiveCount, MaxModified);
     }
 }

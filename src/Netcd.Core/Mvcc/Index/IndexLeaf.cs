@@ -1,42 +1,52 @@
 namespace Netcd.Core.Mvcc.Index;
 
-/// <summary>
-/// A leaf: up to 64 keys in order and their states. What all keys begin with is stored once, the next bytes of each as its
-/// <see cref="KeyHead"/> inside this object, and the tails of longer keys one behind the other.
-/// </summary>
-internal sealed partial class IndexLeaf : IndexNode
+/// <summary>A leaf: up to 64 keys in order and their states, in a <see cref="LeafPage"/>. Begin a change of <see cref="IndexNode.Version"/> before changing it.</summary>
+/// <param name="isPinned">Whether its pages are.</param>
+internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
 {
     public const int MaxEntries = HeadArray.Capacity;
 
-    private const int MaxTailBytes = 64 << 10;
+    private const int MaxEntryBytes = 64 << 10;
 
-    private StateList _entries = new();
-    private byte[] _bytes = [];
-    private int _prefixLength;
-    private HeadArray _heads;
+    // The state of a new key.
+    private const int SmallEntry = 8;
 
-    public IndexLeaf() => Heads.Fill(long.MaxValue);
+    // A state grows by some bytes when its key is first changed.
+    private const int Slack = 4 * MaxEntries;
+
+    // Has no room, so it is replaced before any write.
+    private static readonly LeafPage Empty = new(0, isPinned: false);
+
+    private LeafPage _page = Empty;
 
     /// <summary>Keys that exist.</summary>
-    public int LiveCount;
+    public int LiveCount { get; private set; }
 
-    /// <summary>Newest change of any key in it.</summary>
-    public long MaxModified;
+    /// <summary>No key in it has changed later.</summary>
+    public long MaxModified { get; private set; }
 
     /// <summary>Whether it must be split before another key goes in.</summary>
-    public bool IsFull => Count == MaxEntries || (Count > 1 && TailBytes >= MaxTailBytes);
+    public bool IsFull => Count == MaxEntries || (Count > 1 && End - PrefixLength >= MaxEntryBytes);
 
     /// <summary>A look at the leaf that survives concurrent changes; what it shows counts only after validation.</summary>
-    public LeafView View => new(_heads, in _entries, _bytes, _prefixLength, Count);
+    public LeafView View => new(_page, Count);
 
-    private Span<long> Heads => _heads;
+    private int PrefixLength => _page.Starts[0];
 
-    private Span<byte> Tails => _bytes.AsSpan(_prefixLength);
+    private int End => _page.Starts[Count];
 
-    private int TailBytes => Count == 0 ? 0 : _entries[Count - 1].TailEnd;
+    /// <summary>Writer: the state at a position.</summary>
+    public KeyState this[int position] => StateCodec.Read(EntryAt(position));
 
-    /// <summary>Writer: the state at a position. Begin a change of <see cref="IndexNode.Version"/> before writing to it.</summary>
-    public ref KeyState this[int position] => ref _entries[position];
+    /// <summary>Writer: gives a key another state.</summary>
+    public void Replace(int position, in KeyState state)
+    {
+        ReadOnlySpan<byte> encoded = StateCodec.Write(state, stackalloc byte[StateCodec.MaxSize]);
+        LiveCount -= this[position].IsLive ? 1 : 0;
+        Resize(position, StateCodec.SizeOf(EntryAt(position)), encoded.Length);
+        encoded.CopyTo(EntryAt(position));
+        AddToTotals(state);
+    }
 
     /// <summary>Writer: puts a new key in.</summary>
     /// <param name="position">Its position.</param>
@@ -45,149 +55,148 @@ internal sealed partial class IndexLeaf : IndexNode
     /// <param name="keys">Place to work in.</param>
     public void Insert(int position, ReadOnlySpan<byte> key, in KeyState state, KeyList keys)
     {
-        FitPrefix(key, keys);
-        var rest = key[_prefixLength..];
-        long head = KeyHead.Of(rest);
-        var tail = KeyHead.HasTail(head) ? rest[KeyHead.Length..] : default;
-        MakeRoom(tail.Length);
-        int start = position == 0 ? 0 : _entries[position - 1].TailEnd;
-        Tails[start..TailBytes].CopyTo(Tails[(start + tail.Length)..]);
-        tail.CopyTo(Tails[start..]);
-        Heads[position..Count].CopyTo(Heads[(position + 1)..]);
-        Heads[position] = head;
-        for (int i = Count; i > position; i--)
+        int shared = Count == 0 ? key.Length : key.CommonPrefixLength(_page.Body[..PrefixLength]);
+        if (Count == 0 || shared < PrefixLength)
         {
-            MoveState(i - 1, i, tail.Length);
+            SetPrefix(key[..shared], keys);
         }
 
-        _entries[position] = state with { TailEnd = start + tail.Length };
-        Count++;
-        LiveCount += state.IsLive ? 1 : 0;
-        MaxModified = Math.Max(MaxModified, state.Modified);
+        Insert(position, key[shared..], state);
     }
 
     /// <summary>Writer: takes a key out.</summary>
     public void Remove(int position)
     {
-        int start = position == 0 ? 0 : _entries[position - 1].TailEnd;
-        int length = _entries[position].TailEnd - start;
-        Tails[(start + length)..TailBytes].CopyTo(Tails[start..]);
-        Heads[(position + 1)..Count].CopyTo(Heads[position..]);
-        LiveCount -= _entries[position].IsLive ? 1 : 0;
-        Count--;
-        Heads[Count] = long.MaxValue;
-        for (int i = position; i < Count; i++)
+        LiveCount -= this[position].IsLive ? 1 : 0;
+        Resize(position, _page.Starts[position + 1] - _page.Starts[position], 0);
+        _page.Starts[(position + 1)..(Count + 1)].CopyTo(_page.Starts[position..]);
+        _page.Heads[(position + 1)..Count].CopyTo(_page.Heads[position..]);
+        _page.Heads[--Count] = long.MaxValue;
+    }
+
+    /// <summary>Writer: moves everything from a position on into an empty leaf.</summary>
+    /// <param name="position">First position that moves.</param>
+    /// <param name="right">That leaf.</param>
+    /// <param name="keys">The keys of this leaf.</param>
+    public void SplitAt(int position, IndexLeaf right, KeyList keys)
+    {
+        if (position < Count)
         {
-            MoveState(i + 1, i, -length);
+            Span<KeyState> states = stackalloc KeyState[Count];
+            CopyStates(states);
+            right.Fill(keys, position, states[position..]);
+            Fill(keys, 0, states[..position]);
         }
     }
 
-    /// <summary>Writer: moves everything from a position on into a new leaf.</summary>
-    /// <param name="position">First position that moves.</param>
-    /// <param name="keys">The keys of this leaf.</param>
-    public IndexLeaf SplitAt(int position, KeyList keys)
-    {
-        var right = new IndexLeaf { Count = Count - position };
-        _entries.MoveTo(position, right.Count, ref right._entries);
-        right.Encode(keys, position, keys.CommonPrefix(position, right.Count));
-        right.Recount();
-        Count = position;
-        Encode(keys, 0, keys.CommonPrefix(0, Count));
-        Recount();
-        return right;
-    }
-
-    /// <summary>Writer: takes in all keys of the leaf to the right.</summary>
+    /// <summary>Writer: takes in all keys of the leaf to the right. This one is not empty.</summary>
     /// <param name="right">That leaf.</param>
     /// <param name="keys">Place to work in.</param>
     public void Absorb(IndexLeaf right, KeyList keys)
     {
+        Span<KeyState> states = stackalloc KeyState[Count + right.Count];
+        CopyStates(states);
+        right.CopyStates(states[Count..]);
         keys.Clear();
         View.CopyKeys(0, Count, keys);
         right.View.CopyKeys(0, right.Count, keys);
-        right._entries.CopyTo(0, right.Count, ref _entries, Count);
-        Count = keys.Count;
-        Encode(keys, 0, keys.CommonPrefix(0, Count));
-        Recount();
+        Fill(keys, 0, states);
     }
 
-    // Room for the tails of a full leaf of such keys, so that the array is seldom outgrown.
-    private static int TailCapacity(int tailBytes, int keys) => (int)Math.Max(tailBytes, Math.Min((long)tailBytes * MaxEntries / Math.Max(1, keys), MaxTailBytes));
+    // Room for a full leaf of such entries, so that a page is seldom outgrown.
+    private static int CapacityFor(int prefixLength, int entryBytes, int entries) =>
+        prefixLength + Slack + (int)Math.Max(entryBytes, Math.Clamp((long)entryBytes * MaxEntries / Math.Max(1, entries), SmallEntry * MaxEntries, MaxEntryBytes));
 
-    private void MoveState(int from, int to, int tailShift)
+    private static ReadOnlySpan<byte> TailOf(ReadOnlySpan<byte> rest) => rest[Math.Min(KeyHead.Length, rest.Length)..];
+
+    private Span<byte> EntryAt(int position) => _page.Body[_page.Starts[position]..];
+
+    private void Insert(int position, ReadOnlySpan<byte> rest, in KeyState state)
     {
-        ref KeyState moved = ref _entries[to];
-        moved = _entries[from];
-        moved.TailEnd += tailShift;
+        ReadOnlySpan<byte> encoded = StateCodec.Write(state, stackalloc byte[StateCodec.MaxSize]);
+        ReadOnlySpan<byte> tail = TailOf(rest);
+        _page.Starts[position..(Count + 1)].CopyTo(_page.Starts[(position + 1)..]);
+        _page.Heads[position..Count].CopyTo(_page.Heads[(position + 1)..]);
+        _page.Heads[position] = KeyHead.Of(rest);
+        Count++;
+        Resize(position, 0, encoded.Length + tail.Length);
+        Span<byte> entry = EntryAt(position);
+        encoded.CopyTo(entry);
+        tail.CopyTo(entry[encoded.Length..]);
+        AddToTotals(state);
     }
 
-    // Makes what all keys begin with short enough for one more key.
-    private void FitPrefix(ReadOnlySpan<byte> key, KeyList keys)
+    // Changes the length of the first bytes of an entry, by moving all that follows them.
+    private void Resize(int position, int length, int newLength)
     {
-        var prefix = _bytes.AsSpan(0, _prefixLength);
-        if (Count == 0)
+        int growth = newLength - length;
+        if (growth == 0)
         {
-            _bytes = key.ToArray();
-            _prefixLength = key.Length;
+            return;
         }
-        else if (!key.StartsWith(prefix))
+
+        if (End + growth > _page.Capacity)
         {
-            keys.Clear();
-            View.CopyKeys(0, Count, keys);
-            Encode(keys, 0, key.CommonPrefixLength(prefix));
+            var larger = new LeafPage(CapacityFor(PrefixLength, End + growth - PrefixLength, Count), isPinned);
+            _page.CopyTo(larger);
+            _page = larger;
+        }
+
+        int start = _page.Starts[position];
+        _page.Body[(start + length)..End].CopyTo(_page.Body[(start + newLength)..]);
+        foreach (ref int later in _page.Starts[(position + 1)..(Count + 1)])
+        {
+            later += growth;
         }
     }
 
-    // Stores the keys of this leaf anew; the states are in place already.
-    private void Encode(KeyList keys, int from, int prefixLength)
+    private void SetPrefix(ReadOnlySpan<byte> prefix, KeyList keys)
     {
-        int tailBytes = 0;
+        Span<KeyState> states = stackalloc KeyState[Count];
+        CopyStates(states);
+        keys.Clear();
+        View.CopyKeys(0, Count, keys);
+        Fill(prefix, keys, 0, states);
+    }
+
+    private void Fill(KeyList keys, int from, ReadOnlySpan<KeyState> states) => Fill(keys[from][..keys.CommonPrefix(from, states.Length)], keys, from, states);
+
+    // Replaces the contents by a stretch of keys.
+    private void Fill(ReadOnlySpan<byte> prefix, KeyList keys, int from, ReadOnlySpan<KeyState> states)
+    {
+        int entryBytes = 0;
+        for (int i = 0; i < states.Length; i++)
+        {
+            entryBytes += SmallEntry + TailOf(keys[from + i][prefix.Length..]).Length;
+        }
+
+        int capacity = CapacityFor(prefix.Length, entryBytes, states.Length);
+        if (_page.Capacity <= prefix.Length + entryBytes || _page.Capacity > 2 * capacity)
+        {
+            _page = new LeafPage(capacity, isPinned);
+        }
+
+        (Count, LiveCount, MaxModified) = (0, 0, 0);
+        _page.Heads.Fill(long.MaxValue);
+        _page.Starts[0] = prefix.Length;
+        prefix.CopyTo(_page.Body);
+        for (int i = 0; i < states.Length; i++)
+        {
+            Insert(i, keys[from + i][prefix.Length..], states[i]);
+        }
+    }
+
+    private void CopyStates(Span<KeyState> states)
+    {
         for (int i = 0; i < Count; i++)
         {
-            tailBytes += Math.Max(0, keys[from + i].Length - prefixLength - KeyHead.Length);
-        }
-
-        int capacity = prefixLength + TailCapacity(tailBytes, Count);
-        byte[] bytes = _bytes.Length >= prefixLength + tailBytes && _bytes.Length <= 2 * capacity ? _bytes : new byte[capacity];
-        if (prefixLength > 0)
-        {
-            keys[from][..prefixLength].CopyTo(bytes);
-        }
-
-        int end = 0;
-        for (int i = 0; i < Count; i++)
-        {
-            var rest = keys[from + i][prefixLength..];
-            var tail = rest[Math.Min(KeyHead.Length, rest.Length)..];
-            tail.CopyTo(bytes.AsSpan(prefixLength + end));
-            end += tail.Length;
-            Heads[i] = KeyHead.Of(rest);
-            _entries[i].TailEnd = end;
-        }
-
-        Heads[Count..].Fill(long.MaxValue);
-        _prefixLength = prefixLength;
-        _bytes = bytes;
-    }
-
-    private void MakeRoom(int tailLength)
-    {
-        _entries.Reserve(Count + 1);
-        int needed = TailBytes + tailLength;
-        if (_prefixLength + needed > _bytes.Length)
-        {
-            Array.Resize(ref _bytes, _prefixLength + TailCapacity(needed, Count + 1));
+            states[i] = this[i];
         }
     }
 
-    private void Recount()
+    private void AddToTotals(in KeyState state)
     {
-        LiveCount = 0;
-        MaxModified = 0;
-        for (int i = 0; i < Count; i++)
-        {
-            LiveCount += _entries[i].IsLive ? 1 : 0;
-            MaxModified = Math.Max(MaxModified, _entries[i].Modified);
-        }
+        LiveCount += state.IsLive ? 1 : 0;
+        MaxModified = Math.Max(MaxModified, state.Modified);
     }
 }

@@ -48,12 +48,9 @@ internal sealed partial class KeyIndex
         }
         while (!leaf.Version.IsUnchanged(version));
 
-        for (int i = copy.Count - 1; i >= 0; i--)
+        if (copy.MaxModified > revision)
         {
-            if (!TryRewind(ref copy[i], revision))
-            {
-                copy.Remove(i);
-            }
+            Rewind(copy, revision);
         }
 
         output.Bytes(start);
@@ -65,7 +62,8 @@ internal sealed partial class KeyIndex
     public void UnpackLeaf(ref PackedReader input)
     {
         byte[] start = input.Bytes().ToArray();
-        var leaf = IndexLeaf.Unpack(ref input);
+        IndexLeaf leaf = NewLeaf();
+        leaf.Unpack(ref input);
         _liveKeys += leaf.LiveCount;
         if (start.Length == 0)
         {
@@ -74,6 +72,27 @@ internal sealed partial class KeyIndex
         else if (leaf.Count > 0)
         {
             LinkRight(DescendForInsert(start, out _), start, leaf);
+        }
+    }
+
+    private void Rewind(IndexLeaf leaf, long revision)
+    {
+        for (int i = leaf.Count - 1; i >= 0; i--)
+        {
+            KeyState state = leaf[i];
+            if (state.Modified <= revision)
+            {
+                continue;
+            }
+
+            if (TryRewind(ref state, revision))
+            {
+                leaf.Replace(i, state);
+            }
+            else
+            {
+                leaf.Remove(i);
+            }
         }
     }
 

@@ -9,6 +9,9 @@ internal sealed partial class KeyIndex
     // Deep enough for 64^12 leaves.
     private const int MaxDepth = 12;
 
+    // To move a large index would stop the member for seconds. A small one is not worth the full collections that pinned memory asks for.
+    private const int PinnedFrom = 250_000;
+
     private readonly (IndexBranch Branch, int Position)[] _path = new (IndexBranch, int)[MaxDepth];
     private readonly KeyList _keys = new();
     private int _depth;
@@ -87,9 +90,9 @@ internal sealed partial class KeyIndex
             view.CopyKeys(first, end, _keys);
             for (int i = first; i < end; i++)
             {
-                if (leaf[i].IsLive)
+                if (leaf[i] is { IsLive: true } old)
                 {
-                    visitor.Visit(_keys[i - first], leaf[i]);
+                    visitor.Visit(_keys[i - first], old);
                     var state = new KeyState { Modified = main, Sub = sub++ };
                     Supersede(leaf, i, ref state);
                 }
@@ -119,7 +122,7 @@ internal sealed partial class KeyIndex
     private void Supersede(IndexLeaf leaf, int position, ref KeyState next)
     {
         Changes++;
-        ref var state = ref leaf[position];
+        KeyState state = leaf[position];
         next.History = _history.Append(new HistoryNode
         {
             Main = state.Modified,
@@ -128,12 +131,9 @@ internal sealed partial class KeyIndex
             SupersededBy = next.Modified,
             Previous = state.History,
         });
-        next.TailEnd = state.TailEnd;
         int lives = (next.IsLive ? 1 : 0) - (state.IsLive ? 1 : 0);
         leaf.Version.Begin();
-        state = next;
-        leaf.LiveCount += lives;
-        leaf.MaxModified = Math.Max(leaf.MaxModified, next.Modified);
+        leaf.Replace(position, next);
         leaf.Version.End();
         Volatile.Write(ref _liveKeys, _liveKeys + lives);
     }
@@ -205,14 +205,17 @@ internal sealed partial class KeyIndex
         _keys.Clear();
         leaf.View.CopyKeys(0, leaf.Count, _keys);
         byte[] separator = Separator(_keys[at - 1], at < leaf.Count ? _keys[at] : key);
+        IndexLeaf right = NewLeaf();
         BeginParent();
         leaf.Version.Begin();
-        var right = leaf.SplitAt(at, _keys);
+        leaf.SplitAt(at, right, _keys);
         LinkRight(leaf, separator, right);
         leaf.Version.End();
         EndParent();
         return right;
     }
+
+    private IndexLeaf NewLeaf() => new(isPinned: _liveKeys >= PinnedFrom);
 
     private void BeginParent()
     {

@@ -47,7 +47,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
             var result = default(KeyAt);
             if (found && position < view.Count)
             {
-                ref readonly var state = ref view[position];
+                KeyState state = view[position];
                 bool exists = Resolve(state, revision, out var at, out bool isNewest);
                 result = new KeyAt(exists, at, isNewest, state.Created, state.Version);
             }

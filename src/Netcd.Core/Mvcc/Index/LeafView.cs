@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Netcd.Core.Mvcc.Index;
 
 /// <summary>
@@ -7,28 +9,28 @@ namespace Netcd.Core.Mvcc.Index;
 internal readonly ref struct LeafView
 {
     private readonly ReadOnlySpan<long> _heads;
-    private readonly ref readonly StateList _entries;
+    private readonly ReadOnlySpan<int> _starts;
+    private readonly ReadOnlySpan<byte> _body;
     private readonly ReadOnlySpan<byte> _prefix;
-    private readonly ReadOnlySpan<byte> _tails;
 
-    /// <param name="heads">Heads of the keys, without what all begin with.</param>
-    /// <param name="entries">States of the keys.</param>
-    /// <param name="bytes">What all keys begin with, and the tails of the keys one behind the other.</param>
-    /// <param name="prefixLength">Length of what all begin with.</param>
+    /// <param name="page">The contents.</param>
     /// <param name="count">Number of keys.</param>
-    public LeafView(ReadOnlySpan<long> heads, ref readonly StateList entries, byte[] bytes, int prefixLength, int count)
+    public LeafView(LeafPage page, int count)
     {
-        _heads = heads;
-        _entries = ref entries;
+        _heads = page.Heads;
+        _starts = page.Starts;
+        _body = page.Body;
+        _prefix = _body[..Start(0)];
         Count = count;
-        int prefix = Math.Clamp(prefixLength, 0, bytes.Length);
-        _prefix = bytes.AsSpan(0, prefix);
-        _tails = bytes.AsSpan(prefix);
     }
 
     public int Count { get; }
 
-    public ref readonly KeyState this[int position] => ref _entries[position];
+    public KeyState this[int position]
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => StateCodec.Read(_body.Slice(Start(position), StateCodec.MaxSize));
+    }
 
     /// <summary>Writer: appends the whole keys of a stretch of positions to a list.</summary>
     public void CopyKeys(int from, int to, KeyList keys)
@@ -82,8 +84,11 @@ internal readonly ref struct LeafView
 
     private ReadOnlySpan<byte> Tail(int position)
     {
-        int start = position == 0 ? 0 : _entries[position - 1].TailEnd;
-        int end = _entries[position].TailEnd;
-        return (uint)start <= (uint)end && (uint)end <= (uint)_tails.Length ? _tails[start..end] : default;
+        int start = Start(position);
+        int end = Start(position + 1);
+        return _body[Math.Min(start + StateCodec.SizeOf(_body[start..]), end)..end];
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int Start(int position) => (int)Math.Min((uint)_starts[position], (uint)(_body.Length - StateCodec.MaxSize));
 }

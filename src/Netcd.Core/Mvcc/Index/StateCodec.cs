@@ -1,0 +1,79 @@
+using System.Buffers.Binary;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+
+namespace Netcd.Core.Mvcc.Index;
+
+/// <summary>
+/// A <see cref="KeyState"/> as a group varint: two bytes with the widths of its five numbers, three bits each, then the numbers without their
+/// leading zeros. Every span must have <see cref="MaxSize"/> bytes; any content of it can be read.
+/// </summary>
+internal static class StateCodec
+{
+    public const int MaxSize = sizeof(ushort) + (Numbers * sizeof(long));
+
+    private const int Numbers = 5;
+    private const int CodeBits = 3;
+
+    // Stands for eight bytes.
+    private const int WidestCode = (1 << CodeBits) - 1;
+
+    private static ReadOnlySpan<long> Masks => [0, 0xFF, 0xFFFF, 0xFF_FFFF, 0xFFFF_FFFF, 0xFF_FFFF_FFFF, 0xFFFF_FFFF_FFFF, -1];
+
+    /// <summary>Encodes a state.</summary>
+    /// <returns>The part of the buffer that holds it.</returns>
+    public static ReadOnlySpan<byte> Write(scoped in KeyState state, Span<byte> buffer)
+    {
+        ReadOnlySpan<long> numbers = [state.Modified, state.Sub, state.Version, state.History, state.Modified - state.Created];
+        int codes = 0;
+        int size = sizeof(ushort);
+        for (int i = 0; i < Numbers; i++)
+        {
+            int code = Math.Min(sizeof(long) - (BitOperations.LeadingZeroCount((ulong)numbers[i]) / 8), WidestCode);
+            BinaryPrimitives.WriteInt64LittleEndian(buffer[size..], numbers[i]);
+            codes |= code << (i * CodeBits);
+            size += Width(code);
+        }
+
+        BinaryPrimitives.WriteUInt16LittleEndian(buffer, (ushort)codes);
+        return buffer[..size];
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static KeyState Read(ReadOnlySpan<byte> bytes)
+    {
+        int codes = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
+        int at = sizeof(ushort);
+        KeyState state;
+        state.Modified = Next(bytes, ref at, ref codes);
+        state.Sub = (int)Next(bytes, ref at, ref codes);
+        state.Version = Next(bytes, ref at, ref codes);
+        state.History = Next(bytes, ref at, ref codes);
+        state.Created = state.Modified - Next(bytes, ref at, ref codes);
+        return state;
+    }
+
+    /// <summary>Length of the state that some bytes begin with.</summary>
+    public static int SizeOf(ReadOnlySpan<byte> bytes)
+    {
+        int size = sizeof(ushort);
+        for (int i = 0, codes = BinaryPrimitives.ReadUInt16LittleEndian(bytes); i < Numbers; i++, codes >>= CodeBits)
+        {
+            size += Width(codes & WidestCode);
+        }
+
+        return size;
+    }
+
+    private static int Width(int code) => code + ((code + 1) >> CodeBits);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static long Next(ReadOnlySpan<byte> bytes, ref int at, ref int codes)
+    {
+        int code = codes & WidestCode;
+        long number = BinaryPrimitives.ReadInt64LittleEndian(bytes.Slice(at, sizeof(long))) & Masks[code];
+        at += Width(code);
+        codes >>= CodeBits;
+        return number;
+    }
+}
