@@ -107,12 +107,14 @@ public class ConcurrentReadTests
                 long at = Volatile.Read(ref published);
                 found.Truncate(0);
                 long count = index.Collect(new KeyRange([0], [0]), at, long.MaxValue, ref found);
+                long counted = index.Collect(new KeyRange([0], [0]), at, limit: 0, ref found);
                 if (!index.IsReliable(at))
                 {
                     continue;
                 }
 
                 Assert.Equal(found.Count, count);
+                Assert.Equal(count, counted);
                 Assert.Equal(0, count % 2);
                 Assert.Equal(count / 2, found.Items.ToArray().Distinct().Count());
                 reads[i]++;

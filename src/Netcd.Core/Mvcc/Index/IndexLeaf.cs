@@ -1,10 +1,10 @@
 namespace Netcd.Core.Mvcc.Index;
 
-/// <summary>A leaf: up to 64 keys in order and their states, in a <see cref="LeafPage"/>. Begin a change of <see cref="IndexNode.Version"/> before changing it.</summary>
+/// <summary>A leaf: keys in order and their states, in a <see cref="LeafPage"/>. Begin a change of <see cref="IndexNode.Version"/> before changing it.</summary>
 /// <param name="isPinned">Whether its pages are.</param>
 internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
 {
-    public const int MaxEntries = HeadArray.Capacity;
+    public const int MaxEntries = LeafPage.MaxEntries;
 
     private const int MaxEntryBytes = 64 << 10;
 

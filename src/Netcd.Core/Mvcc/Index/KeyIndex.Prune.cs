@@ -133,6 +133,7 @@ internal sealed partial class KeyIndex
         parent.Version.Begin();
         leaf.Version.Begin();
         right.Version.Begin();
+        Volatile.Write(ref _merges, _merges + 1);
         leaf.Absorb(right, _keys);
         parent.Remove(position + 1);
         right.Version.End();

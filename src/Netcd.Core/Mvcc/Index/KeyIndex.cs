@@ -13,6 +13,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
     private IndexNode _root = new IndexLeaf();
     private long _prunedThrough = long.MinValue;
     private long _liveKeys;
+    private int _merges;
 
     /// <summary>Keys that exist in the newest state. Any thread.</summary>
     public long LiveKeys => Volatile.Read(ref _liveKeys);
@@ -85,11 +86,16 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
 
         long total = 0;
         var start = range.Key;
+        int merges = Volatile.Read(ref _merges);
         while (true)
         {
             int mark = found.Count;
             var leaf = Descend(start, out int version, out byte[]? upper);
-            long count = CollectLeaf(leaf, start, range, revision, limit, ref found);
+            bool isLast = upper is null || !range.IsBeforeEnd(upper);
+
+            // Keys were counted before, so this is not the first leaf; only a merge can have brought some of them into it.
+            bool isInside = total > 0 && !isLast && merges == Volatile.Read(ref _merges);
+            long count = isInside && found.Count >= limit && leaf.MaxModified <= revision ? leaf.LiveCount : CollectLeaf(leaf.View, start, range, revision, limit, ref found);
             if (!leaf.Version.IsUnchanged(version))
             {
                 found.Truncate(mark);
@@ -97,7 +103,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
             }
 
             total += count;
-            if (upper is null || !range.IsBeforeEnd(upper))
+            if (isLast)
             {
                 return total;
             }
@@ -143,16 +149,10 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
         return false;
     }
 
-    private long CollectLeaf(IndexLeaf leaf, ReadOnlySpan<byte> start, KeyRange range, long revision, long limit, ref RevisionList found)
+    private long CollectLeaf(LeafView view, ReadOnlySpan<byte> start, KeyRange range, long revision, long limit, ref RevisionList found)
     {
-        var view = leaf.View;
         int position = view.LowerBound(start, out _);
         int end = range.IsOpen ? view.Count : view.LowerBound(range.End, out _);
-        if (position == 0 && end == view.Count && found.Count >= limit && leaf.MaxModified <= revision)
-        {
-            return leaf.LiveCount;
-        }
-
         long count = 0;
         for (; position < end; position++)
         {

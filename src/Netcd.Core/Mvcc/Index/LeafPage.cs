@@ -5,8 +5,11 @@ namespace Netcd.Core.Mvcc.Index;
 /// <summary>The contents of a leaf in one array: <see cref="Heads"/>, <see cref="Starts"/>, <see cref="Body"/>.</summary>
 internal readonly struct LeafPage
 {
-    private const int StartsAt = HeadArray.Capacity * sizeof(long);
-    private const int BodyAt = StartsAt + ((HeadArray.Capacity + 1) * sizeof(int));
+    /// <summary>Most keys. The pauses of full collections grow with the number of leaves, the cost of a search with their size.</summary>
+    public const int MaxEntries = 128;
+
+    private const int StartsAt = MaxEntries * sizeof(long);
+    private const int BodyAt = StartsAt + ((MaxEntries + 1) * sizeof(int));
 
     private readonly byte[] _bytes;
 

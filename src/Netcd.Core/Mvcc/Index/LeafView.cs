@@ -17,7 +17,8 @@ internal readonly ref struct LeafView
     /// <param name="count">Number of keys.</param>
     public LeafView(LeafPage page, int count)
     {
-        _heads = page.Heads;
+        // Heads are compared in pairs.
+        _heads = page.Heads[..(count + (count & 1))];
         _starts = page.Starts;
         _body = page.Body;
         _prefix = _body[..Start(0)];
