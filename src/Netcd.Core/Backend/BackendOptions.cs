@@ -18,7 +18,7 @@ public sealed record BackendOptions
     /// Bytes in the current buffer at which <see cref="BackendStore.IsBacklogged"/> turns on: the disk cannot keep up.
     /// At a quarter of it a commit starts at once.
     /// </summary>
-    public long BacklogBytes { get; init; } = 256L << 20;
+    public long BacklogBytes { get; init; } = 64L << 20;
 
     /// <summary>Bytes that long work writes and syncs at once: what a sync of the log may have to wait for.</summary>
     public int SliceBytes { get; init; } = 1 << 20;

@@ -103,13 +103,15 @@ internal sealed class PageBitmap
         }
 
         ulong word = _words[index] & (ulong.MaxValue << (int)(from % 64));
-        while (word == 0)
+        if (word == 0)
         {
-            if (++index >= (ulong)_words.Length)
+            int empty = _words.AsSpan((int)index + 1).IndexOfAnyExcept(0UL);
+            if (empty < 0)
             {
                 return 0;
             }
 
+            index += 1 + (ulong)empty;
             word = _words[index];
         }
 
