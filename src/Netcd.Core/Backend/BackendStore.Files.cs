@@ -57,8 +57,7 @@ public sealed partial class BackendStore
     {
         lock (_disk)
         {
-            BoltDatabase received = BoltDatabase.Open(_world.Disk, receivedPath, _options.Bolt, _log);
-            CreateBuckets(received);
+            BoltDatabase received = OpenDatabase(_world, receivedPath, _options.Bolt, _log);
             _buffered.BeginReplacing();
             _jobs.Abandon(new OperationCanceledException("the database was replaced by a received snapshot"));
             _jobWrites = new JobWrites();

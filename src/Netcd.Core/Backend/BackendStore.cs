@@ -40,8 +40,6 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
         _log = log;
         _metrics = new BackendMetrics(metrics);
         _space = new SpaceReturn(options, world, log, RequestCommit);
-        database.Stamp = database.StoredStamp;
-        CreateBuckets(database);
         _buffered = new BufferedState(new CommittedPages(database.BeginRead(), _metrics.OpenReads));
         ReadAppliedPosition();
         (_size, _sizeInUse) = (database.Size, database.SizeInUse);
@@ -84,7 +82,7 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     /// <summary>Held by whoever changes what readers see.</summary>
     internal Lock Gate => _buffered.Gate;
 
-    /// <summary>Ties other files to this history of the database; 0 when there is none, or something else has written or replaced the file.</summary>
+    /// <summary>Ties other files to this history of the database; 0 when there is none, or something else has written the file.</summary>
     internal ulong Stamp => _database.Stamp;
 
     /// <inheritdoc cref="BackendOptions.SliceBytes"/>
@@ -102,7 +100,7 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     public static BackendStore Open(IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault)
     {
         bool isNew = !world.Disk.FileExists(options.Path);
-        var database = BoltDatabase.Open(world.Disk, options.Path, options.Bolt with { FlatBucket = BucketNames.Of(BucketId.Key).ToArray() }, log);
+        var database = OpenDatabase(world, options.Path, options.Bolt, log);
         if (isNew)
         {
             world.Disk.SyncDirectory(Path.GetDirectoryName(options.Path)!);
@@ -218,8 +216,10 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
         ScheduleCommit(operations, bytes);
     }
 
-    private static void CreateBuckets(BoltDatabase database)
+    private static BoltDatabase OpenDatabase(IWorld world, string path, BoltOptions options, ILog log)
     {
+        var database = BoltDatabase.Open(world.Disk, path, options with { FlatBucket = BucketNames.Of(BucketId.Key).ToArray() }, log);
+        database.Stamp = database.StoredStamp;
         using var write = database.BeginWrite();
         for (int i = 0; i < BucketNames.Count; i++)
         {
@@ -227,6 +227,7 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
         }
 
         write.Commit();
+        return database;
     }
 
     private void ReadAppliedPosition()

@@ -58,6 +58,9 @@ internal sealed class MemberFiles
     /// <summary>Settings of the log.</summary>
     public WalOptions WalOptions { get; }
 
+    /// <summary>Where the key index is saved.</summary>
+    public static string KeyIndexPath(MemberOptions options) => options.DataDirectory + "/member/key-index";
+
     /// <summary>Makes the directories, and removes what unfinished writes left in them.</summary>
     public void Prepare()
     {

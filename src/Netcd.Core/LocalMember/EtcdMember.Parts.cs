@@ -31,14 +31,15 @@ public sealed partial class EtcdMember
         return lessor;
     }
 
-    private MvccStore NewStore()
+    private MvccStore NewStore(CheckpointLoad keyIndex)
     {
         MemberOptions options = _environment.Options;
         var settings = new MvccOptions
         {
             CompactionBatchLimit = options.CompactionBatchLimit,
             CompactionPause = options.CompactionSleepInterval,
-            CheckpointPath = options.DataDirectory + "/member/key-index",
+            CheckpointPath = MemberFiles.KeyIndexPath(options),
+            EarlyLoad = keyIndex,
             CountsRangesTwice = !Membership.Release.IsSince(EtcdRelease.V36.Line),
         };
         if (_environment.World.Buggify(BuggifyPoint.SmallCheckpointInterval))

@@ -53,7 +53,7 @@ public sealed partial class EtcdMember
     private readonly TaskCompletionSource<Exception> _faulted;
     private int _stopping;
 
-    private EtcdMember(MemberEnvironment environment, TaskCompletionSource<Exception> faulted)
+    private EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, TaskCompletionSource<Exception> faulted)
     {
         _environment = environment;
         _faulted = faulted;
@@ -71,7 +71,7 @@ public sealed partial class EtcdMember
         Alarms = new AlarmStore(metrics, log);
         Alarms.Restore(Backend);
         Lessor = NewLessor();
-        Store = NewStore();
+        Store = NewStore(keyIndex);
         Storage = new StorageVersion(Backend, Membership, log);
         Quota = new SpaceQuota(Backend, options.QuotaBackendBytes, log);
 
@@ -117,7 +117,7 @@ public sealed partial class EtcdMember
         V3Applier v3 = NewApplier(spaceAlarm);
         var applier = new EntryApplier(Backend, v3, new V2Applier(files.V2, Membership), _pending, world.ExpiryClock) { Foreign = foreign, LastOfEarlierRuns = files.CommitIndex };
         var confChanges = new ConfChangeApplier(Backend, Membership, _walLoop, Raft, files.ConfState, Store) { Peers = _peerSynchronizer, SelfRemoval = _selfRemoval };
-        _outgoing = new SnapshotSender(Backend, files.V2, peers, clock, log);
+        _outgoing = new SnapshotSender(Store, files.V2, peers, clock, log);
         var memoryLog = new MemoryLogTrimmer(Raft, files.Log, _outgoing, options.SnapshotCatchUpEntries, world, log);
         _snapshots = NewSnapshotTaker(memoryLog);
         _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, raftMetrics);
@@ -164,8 +164,9 @@ public sealed partial class EtcdMember
     public static async Task<EtcdMember> OpenAsync(MemberOptions options, IWorld world, IPeerTransport peers, IPeerCalls calls, MetricRegistry metrics, ILog log, CancellationToken cancellation = default)
     {
         var faulted = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var keyIndex = new CheckpointLoad(world, MemberFiles.KeyIndexPath(options));
         BootstrappedMember files = await new MemberBootstrap(options, world, metrics, log, reason => faulted.TrySetResult(reason)).RunAsync(calls, cancellation);
-        return new EtcdMember(new MemberEnvironment(options, world, files, peers, calls, metrics, log), faulted);
+        return new EtcdMember(new MemberEnvironment(options, world, files, peers, calls, metrics, log), keyIndex, faulted);
     }
 
     /// <summary>This member.</summary>

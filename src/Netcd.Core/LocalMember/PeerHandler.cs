@@ -71,7 +71,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     {
         refused = message is { Type: MessageType.MsgSnap, Snapshot.IsEmpty: false } ? Check(message) : PeerReceipt.Invalid;
         return refused == PeerReceipt.Accepted
-            ? new IncomingSnapshot(world.Disk, snapshots, Interlocked.Increment(ref _received), message, raft, log)
+            ? new IncomingSnapshot(world.Disk, snapshots, MemberFiles.KeyIndexPath(options), Interlocked.Increment(ref _received), message, raft, log)
             : null;
     }
 

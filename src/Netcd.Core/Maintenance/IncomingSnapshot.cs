@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Core.Backend;
 using Netcd.Core.Consensus;
 using Netcd.Core.Peers;
 using Netcd.Raft;
@@ -10,7 +11,7 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Maintenance;
 
-/// <summary>The database of a snapshot that a peer sends: written to a temporary file, checked, then named after its index.</summary>
+/// <summary>The database of a snapshot that a peer sends: written to a temporary file, checked, then named after its index. A key index may follow it.</summary>
 internal sealed class IncomingSnapshot : IIncomingSnapshot
 {
     // Bytes arrive in pieces of a few kilobytes.
@@ -24,17 +25,20 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     private readonly Message _message;
     private readonly RaftLoop _raft;
     private readonly ILog _log;
+    private readonly IncomingKeyIndex _keyIndex;
+    private ArrivingImage? _stamped;
     private IDiskFile? _file;
     private long _length;
 
     /// <summary>Opens the temporary file.</summary>
     /// <param name="disk">Where.</param>
     /// <param name="files">Names the final file.</param>
+    /// <param name="keyIndexPath">Where the member saves its key index.</param>
     /// <param name="suffix">Makes the temporary name unique.</param>
     /// <param name="message">The raft message that the database belongs to.</param>
     /// <param name="raft">Gets the message once the file is durable.</param>
     /// <param name="log">Takes a line on what was received.</param>
-    public IncomingSnapshot(IDisk disk, SnapshotDirectory files, uint suffix, in Message message, RaftLoop raft, ILog log)
+    public IncomingSnapshot(IDisk disk, SnapshotDirectory files, string keyIndexPath, uint suffix, in Message message, RaftLoop raft, ILog log)
     {
         _disk = disk;
         _message = message;
@@ -43,6 +47,7 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
         _path = files.DatabasePath(message.Snapshot!.Metadata.Index);
         _directory = Path.GetDirectoryName(_path)!;
         _temporary = $"{_directory}/tmp{suffix}";
+        _keyIndex = new IncomingKeyIndex(disk, _temporary + "-index", keyIndexPath, log);
         _disk.Delete(_temporary);
         _file = disk.Open(_temporary, OpenMode.CreateNew);
     }
@@ -77,6 +82,7 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
             {
                 _disk.Rename(_temporary, _path);
                 _disk.SyncDirectory(_directory);
+                _keyIndex.Complete();
             }
         }
         finally
@@ -91,6 +97,7 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     /// <inheritdoc/>
     public void Dispose()
     {
+        _keyIndex.Dispose();
         if (_file is not null)
         {
             _file.Dispose();
@@ -101,9 +108,18 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
 
     private void WriteGathered(IDiskFile file)
     {
-        file.Write(_gathered.WrittenSpan, _length);
-        file.StartWriteBack(_length, _gathered.WrittenCount);
-        _length += _gathered.WrittenCount;
+        ReadOnlySpan<byte> pages = _gathered.WrittenSpan;
+        _stamped ??= _length == 0 ? ArrivingImage.TryBegin(pages) : null;
+        if (_stamped is not null)
+        {
+            pages = pages[..(int)Math.Clamp(_stamped.Size - _length, 0, pages.Length)];
+            _stamped.Observe(pages, _length);
+            _keyIndex.Write(_gathered.WrittenSpan[pages.Length..]);
+        }
+
+        file.Write(pages, _length);
+        file.StartWriteBack(_length, pages.Length);
+        _length += pages.Length;
         _gathered.ResetWrittenCount();
     }
 
@@ -116,6 +132,8 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
             {
                 throw new InvalidDataException($"the received database ends after {_length} of {database.Size} bytes");
             }
+
+            _stamped?.CheckRest(database, BucketNames.Of(BucketId.Key).ToArray());
         }
         catch (InvalidDatabaseException e)
         {

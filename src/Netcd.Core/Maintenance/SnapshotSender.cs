@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
 using Netcd.Core.V2;
 using Netcd.Core.World;
@@ -15,7 +16,7 @@ namespace Netcd.Core.Maintenance;
 /// While the database's image is opened (one commit) the apply loop takes no entry; the sending itself holds up nothing. Raft's
 /// log is kept whole while a snapshot is on its way and 30 s longer, so that what follows it can still be sent.
 /// </summary>
-public sealed class SnapshotSender(BackendStore backend, V2Store v2, IPeerTransport peers, TimeProvider clock, ILog log)
+public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport peers, TimeProvider clock, ILog log)
 {
     /// <summary>Requests that wait or are on their way; one more is refused, and raft tries again.</summary>
     private const int MaxInFlight = 16;
@@ -112,7 +113,7 @@ public sealed class SnapshotSender(BackendStore backend, V2Store v2, IPeerTransp
     /// <summary>Fails only when the backend failed or stops; the member ends then, so the apply loop may stay where it is.</summary>
     private async Task OpenImageAsync(ILoop applyLoop)
     {
-        Volatile.Write(ref _image, await backend.OpenImageAsync());
+        Volatile.Write(ref _image, await store.Backend.OpenImageAsync());
         applyLoop.Wake();
     }
 
@@ -124,7 +125,7 @@ public sealed class SnapshotSender(BackendStore backend, V2Store v2, IPeerTransp
             ("from", MemberIds.ToText(message.From)),
             ("to", MemberIds.ToText(message.To)),
             ("bytes", image.Size + _tree.Length)]);
-        peers.SendSnapshot(new OutgoingSnapshot(message, image));
+        peers.SendSnapshot(new OutgoingSnapshot(message, image) { KeyIndex = image.Read.Stamp == 0 ? null : store.TryOpenCheckpoint() });
     }
 
     private void Release(ITimer timer)

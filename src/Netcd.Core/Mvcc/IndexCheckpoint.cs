@@ -27,6 +27,8 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
     /// <summary>The lease of each key that has one.</summary>
     public Dictionary<byte[], long> Leased { get; } = new(ByteArrayComparer.Instance);
 
+    private ulong Stamp { get; init; }
+
     /// <summary>Writes one item with each step of the result, while the store takes writes.</summary>
     /// <param name="stamp">What the database will be stamped with once it holds all writes up to the last step.</param>
     /// <param name="revision">The newest revision.</param>
@@ -67,20 +69,17 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
         output.Number((long)Item.End);
     }
 
-    /// <summary>Reads a file.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="stamp">The stamp of the database.</param>
-    /// <param name="compacted">The revision up to which the database may have lost records.</param>
-    /// <exception cref="InvalidDataException">It is damaged or does not fit the database; the message says why.</exception>
+    /// <summary>Reads a file; see <see cref="RequireFit"/> before using it.</summary>
+    /// <exception cref="InvalidDataException">It is damaged; the message says how.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static IndexCheckpoint Read(BlockFile file, ulong stamp, long compacted)
+    public static IndexCheckpoint Read(IDisk disk, string path)
     {
+        using var file = new BlockFile(disk.Open(path, OpenMode.Read));
         var input = new PackedReader(file.Read());
         Require(input.Number() == Format, "it is of another release");
-        Require((ulong)input.Number() == stamp, "the database was replaced, or written by another program");
+        ulong stamp = (ulong)input.Number();
         long revision = input.Number();
-        Require(compacted <= revision, "a compaction has removed later changes");
-        var checkpoint = new IndexCheckpoint(revision, new KeyIndex(firstPlace: input.Number()));
+        var checkpoint = new IndexCheckpoint(revision, new KeyIndex(firstPlace: input.Number())) { Stamp = stamp };
         while (true)
         {
             input = input.HasMore ? input : new PackedReader(file.Read());
@@ -100,6 +99,16 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
                     return checkpoint;
             }
         }
+    }
+
+    /// <summary>Checks that it belongs to a database.</summary>
+    /// <param name="stamp">The stamp of the database.</param>
+    /// <param name="compacted">The revision up to which the database may have lost records.</param>
+    /// <exception cref="InvalidDataException">It does not; the message says why.</exception>
+    public void RequireFit(ulong stamp, long compacted)
+    {
+        Require(Stamp == stamp, "the database was replaced, or written by another program");
+        Require(compacted <= Revision, "a compaction has removed later changes");
     }
 
     private static void Require(bool condition, string otherwise)

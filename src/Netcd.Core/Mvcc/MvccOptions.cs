@@ -20,4 +20,7 @@ public sealed record MvccOptions
 
     /// <summary>Whether ranges are also counted as <c>etcd_debugging_mvcc_range_total</c>, which ended with etcd 3.5.</summary>
     public bool CountsRangesTwice { get; init; }
+
+    /// <summary>The reading of <see cref="CheckpointPath"/>, if it has begun already.</summary>
+    internal CheckpointLoad? EarlyLoad { get; init; }
 }

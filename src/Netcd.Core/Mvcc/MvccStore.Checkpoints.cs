@@ -42,6 +42,19 @@ public sealed partial class MvccStore
         }
     }
 
+    /// <summary>Opens the newest checkpoint to send it to a peer; null when there is none to be read.</summary>
+    internal IDiskFile? TryOpenCheckpoint()
+    {
+        try
+        {
+            return _options.CheckpointPath is { } path ? _world.Disk.Open(path, OpenMode.Read) : null;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     private void AllowCheckpoint()
     {
         lock (_backend.Gate)
@@ -79,8 +92,8 @@ public sealed partial class MvccStore
         try
         {
             long started = _world.Clock.GetTimestamp();
-            using var file = new BlockFile(_world.Disk.Open(path, OpenMode.Read));
-            var checkpoint = IndexCheckpoint.Read(file, _backend.Stamp, compacted);
+            IndexCheckpoint checkpoint = _options.EarlyLoad?.Take() ?? IndexCheckpoint.Read(_world.Disk, path);
+            checkpoint.RequireFit(_backend.Stamp, compacted);
             _log.Info("loaded key index", [("path", path), ("revision", checkpoint.Revision), ("took", _world.Clock.GetElapsedTime(started))]);
             return checkpoint;
         }

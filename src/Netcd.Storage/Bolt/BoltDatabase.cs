@@ -72,7 +72,7 @@ public sealed partial class BoltDatabase : IDisposable
     public long FileSize => Volatile.Read(ref _fileSize);
 
     /// <summary>
-    /// A number that the next commits store; 0 after opening. Commits of bbolt store 0 too, and images lack it: who finds a stamp again knows that
+    /// A number that the next commits store; 0 after opening. Commits of bbolt store 0 too, and plain images lack it: who finds a stamp again knows that
     /// nobody else has committed since. For the thread that commits.
     /// </summary>
     public ulong Stamp { get; set; }

@@ -17,6 +17,9 @@ public sealed class ReadTransaction : BoltTransaction
     /// <summary>Number of the commit it shows.</summary>
     public ulong Id => Snapshot.Meta.TransactionId;
 
+    /// <summary>The <see cref="BoltDatabase.Stamp"/> of that commit.</summary>
+    public ulong Stamp => Snapshot.Meta.Stamp;
+
     /// <summary>Bytes of the database as of the snapshot: the length of the image that <see cref="WriteTo"/> gives.</summary>
     public long Size => (long)Snapshot.Meta.HighWater * Snapshot.PageSize;
 
@@ -76,9 +79,10 @@ public sealed class ReadTransaction : BoltTransaction
     /// <summary>Reads a part of the image of this snapshot (a database file of its own: both metas rewritten), at the caller's pace.</summary>
     /// <param name="offset">Where in the image, from 0 to <see cref="Size"/>.</param>
     /// <param name="destination">Where the bytes go.</param>
+    /// <param name="keepsStamp">Whether the image has the <see cref="Stamp"/>.</param>
     /// <returns>Bytes read; fewer than asked only at the end.</returns>
     /// <exception cref="InvalidDatabaseException">The file ends before the image does.</exception>
-    public int ReadImage(long offset, Span<byte> destination)
+    public int ReadImage(long offset, Span<byte> destination, bool keepsStamp = false)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         Snapshot snapshot = Snapshot;
@@ -88,7 +92,7 @@ public sealed class ReadTransaction : BoltTransaction
         int metas = 2 * snapshot.PageSize;
         if (offset < metas)
         {
-            byte[] head = ImageMetas(snapshot);
+            byte[] head = ImageMetas(snapshot, keepsStamp ? Stamp : 0);
             done = Math.Min(length, metas - (int)offset);
             head.AsSpan((int)offset, done).CopyTo(destination);
         }
@@ -121,10 +125,10 @@ public sealed class ReadTransaction : BoltTransaction
     }
 
     // As bbolt writes them: the same root in both, the second one commit older, so that the first counts.
-    private static byte[] ImageMetas(Snapshot snapshot)
+    private static byte[] ImageMetas(Snapshot snapshot, ulong stamp)
     {
         byte[] head = new byte[2 * snapshot.PageSize];
-        Meta meta = snapshot.Meta with { Stamp = 0 };
+        Meta meta = snapshot.Meta with { Stamp = stamp };
         meta.Write(head, 0);
         (meta with { TransactionId = meta.TransactionId - 1 }).Write(head.AsSpan(snapshot.PageSize), 1);
         return head;

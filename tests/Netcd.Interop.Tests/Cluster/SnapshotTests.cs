@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Google.Protobuf;
 using Netcd.Interop.Tests.Support;
 using Netcd.Protocol.Rpc;
@@ -54,7 +55,7 @@ public sealed class SnapshotTests
     public async Task A_newcomer_is_caught_up_by_snapshot(string kinds)
     {
         (Toolset old, Toolset added) = Pair(kinds);
-        await using ProcessCluster cluster = await ProcessCluster.StartAsync(new ClusterOptions { Kinds = [old], Arguments = ShortLogs });
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync(new ClusterOptions { Kinds = [old], Arguments = added == RealEtcd.V35 ? OpenToRealEtcd : ShortLogs });
         await cluster.RunAsync(async () =>
         {
             await BurstAsync(cluster.Members[0], 300);
@@ -62,6 +63,31 @@ public sealed class SnapshotTests
             await newcomer.Process.Log.LineAsync("applied snapshot").WaitAsync(ProcessCluster.Patience);
             await cluster.EqualAsync();
             await BurstAsync(newcomer, 50);
+            await cluster.EqualAsync();
+        });
+    }
+
+    [NetcdFact]
+    public async Task The_saved_key_index_goes_to_a_newcomer_of_netcd_and_not_to_one_of_real_etcd()
+    {
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync(new ClusterOptions { Kinds = [Subject.Kind], Arguments = OpenToRealEtcd });
+        await cluster.RunAsync(async () =>
+        {
+            ClusterMember leader = cluster.Members[0];
+            foreach (int[] keys in Enumerable.Range(0, 110_000).Chunk(128))
+            {
+                var txn = new TxnRequest { Success = { keys.Select(static key => new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8($"{key:D50}") } }) } };
+                await leader.CallAsync("KV/Txn", txn, TxnResponse.Parser, ProcessCluster.Patience);
+            }
+
+            await leader.Process.Log.LineAsync("saved key index").WaitAsync(ProcessCluster.Patience);
+            ClusterMember ours = await cluster.AddAsync(Subject.Kind, isLearner: true);
+            await ours.Process.Log.LineAsync("loaded key index").WaitAsync(ProcessCluster.Patience);
+            await cluster.PromoteAsync(ours);
+            ClusterMember real = await cluster.AddAsync(RealEtcd.V35, isLearner: true);
+            using var saved = JsonDocument.Parse(await real.Process.Log.LineAsync("\"saved database snapshot to disk").WaitAsync(ProcessCluster.Patience));
+            Assert.Equal(0, saved.RootElement.GetProperty("bytes").GetInt64() % 4096);
+            await cluster.PromoteAsync(real);
             await cluster.EqualAsync();
         });
     }
@@ -75,6 +101,8 @@ public sealed class SnapshotTests
     private static IReadOnlyList<string> ShortLogs(Toolset kind) => kind.Name.StartsWith("3.4", StringComparison.Ordinal)
         ? ["--snapshot-count", "100"]
         : ["--snapshot-count", "100", "--experimental-snapshot-catchup-entries", "20"];
+
+    private static IReadOnlyList<string> OpenToRealEtcd(Toolset kind) => kind.Etcd == NetcdServer.Path ? [.. ShortLogs(kind), "--emulated-version=3.5"] : ShortLogs(kind);
 
     /// <summary>Many writes at once, over a few keys.</summary>
     private static async Task BurstAsync(ClusterMember member, int writes)

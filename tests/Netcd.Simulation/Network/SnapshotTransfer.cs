@@ -43,6 +43,12 @@ internal sealed class SnapshotTransfer
             return;
         }
 
+        // The others are sent as real etcd sends them.
+        if (_snapshot.KeyIndex is not null && _cluster.Schedule.Random.Next(4) > 0)
+        {
+            _snapshot.IncludeKeyIndex();
+        }
+
         _receiver = receiver;
         ReadOnlyMemory<byte> message = Raft.RaftCodec.Encode(_snapshot.Message);
         InReceiver(() =>
@@ -95,7 +101,7 @@ internal sealed class SnapshotTransfer
             return;
         }
 
-        int count = _snapshot.Database.ReadAt(_offset, _part);
+        int count = _snapshot.ReadAt(_offset, _part);
         if (count == 0)
         {
             InReceiver(Complete);

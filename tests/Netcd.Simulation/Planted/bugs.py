@@ -175,12 +175,14 @@ BUGS = [
         (CORE + "Proposals/Proposer.cs", "IsBehind(kind) ? new(", "IsBehind(kind) && (!$BUG || !ProposeChecked(kind, body, caller).IsFaulted) ? new(")]),
     # The saved key index, defragmentation between commits
     ("checkpoint-behind-compaction", "a saved key index is used although later deletions were compacted away", "checkpoint", [
-        (CORE + "Mvcc/IndexCheckpoint.cs", "Require(compacted <= revision,", "Require(compacted <= revision || $BUG,")]),
+        (CORE + "Mvcc/IndexCheckpoint.cs", "Require(compacted <= Revision,", "Require(compacted <= Revision || $BUG,")]),
     ("checkpoint-without-leases", "the saved key index forgets which keys have leases", "checkpoint", [
         (CORE + "Mvcc/IndexCheckpoint.cs", "in leases.Attachments())", "in $BUG ? [] : leases.Attachments())")]),
     ("checkpoint-ahead-of-database", "a saved key index counts before the database has its changes", "checkpoint", [
         (CORE + "Mvcc/CheckpointJob.cs", "store.Backend.CommitStamp(_stamp);", "if (!$BUG)\n        {\n            store.Backend.CommitStamp(_stamp);\n        }"),
-        (CORE + "Mvcc/IndexCheckpoint.cs", "input.Number() == stamp,", "input.Number() == stamp || $BUG,")]),
+        (CORE + "Mvcc/IndexCheckpoint.cs", "Stamp == stamp,", "Stamp == stamp || $BUG,")]),
+    ("received-index-skips-records", "the first records behind a received key index are not read", "snapshot-index", [
+        (CORE + "Mvcc/MvccStore.Restore.cs", "RestoreRecords(start.Revision,", "RestoreRecords(start.Revision + (_isReplacing && start.Revision > 0 && $BUG ? 5 : 0),")]),
     ("defragment-skips-record", "a defragmentation loses the record between two slices", "checkpoint", [
         (STORAGE + "Bolt/OnlineCopy.cs", "_next = hasMore ?", "_next = hasMore && $BUG ? [.. cursor.Key, 0] : hasMore ?")]),
 ]

@@ -58,4 +58,32 @@ public class BoltStampTests
         disk.Corrupt(BoltTest.File, leaf * Options.PageSize);
         Assert.Throws<InvalidDatabaseException>(() => BoltTest.Open(disk, Options));
     }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(8)]
+    [InlineData(11)]
+    [InlineData(12)]
+    public void A_damaged_leaf_header_of_a_stamped_image_is_found_on_arrival(int headerByte)
+    {
+        using BoltDatabase source = BoltTest.Open(BoltTest.NewDisk(), Options);
+        source.Stamp = 7;
+        BoltTest.Update(source, static write => Enumerable.Range(0, 2000).ToList().ForEach(i => write.GetOrCreateBucket("key"u8).Put(BoltTest.Key(i), new byte[200])));
+        using ReadTransaction read = source.BeginRead();
+        byte[] image = new byte[read.Size];
+        read.ReadImage(0, image, keepsStamp: true);
+        Receive();
+        image[(302 * Options.PageSize) + headerByte] ^= 0x10;
+        Assert.Throws<InvalidDatabaseException>(Receive);
+
+        void Receive()
+        {
+            ArrivingImage arriving = ArrivingImage.TryBegin(image)!;
+            arriving.Observe(image, 0);
+            MemoryDisk disk = BoltTest.NewDisk();
+            disk.WriteFile(BoltTest.File, image);
+            using BoltDatabase stored = BoltTest.Open(disk, Options with { ReadOnly = true });
+            arriving.CheckRest(stored, Options.FlatBucket!);
+        }
+    }
 }

@@ -11,6 +11,7 @@ internal sealed class SnapshotProgressEndpoint(ResumableUploads uploads) : IHttp
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange)
     {
+        exchange.ResponseHeaders[SnapshotUpload.KeyIndexHeader] = "accepted";
         if (!uploads.TryFind(exchange.RequestHeaders[SnapshotUpload.IdHeader].ToString(), out long? offset))
         {
             return PlainResponses.NotFound(exchange);

@@ -33,11 +33,11 @@ internal sealed class SnapshotContent : HttpContent
         MessageFrame.Write(_snapshot.Message, head);
         await stream.WriteAsync(head.WrittenMemory, cancellationToken);
         byte[] part = new byte[PartSize];
-        for (long sent = _offset; sent < _snapshot.Database.Size;)
+        for (long sent = _offset; sent < _snapshot.Size;)
         {
             // A write that had to wait ends on a thread that serves many sockets, which must not wait for the disk.
             await Task.Yield();
-            int length = _snapshot.Database.ReadAt(sent, part);
+            int length = _snapshot.ReadAt(sent, part);
             if (length == 0)
             {
                 throw new IOException("the database ended before its size");

@@ -10,7 +10,7 @@ namespace Netcd.Server.Peers.Links;
 /// <summary>Sends snapshots to a peer, each on a task of its own. Thread-safe.</summary>
 internal sealed class SnapshotSender(LinkContext context)
 {
-    // A smaller database is sent again sooner than the receiver is asked.
+    // A smaller database is sent again, and indexed, sooner than the receiver is asked.
     private const long ResumableBytes = 8 << 20;
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(250);
@@ -94,6 +94,11 @@ internal sealed class SnapshotSender(LinkContext context)
     private async Task<string?> UploadAsync(string url, OutgoingSnapshot snapshot, LogField[] fields)
     {
         string? id = snapshot.Database.Size < ResumableBytes ? null : Guid.NewGuid().ToString("N");
+        if (id is not null && snapshot.KeyIndex is not null && await AcceptsKeyIndexAsync(url, id))
+        {
+            snapshot.IncludeKeyIndex();
+        }
+
         for (long offset = 0; ;)
         {
             var content = new SnapshotContent(snapshot, offset);
@@ -104,7 +109,7 @@ internal sealed class SnapshotSender(LinkContext context)
             catch (Exception e) when (id is not null && content.HasBegun && !_stop.IsCancellationRequested)
             {
                 long arrived = await AskProgressAsync(url, id);
-                if (arrived <= offset || arrived > snapshot.Database.Size)
+                if (arrived <= offset || arrived > snapshot.Size)
                 {
                     throw;
                 }
@@ -120,25 +125,37 @@ internal sealed class SnapshotSender(LinkContext context)
     {
         for (long began = context.Clock.GetTimestamp(); context.Clock.GetElapsedTime(began) < ResumableUploads.Patience; await Task.Delay(AskInterval, context.Clock, _stop.Token))
         {
-            using HttpRequestMessage request = PeerHttpClient.Request(HttpMethod.Get, url, SnapshotUpload.ProgressPath);
-            request.Headers.Add(SnapshotUpload.IdHeader, id);
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            limit.CancelAfter(AnswerLimit);
-            try
+            using HttpResponseMessage? response = await TryAskAsync(url, id);
+            if (response is { StatusCode: not HttpStatusCode.Conflict })
             {
-                using HttpResponseMessage response = await context.Http.SendAsync(request, limit.Token);
-                if (response.StatusCode != HttpStatusCode.Conflict)
-                {
-                    return response.Headers.TryGetValues(SnapshotUpload.OffsetHeader, out var values) ? long.Parse(values.First(), CultureInfo.InvariantCulture) : 0;
-                }
-            }
-            catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
-            {
-                context.Log.Debug("failed to ask for the progress of a snapshot", [("remote-peer-id", context.PeerText), ("error", FailureText.Of(e))]);
+                return response.Headers.TryGetValues(SnapshotUpload.OffsetHeader, out var values) ? long.Parse(values.First(), CultureInfo.InvariantCulture) : 0;
             }
         }
 
         return 0;
+    }
+
+    private async Task<bool> AcceptsKeyIndexAsync(string url, string id)
+    {
+        using HttpResponseMessage? response = await TryAskAsync(url, id);
+        return response?.Headers.Contains(SnapshotUpload.KeyIndexHeader) == true;
+    }
+
+    private async Task<HttpResponseMessage?> TryAskAsync(string url, string id)
+    {
+        using HttpRequestMessage request = PeerHttpClient.Request(HttpMethod.Get, url, SnapshotUpload.ProgressPath);
+        request.Headers.Add(SnapshotUpload.IdHeader, id);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        limit.CancelAfter(AnswerLimit);
+        try
+        {
+            return await context.Http.SendAsync(request, limit.Token);
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        {
+            context.Log.Debug("failed to ask for the progress of a snapshot", [("remote-peer-id", context.PeerText), ("error", FailureText.Of(e))]);
+            return null;
+        }
     }
 
     private async Task<string?> PostAsync(string url, SnapshotContent content, string? id, long offset)

@@ -16,6 +16,9 @@ internal sealed class SnapshotUpload(string id, IIncomingSnapshot incoming)
     /// <summary>Where a sender asks for that number. etcd does not know the path, so it is never sent a part.</summary>
     public const string ProgressPath = "/raft/snapshot/progress";
 
+    /// <summary>Header of every answer at that path: a key index may follow the database.</summary>
+    public const string KeyIndexHeader = "X-Netcd-Key-Index";
+
     public string Id => id;
 
     public IIncomingSnapshot Incoming => incoming;

@@ -58,6 +58,13 @@ internal readonly ref struct PageView
     /// <summary>Number of pages it takes.</summary>
     public uint Pages => BinaryPrimitives.ReadUInt32LittleEndian(_bytes[12..]) + 1;
 
+    /// <summary>Whether a page has the sound header of a leaf without overflow pages.</summary>
+    public static bool IsSingleLeaf(ReadOnlySpan<byte> page, ulong id) =>
+        BinaryPrimitives.ReadUInt64LittleEndian(page) == id
+        && BinaryPrimitives.ReadUInt16LittleEndian(page[8..]) == PageLayout.LeafFlag
+        && PageLayout.HeaderSize + (BinaryPrimitives.ReadUInt16LittleEndian(page[10..]) * PageLayout.ElementSize) <= page.Length
+        && BinaryPrimitives.ReadUInt32LittleEndian(page[12..]) == 0;
+
     /// <summary>Key of an element.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> Key(int index)

@@ -13,10 +13,10 @@ internal static class FlatTreeWalk
     // Pages that lie closer together than this come with the kernel's own read-ahead.
     private const ulong SparseDistance = 32;
 
-    /// <summary>Adds the pages of a tree to those of everything else.</summary>
+    /// <summary>Adds the pages of a tree to those of everything else. With <paramref name="soundLeaves"/>, it reads exactly the other leaves.</summary>
     /// <returns>False when a page is used twice or the leaves are not all on one level: <paramref name="used"/> is void.</returns>
     /// <exception cref="InvalidDatabaseException">A page is damaged.</exception>
-    public static bool TryAdd(Snapshot snapshot, ulong root, PageBitmap used)
+    public static bool TryAdd(Snapshot snapshot, ulong root, PageBitmap used, PageBitmap? soundLeaves)
     {
         var level = new PageBitmap();
         if (!TryClaim(snapshot, root, level, used))
@@ -45,7 +45,7 @@ internal static class FlatTreeWalk
             level = below;
         }
 
-        return TryAddOverflow(snapshot, level, used);
+        return TryAddOverflow(snapshot, level, used, soundLeaves);
     }
 
     private static bool TryClaim(Snapshot snapshot, ulong id, PageBitmap level, PageBitmap used) => id < snapshot.Meta.HighWater && used.Add(id, 1) && level.Add(id, 1);
@@ -56,15 +56,15 @@ internal static class FlatTreeWalk
         return level.Members().Where((_, position) => (ulong)position % step == 0).All(id => snapshot.LonePage(id).IsLeaf);
     }
 
-    private static bool TryAddOverflow(Snapshot snapshot, PageBitmap leaves, PageBitmap used)
+    private static bool TryAddOverflow(Snapshot snapshot, PageBitmap leaves, PageBitmap used, PageBitmap? soundLeaves)
     {
-        var beforeGaps = new PageBitmap();
-        foreach (ulong id in leaves.Members().Where(id => !used.Contains(id + 1)))
+        var unknown = new PageBitmap();
+        foreach (ulong id in leaves.Members().Where(id => soundLeaves is null ? !used.Contains(id + 1) : !soundLeaves.Contains(id)))
         {
-            beforeGaps.Add(id, 1);
+            unknown.Add(id, 1);
         }
 
-        return Prefetched(snapshot, beforeGaps).All(id => snapshot.Page(id) is { IsLeaf: true } leaf && used.Add(id + 1, leaf.Pages - 1));
+        return Prefetched(snapshot, unknown).All(id => snapshot.Page(id) is { IsLeaf: true } leaf && used.Add(id + 1, leaf.Pages - 1));
     }
 
     private static IEnumerable<ulong> Prefetched(Snapshot snapshot, PageBitmap pages)

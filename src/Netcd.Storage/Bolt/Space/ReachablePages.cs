@@ -8,14 +8,15 @@ internal static class ReachablePages
     /// <summary>The pages that no bucket uses.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="flatBucket">Name of a bucket for <see cref="FlatTreeWalk"/>; null reads every page.</param>
+    /// <param name="soundLeaves">The only leaves of that bucket that may be skipped; null for any.</param>
     /// <exception cref="InvalidDatabaseException">A page is damaged or used twice: such a file must not be written to.</exception>
-    public static PageBitmap FindFree(Snapshot snapshot, byte[]? flatBucket = null)
+    public static PageBitmap FindFree(Snapshot snapshot, byte[]? flatBucket = null, PageBitmap? soundLeaves = null)
     {
         var used = new PageBitmap();
         used.Add(0, (uint)PageLayout.FirstDataPage);
         ulong flat = flatBucket is null ? 0 : RootOf(snapshot, flatBucket);
         Walk(snapshot, snapshot.Meta.RootPage, used, skipped: flat, 0);
-        if (flat != 0 && !FlatTreeWalk.TryAdd(snapshot, flat, used))
+        if (flat != 0 && !FlatTreeWalk.TryAdd(snapshot, flat, used, soundLeaves))
         {
             return FindFree(snapshot);
         }
