@@ -13,6 +13,9 @@ internal static class FlatTreeWalk
     // Pages that lie closer together than this come with the kernel's own read-ahead.
     private const ulong SparseDistance = 32;
 
+    // When memory is short, pages that come long before their use can be evicted, and each comes back with a hundred neighbours.
+    private const int PrefetchedPages = 512;
+
     /// <summary>Adds the pages of a tree to those of everything else. With <paramref name="soundLeaves"/>, it reads exactly the other leaves.</summary>
     /// <returns>False when a page is used twice or the leaves are not all on one level: <paramref name="used"/> is void.</returns>
     /// <exception cref="InvalidDatabaseException">A page is damaged.</exception>
@@ -69,14 +72,18 @@ internal static class FlatTreeWalk
 
     private static IEnumerable<ulong> Prefetched(Snapshot snapshot, PageBitmap pages)
     {
-        if (pages.Count < snapshot.Meta.HighWater / SparseDistance)
+        bool isSparse = pages.Count < snapshot.Meta.HighWater / SparseDistance;
+        foreach (ulong[] batch in pages.Members().Chunk(PrefetchedPages))
         {
-            foreach (ulong id in pages.Members())
+            foreach (ulong id in isSparse ? batch : [])
             {
                 snapshot.File.Prefetch((long)id * snapshot.PageSize, snapshot.PageSize);
             }
-        }
 
-        return pages.Members();
+            foreach (ulong id in batch)
+            {
+                yield return id;
+            }
+        }
     }
 }
