@@ -8,7 +8,7 @@ public sealed class FilePurgerTests
     [Fact]
     public void A_log_that_grows_quickly_is_purged_before_the_interval_is_over()
     {
-        using TestCluster cluster = new TestCluster(1, 1, static o => o with { SnapshotCount = 5, WalSegmentBytes = 10 << 20, MaxWals = 1, PurgeInterval = TimeSpan.FromDays(1) }).Start();
+        TestCluster cluster = new TestCluster(1, 1, static o => o with { SnapshotCount = 5, WalSegmentBytes = 10 << 20, MaxWals = 1, PurgeInterval = TimeSpan.FromDays(1) }).Start();
         string megabyte = new('v', 1 << 20);
         for (int i = 0; i < 120; i++)
         {
