@@ -7,16 +7,16 @@ groups:
         for: 3m
         labels: { severity: warning }
         annotations:
-          summary: "etcd member {{ $labels.instance }} does not answer"
-          description: "The cluster serves as long as a majority is there. Start the member, or replace it."
+          summary: "etcd member {{ $labels.instance }} is not responding"
+          description: "The cluster keeps serving while a majority of its members is up. Restart or replace the member."
 
       - alert: EtcdNoMajority
         expr: sum by (job) (up{job="etcd"}) < floor(count by (job) (up{job="etcd"}) / 2) + 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "A majority of the etcd members is missing"
-          description: "Nothing can be written until enough of them are back; if they are lost, restore a backup."
+          summary: "The etcd cluster has lost its quorum"
+          description: "Writes fail until a majority of the members is up. If they are lost, restore a backup."
 
       - alert: EtcdNoLeader
         expr: etcd_server_has_leader{job="etcd"} == 0
@@ -24,15 +24,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "etcd member {{ $labels.instance }} has no leader"
-          description: "It answers no writes and no linearizable reads. Its log names the members that are missing."
+          description: "It cannot serve writes or linearizable reads. Its log output names the missing members."
 
       - alert: EtcdLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total{job="etcd"}[15m]) >= 4
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "etcd changes its leader again and again"
-          description: "Seen {{ $value | humanize }} times in 15 minutes by {{ $labels.instance }}. Look at disks, processors and the network between members."
+          summary: "The etcd leader changes frequently"
+          description: >-
+            {{ $labels.instance }} has seen {{ $value | humanize }} leader changes in 15 minutes. Check the disks, the
+            CPU load and the network between members.
 
       - alert: EtcdSlowDisk
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd"}[5m]))) > 0.1
@@ -40,15 +42,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of etcd member {{ $labels.instance }} is slow"
-          description: "One sync of the log in a hundred takes {{ $value | humanizeDuration }} or longer; 10 ms are good."
+          description: "The p99 WAL sync time is {{ $value | humanizeDuration }}. It should be below 10 ms."
 
       - alert: EtcdFailedProposals
         expr: rate(etcd_server_proposals_failed_total{job="etcd"}[15m]) > 0.01
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Writes fail at etcd member {{ $labels.instance }}"
-          description: "Usually because the leader changes or a majority is not reached."
+          summary: "Writes are failing on etcd member {{ $labels.instance }}"
+          description: "The usual causes are leader changes and a lost quorum."
 
       - alert: EtcdDatabaseNearlyFull
         expr: etcd_mvcc_db_total_size_in_bytes{job="etcd"} / etcd_server_quota_backend_bytes{job="etcd"} > 0.8
@@ -56,7 +58,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The database of etcd member {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
-          description: "At 100 % writes are refused. Compact and defragment, or raise --quota-backend-bytes."
+          description: "At 100%, the cluster rejects writes. Compact and defragment, or raise --quota-backend-bytes."
 
       - alert: EtcdDatabaseFragmented
         expr: etcd_mvcc_db_total_size_in_use_in_bytes{job="etcd"} / etcd_mvcc_db_total_size_in_bytes{job="etcd"} < 0.5 and etcd_mvcc_db_total_size_in_bytes{job="etcd"} > 500e6
@@ -64,14 +66,14 @@ groups:
         labels: { severity: info }
         annotations:
           summary: "Half of the database file of etcd member {{ $labels.instance }} is free space"
-          description: "`etcdctl defrag` gives it back."
+          description: "Run `etcdctl defrag` to release the free space."
 
       - alert: EtcdFewFileDescriptors
         expr: process_open_fds{job="etcd"} / process_max_fds{job="etcd"} > 0.8
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "etcd member {{ $labels.instance }} runs out of file descriptors"
+          summary: "etcd member {{ $labels.instance }} is running out of file descriptors"
           description: "New clients are refused at the limit. Raise LimitNOFILE, or look for clients that do not close connections."
 
       - alert: EtcdBackupFailing
@@ -79,5 +81,6 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The continuous backup of etcd member {{ $labels.instance }} fails or is far behind"
-          description: "The member's log says why. It catches up by itself when the store works again."
+          summary: "The continuous backup of etcd member {{ $labels.instance }} is failing or far behind"
+          description: >-
+            The member logs the cause. The backup catches up automatically once the backup location is available again.

@@ -1,4 +1,4 @@
-# Prometheus for a cluster whose clients need certificates: `etcd init --user prometheus` makes the files below.
+# Prometheus for a cluster whose clients need certificates: `etcd init --user prometheus` creates the files below.
 global:
   scrape_interval: 15s
 
