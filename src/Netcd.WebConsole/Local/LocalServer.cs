@@ -124,7 +124,7 @@ public sealed class LocalServer : IAsyncDisposable
                 && !IsSecret(exchange.Header(KeyHeader) ?? Cookies.Find(exchange, _cookie) ?? ""))
             {
                 var refusal = new ErrorAnswer(
-                    "This request does not include the console's key.",
+                    "This request does not include the console's access key.",
                     "Open the address that 'etcdctl console' printed.",
                     "forbidden");
                 await exchange.WriteAsync(refusal, 403);

@@ -35,7 +35,10 @@ export function SignIn() {
         <button type="submit" class="primary" disabled={isBusy}>
           {isBusy ? 'Signing in …' : 'Sign in'}
         </button>
-        <p class="hint">With a client certificate you do not need to sign in. Your browser offers it when the page opens.</p>
+        <p class="hint">
+          With a client certificate you do not need to sign in. If one is installed, your browser asks you to select it
+          when the page opens.
+        </p>
       </form>
     </main>
   );

@@ -111,7 +111,7 @@ const Locks = ({ of }: { of: Live['locks'] }) =>
 const Leases = ({ of }: { of: Live['leases'] }) =>
   of.total === 0 ? (
     <Empty icon="timer" title="No leases">
-      Keys with a lease are deleted when the client stops renewing it.
+      Leases appear here. When a lease expires, the keys attached to it are deleted.
     </Empty>
   ) : (
     <>

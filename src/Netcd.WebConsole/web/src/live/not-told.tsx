@@ -5,10 +5,10 @@ import { session } from '../state/session';
 export const NotTold = ({ what }: { what: string }) =>
   session.value?.server.netcd ? (
     <Empty icon="lock" title="Requires the root role">
-      {what} reveal other users' keys and addresses.
+      {what} are restricted because they show other users' keys and addresses.
     </Empty>
   ) : (
     <Empty icon="info" title="Not available">
-      {what} need the console of a netcd server.
+      {what} are available only in the console that a netcd member serves at /console.
     </Empty>
   );

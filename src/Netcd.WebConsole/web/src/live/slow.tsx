@@ -47,7 +47,8 @@ export function Slow({ requests }: { requests: SlowRequest[] | null }) {
   if (requests.length === 0) {
     return (
       <Empty icon="check" title="No slow requests">
-        Requests that take 100 ms or more on this member appear here. If clients are still slow, check the member they use.
+        Requests that take 100 ms or more on this member appear here. If clients see slow responses, open the console
+        of the member that they connect to.
       </Empty>
     );
   }

@@ -153,7 +153,7 @@ function Lines({ before, after, label }: Props) {
       </div>
       {lines.length > limit && (
         <p class="rest">
-          Not shown yet: {plural(lines.length - limit, 'line')}, of which {count(changed)} changed.
+          {plural(lines.length - limit, 'more line')}, including {count(changed)} with changes.
           <button type="button" onClick={() => setLimit(limit * 4)}>
             Show more
           </button>
