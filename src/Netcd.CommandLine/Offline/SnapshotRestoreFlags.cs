@@ -23,7 +23,7 @@ public static class SnapshotRestoreFlags
         Flag.Text("name", "name of the restored member", "default"),
         new("bump-revision", FlagKind.UInt64, "0", "amount by which to increase the latest revision"),
         Flag.Switch("mark-compacted",
-            "mark all revisions before the increased one as compacted (required with --bump-revision)"),
+            "mark all revisions before the new latest revision as compacted (required with --bump-revision)"),
     ];
 
     /// <summary>All of them.</summary>

@@ -19,7 +19,7 @@ internal static partial class FlagTable
             "Interval between full copies of the database in the backup.")
             { Set = Into.BackupSchedule((o, v) => o with { FullInterval = v.Duration }) },
         new("backup-keep", FlagKind.Duration, "168h0m0s", FlagGroup.Backup,
-            "How long the backup can be restored to any point in time.")
+            "Retention period of the backup. You can restore to any point in time within this period.")
             { Set = Into.BackupSchedule((o, v) => o with { Keep = v.Duration }) },
         new("backup-keep-weekly", FlagKind.UInt, "4", FlagGroup.Backup,
             "Number of weeks for which the backup keeps one full copy per week.")
@@ -54,12 +54,12 @@ internal static partial class FlagTable
     private static FlagSpec[] Overload() =>
     [
         new("max-user-rate", FlagKind.UInt, "0", FlagGroup.Overload,
-            "Maximum requests per second for each user (0 is unlimited). Every 4 KiB or 100 keys count as one more "
-            + "request.")
+            "Maximum requests per second for each user (0 is unlimited). A large request counts as one extra request "
+            + "for every 4 KiB transferred and for every 100 keys in its range.")
             { Set = Into.Limits((o, v) => o with { MaxUserRate = v.Int }) },
         new("max-connection-rate", FlagKind.UInt, "0", FlagGroup.Overload,
-            "Maximum requests per second for each connection (0 is unlimited). Every 4 KiB or 100 keys count as one "
-            + "more request.")
+            "Maximum requests per second for each connection (0 is unlimited). A large request counts as one extra "
+            + "request for every 4 KiB transferred and for every 100 keys in its range.")
             { Set = Into.Limits((o, v) => o with { MaxConnectionRate = v.Int }) },
         new("max-inflight-bytes", FlagKind.UInt64, "0", FlagGroup.Overload,
             "Maximum total bytes of requests and large range responses in progress (0 is unlimited). Further requests "

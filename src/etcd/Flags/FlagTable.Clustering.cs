@@ -95,12 +95,12 @@ internal static partial class FlagTable
             + "--auto-promote-learners. Set it on all members, together with --peer-client-cert-auth.")
             { Set = Into.Member((o, v) => o with { AutoJoin = v.IsTrue }) },
         new("statefulset", FlagKind.String, "", FlagGroup.Clustering,
-            "Name of the Kubernetes StatefulSet that runs this member. The leader removes members beyond its replicas "
-            + "and replaces outdated pods one at a time.")
+            "Name of the Kubernetes StatefulSet that runs this member. The leader removes surplus members when the "
+            + "StatefulSet is scaled down, and replaces outdated pods one at a time.")
             { Set = Into.Cluster((o, v) => o with { StatefulSet = v.Text }) },
         new("auto-compaction-retention", FlagKind.String, "0", FlagGroup.Clustering,
-            "History that automatic compaction keeps (0 disables it): hours or a duration such as 5m in periodic mode, "
-            + "or a number of revisions in revision mode."),
+            "Amount of history that automatic compaction keeps (0 disables automatic compaction). In periodic mode, "
+            + "this is a number of hours or a duration such as 5m. In revision mode, it is a number of revisions."),
         new("auto-compaction-mode", FlagKind.String, "periodic", FlagGroup.Clustering,
             "How --auto-compaction-retention is interpreted: periodic (a time) or revision (a number of revisions).")
             { FileDefault = "" },

@@ -31,9 +31,9 @@ internal static partial class FlagTable
             + "intervals and at most 50000.")
             { Unit = FlagUnit.Milliseconds, Set = Into.Raft((o, v) => o with { ElectionTimeout = v.Milliseconds }) },
         new("fast-failover", FlagKind.Bool, "true", FlagGroup.Member,
-            "Replace a crashed, silent or slow leader before the election timeout, and route around a broken link "
-            + "between members. Set to false for etcd's timing. An explicit --election-timeout applies to a silent "
-            + "leader either way.")
+            "Replace a crashed, unresponsive or slow leader before the election timeout, and route around a broken "
+            + "link between members. Set to false for etcd's timing. If you set --election-timeout, an unresponsive "
+            + "leader is replaced only after that timeout.")
             { Set = Into.Raft((o, v) => o with { FastFailover = v.IsTrue }) },
         new("initial-election-tick-advance", FlagKind.Bool, "true", FlagGroup.Member,
             "Skip most of the first election timeout at startup, so that a leader is elected sooner.")

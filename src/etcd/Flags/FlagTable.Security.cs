@@ -95,7 +95,7 @@ internal static partial class FlagTable
         new("bcrypt-cost", FlagKind.UInt, "10", FlagGroup.Auth, "bcrypt cost for password hashes, from 4 to 31.")
             { Set = Into.Auth((o, v) => o with { BcryptCost = v.ULong }) },
         new("auth-token-ttl", FlagKind.UInt, "300", FlagGroup.Auth,
-            "Time in seconds after its last use at which a simple token expires.")
+            "Time in seconds after which an unused simple token expires.")
             { Unit = FlagUnit.Seconds, Set = Into.Auth((o, v) => o with { TokenTtl = v.Seconds }) },
     ];
 

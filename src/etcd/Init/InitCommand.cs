@@ -26,10 +26,12 @@ internal sealed partial class InitCommand(StandardStreams streams)
     [
         Flag.Text(Dir, "directory to write the files to", "etcd-cluster"),
         new(User, FlagKind.List, "", "comma-separated users who get a certificate in addition to root"),
-        new(Client, FlagKind.List, "", "clients whose certificate names no user, for password logins and JSON clients"),
+        new(Client, FlagKind.List, "",
+            "clients who get a certificate without a user name, for password logins and the JSON gateway"),
         Flag.Number(Days, "number of days for which new certificates are valid", 3650),
-        Flag.Text(ConfigDir, "configuration directory on the machines (default /etc/etcd, or --dir on loopback)"),
-        Flag.Text(DataDir, "data directory on the machines (default /var/lib/etcd, or --dir on loopback)"),
+        Flag.Text(ConfigDir,
+            "configuration directory on the machines (default /etc/etcd, or under --dir for local members)"),
+        Flag.Text(DataDir, "data directory on the machines (default /var/lib/etcd, or under --dir for local members)"),
         Flag.Switch(FlagParser.Help, "print this text", 'h'),
     ];
 
@@ -99,7 +101,7 @@ internal sealed partial class InitCommand(StandardStreams streams)
         certificates for clients, and the CAs that sign them. It then prints the commands to run next.
 
         A later run on the same directory needs its ca subdirectory. That run adds missing files and keeps your
-        settings. It also updates the endpoints in etcdctl.env, and extends the CAs when you renew certificates.
+        settings. It also updates the endpoints in etcdctl.env, and extends the CAs' validity if a renewal needs it.
 
         Usage:
           etcd init [flags] [NAME=ADDRESS ...]

@@ -15,7 +15,8 @@ internal static class BackupCommand
     private static readonly Flag Interval = new("interval", FlagKind.Duration, "5s", "time between uploads of changes");
     private static readonly Flag FullInterval = new("full-interval", FlagKind.Duration, "1h0m0s", "time between full copies");
     private static readonly Flag Keep =
-        new("keep", FlagKind.Duration, "168h0m0s", "how long every point in time remains restorable");
+        new("keep", FlagKind.Duration, "168h0m0s",
+            "retention period, within which you can restore to any point in time");
     private static readonly Flag KeepWeekly = Flag.Number("keep-weekly", "number of weekly full copies to keep", 4);
 
     /// <summary>The command.</summary>
@@ -23,7 +24,7 @@ internal static class BackupCommand
     {
         Usage = "backup <location>",
         NeedsFullName = true,
-        Summary = "Backs up a cluster continuously until interrupted; etcdutl restore reads the backup",
+        Summary = "Backs up a cluster continuously until interrupted (restore with etcdutl restore)",
         Description =
             $"""
             Works with etcd 3.4 and later. For netcd, use the server's --backup-to flag instead.

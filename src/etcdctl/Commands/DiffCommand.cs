@@ -19,8 +19,9 @@ internal static class DiffCommand
         NeedsFullName = true,
         Summary = "Shows how keys differ between two revisions",
         Description =
-            "Exits with status 0 if nothing differs, 1 if something does, and 2 or higher after an error. Neither "
-            + "revision may be compacted. Binary values are shown in base64. Supports -w simple and -w json.",
+            "Exits with status 0 if nothing differs, 1 if something does, and 2 or higher after an error. The command "
+            + "fails if either revision has been compacted. Binary values are shown in base64. Supports -w simple and "
+            + "-w json.",
         ErrorCode = ExitCode.BadConnection,
         Flags =
         [

@@ -31,7 +31,7 @@ internal static class MakeMirrorCommand
                 "connect to the destination without TLS unless its URL or a TLS flag requires it"),
             Flag.Text("dest-user",
                 "user at the destination as name[:password]; prompts for the password if it is omitted"),
-            Flag.Text("dest-password", "password for --dest-user, which must then be only the user name"),
+            Flag.Text("dest-password", "password for --dest-user (if set, --dest-user must not include a password)"),
         ],
         Run = RunAsync,
     };

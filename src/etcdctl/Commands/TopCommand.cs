@@ -25,7 +25,7 @@ internal static class TopCommand
         [
             EndpointCommands.Cluster,
             new("interval", FlagKind.Duration, "1s", "time between updates"),
-            Flag.Number("count", "number of updates (0 means unlimited on a terminal and one otherwise)"),
+            Flag.Number("count", "number of updates (0 keeps updating on a terminal, and prints once otherwise)"),
         ],
         Run = RunAsync,
     };

@@ -46,7 +46,7 @@ internal static class GlobalFlags
         Flag.Text(Key, "key file for --cert"),
         Flag.Text(CaCert, "CA file for verifying server certificates"),
         Flag.Text(User, "user as name[:password]; prompts for the password if it is omitted"),
-        Flag.Text(Password, "password for --user, which must then be only the user name"),
+        Flag.Text(Password, "password for --user (if set, --user must not include a password)"),
         new(DiscoverySrv, FlagKind.Text, "", "DNS domain whose SRV records list the endpoints", 'd'),
         Flag.Text(DiscoverySrvName, "suffix of the service name in the SRV records for --discovery-srv"),
         Flag.Number(MaxRequestBytes, "maximum request size in bytes (0 means 2 MiB)"),

@@ -18,8 +18,10 @@ internal static class BackupCommands
     // Clients may have seen revisions that the backup never received, so a bump goes well beyond its newest one.
     private const long BumpMargin = 1_000_000_000;
 
-    private static readonly Flag Timeline = Flag.Text("timeline", "use only this timeline (see backup list)");
-    private static readonly Flag At = Flag.Text("at", "the time to restore: \"10 minutes ago\", \"2026-03-01 14:30\" (local), 2026-03-01T14:30:00Z");
+    private static readonly Flag Timeline = Flag.Text("timeline",
+        "use only this timeline, which is one uninterrupted recording shown by backup list");
+    private static readonly Flag At = Flag.Text("at",
+        "time to restore to, such as \"10 minutes ago\", \"2026-03-01 14:30\" (local time) or 2026-03-01T14:30:00Z");
     private static readonly Flag Revision = Flag.Number("revision", "the revision to restore");
 
     /// <summary>backup list.</summary>

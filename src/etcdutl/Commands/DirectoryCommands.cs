@@ -50,7 +50,7 @@ internal static class DirectoryCommands
         Description =
             """
             Stop all members first, then migrate each of them.
-            etcd 3.7 crashes at startup on WAL entries in which members of 3.5 or older published their attributes.
+            etcd 3.7 crashes at startup on the WAL entries in which etcd 3.5 or older recorded member names and URLs.
             A migration to 3.7 therefore also applies the committed entries and writes a snapshot that covers them.
             """,
         Flags =
@@ -85,8 +85,8 @@ internal static class DirectoryCommands
         NeedsFullName = true,
         Summary = "Checks a whole data directory and reports any damage",
         Description =
-            "Exits with status 1 if a member could not start from the directory. Members at the same revision have the "
-            + "same HashKV.",
+            "Exits with status 1 if a member would be unable to start from the directory. The output includes a hash "
+            + "of the keys (HashKV), which should be equal on all members that are at the same revision.",
         Flags = [DataDirectory, WalDirectory],
         Run = VerifyAsync,
     };
