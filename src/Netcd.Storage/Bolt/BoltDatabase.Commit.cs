@@ -33,7 +33,7 @@ public sealed partial class BoltDatabase
             long began = plan.Begin();
             bool hasChanged = writer.Root.Store(plan);
             TimeSpan stored = Options.Clock?.GetElapsedTime(began) ?? TimeSpan.Zero;
-            if (hasChanged)
+            if (hasChanged || _needsMeta)
             {
                 Publish(Write(writer, plan, live));
                 Shrink();
@@ -85,6 +85,11 @@ public sealed partial class BoltDatabase
         }
 
         _space!.GiveUp(freed, live);
+        foreach (PageRun run in freed)
+        {
+            _ledger?.Remove(run);
+        }
+
         PageRun freelist = Options.NoFreelistSync ? default : plan.Allocate(FreelistPage.SizeOf(_space.FreePages + _space.HeldPages));
         ulong highWater = _space.CutEnd(plan.HighWater, (ulong)(Options.GrowthStep / PageSize));
         Grow((long)highWater * PageSize);
@@ -109,9 +114,12 @@ public sealed partial class BoltDatabase
             HighWater = highWater,
             TransactionId = writer.Id,
             Stamp = Stamp,
+            Digest = _ledger?.Digest,
         };
         Failpoint.Fail("beforeWriteMetaError");
         WriteMeta(meta);
+        _needsMeta = false;
+        SaveChecksums(isWhole: false);
         Failpoint.Reach("beforeSyncMetaPage");
         Sync();
         return meta;
@@ -184,7 +192,11 @@ public sealed partial class BoltDatabase
     private void Publish(Meta meta)
     {
         Snapshot old = Current;
-        var next = new Snapshot(meta, _file, _mapping, _space!.FreePages + _space.HeldPages) { Lookups = old.Lookups ?? LookupsFor(_file.Value, meta, Options) };
+        var next = new Snapshot(meta, _file, _mapping, _space!.FreePages + _space.HeldPages)
+        {
+            Lookups = old.Lookups ?? LookupsFor(_file.Value, meta, Options),
+            Checksums = old.Checksums,
+        };
         _replaced.Add(old);
         Volatile.Write(ref _current, next);
         old.Release();

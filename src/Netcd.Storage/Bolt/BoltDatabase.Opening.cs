@@ -1,3 +1,4 @@
+using Netcd.Storage.Bolt.Checksums;
 using Netcd.Storage.Bolt.Paging;
 using Netcd.Storage.Bolt.Space;
 using Netcd.Storage.Disk;
@@ -24,7 +25,7 @@ public sealed partial class BoltDatabase
                 InitialPages.Create(disk, file.Value, options.PageSize, !options.NoSync);
             }
 
-            return Load(file, MetaPages.Choose(file.Value), options, log);
+            return Load(disk, file, MetaPages.Choose(file.Value), options, log);
         }
         catch
         {
@@ -62,7 +63,7 @@ public sealed partial class BoltDatabase
         }
     }
 
-    private static BoltDatabase Load(RefCounted<IDiskFile> file, Meta meta, BoltOptions options, ILog log)
+    private static BoltDatabase Load(IDisk disk, RefCounted<IDiskFile> file, Meta meta, BoltOptions options, ILog log)
     {
         RefCounted<IFileMapping> mapping = Map(file.Value, file.Value.Length, options.ReservedMapSize, meta.PageSize);
         try
@@ -70,8 +71,13 @@ public sealed partial class BoltDatabase
             var snapshot = new Snapshot(meta, file, mapping, 0) { Lookups = LookupsFor(file.Value, meta, options) };
             try
             {
+                bool isComputed = false;
+                ChecksumLedger? ledger = options.Checksums && !(options.ReadOnly && meta.Digest is null)
+                    ? LoadChecksums(disk, snapshot, options, log, out isComputed)
+                    : null;
                 bool stored = meta.FreelistPage != PageLayout.NoFreelist;
-                PageBitmap? free = stored ? FreelistPage.Read(snapshot) : null;
+                PageBitmap? free =
+                    ledger?.Used.Complement(meta.HighWater) ?? (stored ? FreelistPage.Read(snapshot) : null);
                 FreeSpace? space = null;
                 if (!options.ReadOnly)
                 {
@@ -79,8 +85,18 @@ public sealed partial class BoltDatabase
                     space = new FreeSpace(free);
                 }
 
-                var current = new Snapshot(meta, file, mapping, free?.Count ?? 0) { Lookups = snapshot.Lookups };
-                return new BoltDatabase(file, mapping, current, space, options, log);
+                var current = new Snapshot(meta, file, mapping, free?.Count ?? 0)
+                {
+                    Lookups = snapshot.Lookups,
+                    Checksums = ledger?.Sums,
+                };
+                var database = new BoltDatabase(disk, file, mapping, current, space, ledger, options, log);
+                if (isComputed)
+                {
+                    database.SaveChecksums(isWhole: true);
+                }
+
+                return database;
             }
             finally
             {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Storage.Bolt.Checksums;
 using Netcd.Storage.Bolt.Paging;
 using Netcd.Storage.Bolt.Space;
 using Netcd.Storage.Bolt.Tree;
@@ -32,14 +33,26 @@ public sealed partial class BoltDatabase : IDisposable
     private long _fileSize;
     private bool _isCut = true;
 
-    private BoltDatabase(RefCounted<IDiskFile> file, RefCounted<IFileMapping> mapping, Snapshot current, FreeSpace? space, BoltOptions options, ILog log)
+    private BoltDatabase(
+        IDisk disk,
+        RefCounted<IDiskFile> file,
+        RefCounted<IFileMapping> mapping,
+        Snapshot current,
+        FreeSpace? space,
+        ChecksumLedger? ledger,
+        BoltOptions options,
+        ILog log)
     {
+        _disk = disk;
+        _ledger = ledger;
+        _checksumPath = options.ReadOnly ? null : options.ChecksumPath;
+        _needsMeta = ledger is not null && current.Meta.Digest is null;
         _file = file;
         _mapping = mapping;
         _current = current;
         _space = space;
         _log = log;
-        _pageWriter = new PageWriter(file.Value);
+        _pageWriter = new PageWriter(file.Value, current.PageSize, ledger is null ? null : ledger.Add);
         _fileSize = file.Value.Length;
         Options = options;
         Path = file.Value.Path;

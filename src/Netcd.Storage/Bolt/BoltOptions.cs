@@ -22,6 +22,21 @@ public sealed record BoltOptions
     /// </summary>
     public byte[]? FlatBucket { get; init; }
 
+    /// <summary>
+    /// Whether to keep a checksum of each page and verify pages before they are used. If the file was last written
+    /// without checksums, a writable database computes them when it is opened, and a read-only one goes without.
+    /// </summary>
+    public bool Checksums { get; init; }
+
+    /// <summary>
+    /// The file that caches the <see cref="Checksums"/>. Without it, opening reads all pages, and can tell that the
+    /// database is damaged but not where.
+    /// </summary>
+    public string? ChecksumPath { get; init; }
+
+    /// <summary>Called on any thread each time that a page fails verification.</summary>
+    public Action<InvalidDatabaseException>? OnDamage { get; init; }
+
     /// <summary>Page size in bytes of a file that is created, a power of two from 1024 to 65536. An existing file keeps its own.</summary>
     public int PageSize { get; init; } = 4096;
 

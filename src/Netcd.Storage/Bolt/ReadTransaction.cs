@@ -31,6 +31,9 @@ public sealed class ReadTransaction : BoltTransaction
     /// </summary>
     public long Size => (long)Snapshot.Meta.HighWater * Snapshot.PageSize;
 
+    /// <summary>The pages that this state uses, if the transaction was begun for a verified image.</summary>
+    internal PageBitmap? UsedPages { get; init; }
+
     /// <summary>The bucket that holds the top-level buckets.</summary>
     public ReadBucket Root => new(this, new BucketRoot { Page = Snapshot.Meta.RootPage, Sequence = Snapshot.Meta.RootSequence });
 
@@ -106,29 +109,16 @@ public sealed class ReadTransaction : BoltTransaction
     /// <param name="destination">Receives the bytes.</param>
     /// <param name="keepsStamp">Whether the image includes the <see cref="Stamp"/>.</param>
     /// <returns>The number of bytes read, which is less than requested only at the end.</returns>
-    /// <exception cref="InvalidDatabaseException">The file ends before the image does.</exception>
-    public int ReadImage(long offset, Span<byte> destination, bool keepsStamp = false)
-    {
-        ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        Snapshot snapshot = Snapshot;
-        int length = (int)Math.Min(destination.Length, Math.Max(0, Size - offset));
-        destination = destination[..length];
-        int done = 0;
-        int metas = 2 * snapshot.PageSize;
-        if (offset < metas)
-        {
-            byte[] head = ImageMetas(snapshot, keepsStamp ? Stamp : 0);
-            done = Math.Min(length, metas - (int)offset);
-            head.AsSpan((int)offset, done).CopyTo(destination);
-        }
+    /// <exception cref="InvalidDatabaseException">The file ends before the image, or a page is damaged.</exception>
+    public int ReadImage(long offset, Span<byte> destination, bool keepsStamp = false) =>
+        ReadImage(offset, destination, Snapshot.Meta with { Stamp = keepsStamp ? Stamp : 0, Digest = null });
 
-        if (done < length && snapshot.File.Read(destination[done..], offset + done) != length - done)
-        {
-            throw new InvalidDatabaseException($"{snapshot.File.Path} ends before byte {offset + length} of its {snapshot.Meta.HighWater} pages");
-        }
-
-        return length;
-    }
+    /// <summary>
+    /// Like <see cref="ReadImage(long, Span{byte}, bool)"/>, but the image includes the digest of the page checksums,
+    /// so that the receiver can verify it. bbolt ignores the digest.
+    /// </summary>
+    public int ReadSealedImage(long offset, Span<byte> destination, bool keepsStamp) =>
+        ReadImage(offset, destination, Snapshot.Meta with { Stamp = keepsStamp ? Stamp : 0 });
 
     /// <summary>Writes the image of this snapshot to a stream, in chunks; a slow stream delays only the caller.</summary>
     /// <returns>Bytes written, equal to <see cref="Size"/>.</returns>
@@ -149,13 +139,61 @@ public sealed class ReadTransaction : BoltTransaction
         }
     }
 
-    // As in bbolt, both metas have the same root. The second is one commit older, so that the first takes precedence.
-    private static byte[] ImageMetas(Snapshot snapshot, ulong stamp)
+    private int ReadImage(long offset, Span<byte> destination, Meta meta)
     {
-        byte[] head = new byte[2 * snapshot.PageSize];
-        Meta meta = snapshot.Meta with { Stamp = stamp };
-        meta.Write(head, 0);
-        (meta with { TransactionId = meta.TransactionId - 1 }).Write(head.AsSpan(snapshot.PageSize), 1);
-        return head;
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        int length = (int)Math.Min(destination.Length, Math.Max(0, Size - offset));
+        int size = PageSize;
+        for (Span<byte> rest = destination[..length]; !rest.IsEmpty;)
+        {
+            int skipped = (int)(offset % size);
+            int count;
+            if (offset < 2 * size)
+            {
+                count = Math.Min(rest.Length, (2 * size) - (int)offset);
+                meta.ToImageHead().AsSpan((int)offset, count).CopyTo(rest);
+            }
+            else if (skipped == 0 && rest.Length >= size)
+            {
+                count = rest.Length / size * size;
+                ReadPages(offset, rest[..count]);
+            }
+            else
+            {
+                // Only a whole page can be verified.
+                byte[] page = new byte[size];
+                ReadPages(offset - skipped, page);
+                count = Math.Min(rest.Length, size - skipped);
+                page.AsSpan(skipped, count).CopyTo(rest);
+            }
+
+            offset += count;
+            rest = rest[count..];
+        }
+
+        return length;
+    }
+
+    private void ReadPages(long offset, Span<byte> pages)
+    {
+        Snapshot snapshot = Snapshot;
+        if (snapshot.File.Read(pages, offset) != pages.Length)
+        {
+            throw new InvalidDatabaseException(
+                $"{snapshot.File.Path} ends before byte {offset + pages.Length} of its {PageCount} pages");
+        }
+
+        for (int at = 0, size = PageSize; UsedPages is not null && at < pages.Length; at += size)
+        {
+            ulong id = (ulong)((offset + at) / size);
+            if (UsedPages.Contains(id))
+            {
+                snapshot.Checksums!.VerifyCopy(id, pages.Slice(at, size));
+            }
+            else
+            {
+                pages.Slice(at, size).Clear();
+            }
+        }
     }
 }

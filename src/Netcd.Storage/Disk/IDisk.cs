@@ -39,6 +39,12 @@ public interface IDisk
     IDiskFile Open(string path, OpenMode mode);
 
     /// <summary>
+    /// Opens a file for reads that go to the device instead of the page cache, if the system supports that.
+    /// </summary>
+    /// <exception cref="FileNotFoundException">It does not exist.</exception>
+    IDiskFile OpenUncached(string path) => Open(path, OpenMode.Read);
+
+    /// <summary>
     /// Returns the free bytes on the file system of a directory, or null if that cannot be determined.
     /// </summary>
     long? FreeBytes(string directory) => null;

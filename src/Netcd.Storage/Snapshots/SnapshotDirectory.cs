@@ -116,6 +116,32 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, TimeProvider
         .Select(name => SnapshotFile.Decode(Read(disk, Path.Combine(directory, name)), out _))
         .FirstOrDefault(found => found is not null && marks.Contains(new WalSnapshotMark(found.Index, found.Term)));
 
+    /// <summary>Returns the paths of the snapshot files in a directory, oldest first.</summary>
+    public static IEnumerable<string> PathsIn(IDisk disk, string directory) => disk.List(directory)
+        .Where(static name => name.EndsWith(Suffix, StringComparison.Ordinal))
+        .Select(name => Path.Combine(directory, name));
+
+    /// <summary>Verifies a snapshot file as it is on the disk.</summary>
+    /// <param name="disk">The disk that holds the file.</param>
+    /// <param name="path">The path of the file.</param>
+    /// <param name="bytes">The length of the file.</param>
+    /// <returns>The problem, or null if the file is intact.</returns>
+    /// <exception cref="IOException">The file cannot be opened.</exception>
+    public static string? Scrub(IDisk disk, string path, out long bytes)
+    {
+        using IDiskFile file = disk.OpenUncached(path);
+        byte[] content = new byte[bytes = file.Length];
+        try
+        {
+            file.Read(content, 0);
+            return SnapshotFile.Decode(content, out string error) is null ? $"{path} is damaged: {error}" : null;
+        }
+        catch (IOException e)
+        {
+            return $"{path} cannot be read: {e.Message}";
+        }
+    }
+
     /// <summary>
     /// Returns the highest index in the names of the snapshot files, readable or not, or 0 if there are none.
     /// </summary>

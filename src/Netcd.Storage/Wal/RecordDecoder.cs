@@ -91,7 +91,10 @@ internal sealed class RecordDecoder
     private ReadOnlyMemory<byte> ReadFrame(long lengthField, out int recordLength)
     {
         long length = lengthField & 0x00FF_FFFF_FFFF_FFFF;
-        long padding = RecordFrame.Padding(lengthField) ?? throw Malformed("has an invalid length field");
+        long padding = RecordFrame.Padding(lengthField) ?? throw (
+            IsLastFile && TrailingGarbage.BeginsAt(_files[Segment], ValidEnd)
+                ? UnexpectedEof()
+                : Malformed("has an invalid length field"));
         long limit = _reader.FileLength - ValidEnd - padding;
         if (length > limit)
         {

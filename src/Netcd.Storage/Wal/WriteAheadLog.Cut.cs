@@ -5,6 +5,35 @@ namespace Netcd.Storage.Wal;
 
 public sealed partial class WriteAheadLog
 {
+    /// <summary>Makes all records durable and returns the position after the last one.</summary>
+    /// <param name="startsSegment">Whether to continue in a new segment, however short the current one is.</param>
+    /// <exception cref="IOException">The disk failed, and the WAL is now unusable.</exception>
+    public WalPosition SyncToEnd(bool startsSegment)
+    {
+        Flush(sync: true);
+        if (startsSegment)
+        {
+            Guarded(static wal => wal.Cut());
+        }
+
+        return new WalPosition(Tail.Name.Sequence, Tail.Name.FirstIndex, _offset);
+    }
+
+    /// <summary>
+    /// Renames the segments before a position to <c>.broken</c>. A durable snapshot must be newer than all of them.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed. The remaining segments have no gap.</exception>
+    public static void SetAsideBefore(IDisk disk, string directory, WalPosition position)
+    {
+        List<WalFileName> names = WalFileName.List(disk, directory, NullLog.Instance);
+        foreach (WalFileName name in names.Where(name => name.Sequence < position.Sequence))
+        {
+            string path = Path.Combine(directory, name.ToString());
+            disk.Rename(path, path + ".broken");
+            disk.SyncDirectory(directory);
+        }
+    }
+
     /// <summary>
     /// Ends the current segment and starts the next.
     /// <para>

@@ -16,6 +16,9 @@ internal sealed record Meta
     /// <summary>The size including the <see cref="Stamp"/>, which follows the meta in the same sector.</summary>
     public const int StampedSize = Size + 8;
 
+    /// <summary>The size including the <see cref="Digest"/> and its guard, which follow the stamp.</summary>
+    public const int SealedSize = StampedSize + 16;
+
     public required int PageSize { get; init; }
     public uint Flags { get; init; }
     public required ulong RootPage { get; init; }
@@ -28,6 +31,21 @@ internal sealed record Meta
 
     /// <summary>Stored in bytes that bbolt never reads and always overwrites with zeros.</summary>
     public ulong Stamp { get; init; }
+
+    /// <summary>
+    /// The digest of the checksums of all pages in use, or null if the program that wrote the meta keeps none. It is
+    /// stored like the stamp, with a guard that ties it to the other fields.
+    /// </summary>
+    public ulong? Digest { get; init; }
+
+    /// <summary>Spreads every bit of a number over the whole result, as the SplitMix64 generator does.</summary>
+    public static ulong Mix(ulong value)
+    {
+        value += 0x9E3779B97F4A7C15;
+        value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;
+        value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
+        return value ^ (value >> 31);
+    }
 
     /// <summary>Reads a meta page.</summary>
     /// <param name="page">At least <see cref="Size"/> bytes of the page.</param>
@@ -53,6 +71,7 @@ internal sealed record Meta
             HighWater = BinaryPrimitives.ReadUInt64LittleEndian(body[40..]),
             TransactionId = BinaryPrimitives.ReadUInt64LittleEndian(body[48..]),
             Stamp = page.Length < StampedSize ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(page[Size..]),
+            Digest = page.Length < SealedSize ? null : ReadDigest(page),
         };
         return true;
     }
@@ -74,9 +93,33 @@ internal sealed record Meta
         BinaryPrimitives.WriteUInt64LittleEndian(body[48..], TransactionId);
         BinaryPrimitives.WriteUInt64LittleEndian(page[ChecksumAt..], Checksum(page));
         BinaryPrimitives.WriteUInt64LittleEndian(page[Size..], Stamp);
+        if (Digest is { } digest)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(page[StampedSize..], digest);
+            BinaryPrimitives.WriteUInt64LittleEndian(page[(StampedSize + 8)..], Mix(digest ^ Checksum(page)));
+        }
+    }
+
+    /// <summary>
+    /// Returns the two meta pages of an image. As in bbolt, both have the same root, and the second is one commit older
+    /// so that the first takes precedence.
+    /// </summary>
+    public byte[] ToImageHead()
+    {
+        byte[] head = new byte[2 * PageSize];
+        Write(head, 0);
+        (this with { TransactionId = TransactionId - 1 }).Write(head.AsSpan(PageSize), 1);
+        return head;
     }
 
     public static ulong StoredChecksum(ReadOnlySpan<byte> page) => BinaryPrimitives.ReadUInt64LittleEndian(page[ChecksumAt..]);
+
+    private static ulong? ReadDigest(ReadOnlySpan<byte> page)
+    {
+        ulong digest = BinaryPrimitives.ReadUInt64LittleEndian(page[StampedSize..]);
+        ulong guard = BinaryPrimitives.ReadUInt64LittleEndian(page[(StampedSize + 8)..]);
+        return guard == Mix(digest ^ StoredChecksum(page)) ? digest : null;
+    }
 
     private static string? Problem(ReadOnlySpan<byte> page)
     {

@@ -42,7 +42,7 @@ internal static class MetaPages
 
     private static Meta? Read(IDiskFile file, long offset, out string problem)
     {
-        Span<byte> page = stackalloc byte[Meta.StampedSize];
+        Span<byte> page = stackalloc byte[Meta.SealedSize];
         int length = file.Read(page, offset);
         if (Meta.TryRead(page[..length], out Meta? meta, out string? reason))
         {

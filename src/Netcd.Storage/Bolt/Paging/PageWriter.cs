@@ -1,15 +1,20 @@
+using Netcd.Primitives.Checksums;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Storage.Bolt.Paging;
 
 /// <summary>Combines adjacent pages into a few large writes.</summary>
-internal sealed class PageWriter(IDiskFile file)
+/// <param name="file">The database file.</param>
+/// <param name="pageSize">The bytes of a page.</param>
+/// <param name="onPage">Receives the ID and the checksum of each page that is written, unless it is null.</param>
+internal sealed class PageWriter(IDiskFile file, int pageSize, Action<ulong, uint>? onPage)
 {
     private const int BufferSize = 256 << 10;
 
     private byte[] _buffer = [];
     private long _start;
     private int _used;
+    private uint _crc;
 
     /// <summary>Continues writing at another offset.</summary>
     public void Seek(long offset)
@@ -47,8 +52,7 @@ internal sealed class PageWriter(IDiskFile file)
         }
 
         Flush();
-        file.Write(data, _start);
-        _start += data.Length;
+        Write(data);
     }
 
     /// <summary>Writes zeros up to an offset.</summary>
@@ -67,9 +71,28 @@ internal sealed class PageWriter(IDiskFile file)
     {
         if (_used > 0)
         {
-            file.Write(_buffer.AsSpan(0, _used), _start);
-            _start += _used;
+            Write(_buffer.AsSpan(0, _used));
             _used = 0;
         }
+    }
+
+    // Every page is written from its first byte to its last, but it may be split over several writes.
+    private void Write(ReadOnlySpan<byte> data)
+    {
+        file.Write(data, _start);
+        while (onPage is not null && !data.IsEmpty)
+        {
+            int length = Math.Min(data.Length, pageSize - (int)(_start % pageSize));
+            _crc = Crc32C.Append(_crc, data[..length]);
+            data = data[length..];
+            _start += length;
+            if (_start % pageSize == 0)
+            {
+                onPage((ulong)(_start / pageSize) - 1, PageChecksums.FromCrc(_crc));
+                _crc = 0;
+            }
+        }
+
+        _start += data.Length;
     }
 }

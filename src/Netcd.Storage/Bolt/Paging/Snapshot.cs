@@ -38,6 +38,9 @@ internal sealed unsafe class Snapshot
     /// <summary>Null for a small file.</summary>
     public LookupReads? Lookups { get; init; }
 
+    /// <summary>Null if the pages are not verified.</summary>
+    public PageChecksums? Checksums { get; init; }
+
     public IDiskFile File => _file.Value;
 
     /// <summary>Whether the state has no users left. Once true, it stays true.</summary>
@@ -71,8 +74,20 @@ internal sealed unsafe class Snapshot
     }
 
     /// <summary>Returns a range of bytes from the pages of this state.</summary>
-    /// <exception cref="InvalidDatabaseException">The range extends beyond them.</exception>
+    /// <exception cref="InvalidDatabaseException">The range extends beyond them, or a page is damaged.</exception>
     public ReadOnlySpan<byte> Bytes(long offset, int length)
+    {
+        ReadOnlySpan<byte> bytes = UnverifiedBytes(offset, length);
+        if (Checksums is { } checksums && length > 0)
+        {
+            checksums.Verify(this, offset, length);
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Like <see cref="Bytes"/>, but ignores the checksums.</summary>
+    public ReadOnlySpan<byte> UnverifiedBytes(long offset, int length)
     {
         // The file's length was checked when it was opened or grown, so staying below _end is safe. A mapped read past
         // the end of the file would crash the process.

@@ -11,6 +11,23 @@ internal sealed class PageBitmap
 
     public bool Contains(ulong page) => page / 64 < (ulong)_words.Length && (_words[page / 64] >> (int)(page % 64) & 1) != 0;
 
+    public PageBitmap Clone() => new() { _words = (ulong[])_words.Clone(), Count = Count };
+
+    /// <summary>Returns the data pages below a high-water mark that are not in this set.</summary>
+    public PageBitmap Complement(ulong highWater)
+    {
+        var others = new PageBitmap();
+        for (ulong id = Paging.PageLayout.FirstDataPage; id < highWater; id++)
+        {
+            if (!Contains(id))
+            {
+                others.Add(id, 1);
+            }
+        }
+
+        return others;
+    }
+
     /// <summary>Adds pages.</summary>
     /// <returns>False if a page was already in the set. The other pages are still added.</returns>
     public bool Add(ulong start, uint length)

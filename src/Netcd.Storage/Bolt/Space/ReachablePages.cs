@@ -27,13 +27,18 @@ internal static class ReachablePages
             return FindFree(snapshot);
         }
 
-        var free = new PageBitmap();
-        for (ulong id = PageLayout.FirstDataPage; id < snapshot.Meta.HighWater; id++)
+        return used.Complement(snapshot.Meta.HighWater);
+    }
+
+    /// <summary>Like <see cref="FindFree"/>, but the pages of a stored freelist count as used.</summary>
+    public static PageBitmap FindUnused(Snapshot snapshot, byte[]? flatBucket, PageBitmap? soundLeaves = null)
+    {
+        PageBitmap free = FindFree(snapshot, flatBucket, soundLeaves);
+        ulong list = snapshot.Meta.FreelistPage;
+        int pages = list == PageLayout.NoFreelist ? 0 : snapshot.RawPage(list).Length / snapshot.PageSize;
+        for (ulong id = list; pages > 0; id++, pages--)
         {
-            if (!used.Contains(id))
-            {
-                free.Add(id, 1);
-            }
+            free.Remove(free.Contains(id) ? id : throw new InvalidDatabaseException($"page {id} is used twice"), 1);
         }
 
         return free;

@@ -40,6 +40,9 @@ internal static unsafe partial class Libc
 
     private const string Library = "libc";
 
+    /// <summary><c>O_DIRECT</c>, which is the one constant that differs between x64 and arm64.</summary>
+    public static int OpenDirect => RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x10000 : 0x4000;
+
     [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags, uint mode);
 

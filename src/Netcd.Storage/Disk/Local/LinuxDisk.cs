@@ -105,6 +105,15 @@ internal sealed class LinuxDisk : IDisk
         _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, "unknown open mode"),
     }));
 
+    public IDiskFile OpenUncached(string path)
+    {
+        // File systems without direct I/O, such as tmpfs, refuse the flag. Any other error recurs in the plain open.
+        int descriptor = Libc.Open(path, Libc.OpenReadOnly | Libc.OpenDirect | Libc.OpenCloseOnExec, 0);
+        return descriptor < 0
+            ? Open(path, OpenMode.Read)
+            : new LinuxFile(path, new SafeFileHandle(descriptor, ownsHandle: true)) { IsDirect = true };
+    }
+
     public string? DescribeUser(string path) => FileUsers.Describe(path);
 
     private static SafeFileHandle OpenHandle(string path, int flags)

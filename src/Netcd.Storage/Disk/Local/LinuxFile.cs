@@ -8,7 +8,14 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 {
     private const int SeekEnd = 2;
 
+    // Direct I/O needs offsets, lengths and addresses that are multiples of the device's block size, at most this.
+    private const int DirectBlock = 4096;
+    private const int DirectBytes = 1 << 20;
+
     public string Path { get; } = path;
+
+    /// <summary>Whether the file was opened with <c>O_DIRECT</c>.</summary>
+    public bool IsDirect { get; init; }
 
     public long Length
     {
@@ -21,6 +28,11 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public int Read(Span<byte> buffer, long offset)
     {
+        if (IsDirect)
+        {
+            return ReadDirect(buffer, offset);
+        }
+
         int done = 0;
         fixed (byte* start = buffer)
         {
@@ -138,6 +150,42 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     }
 
     public void Dispose() => handle.Dispose();
+
+    private int ReadDirect(Span<byte> buffer, long offset)
+    {
+        byte* aligned = (byte*)NativeMemory.AlignedAlloc(DirectBytes, DirectBlock);
+        try
+        {
+            int done = 0;
+            while (done < buffer.Length)
+            {
+                int skipped = (int)((offset + done) % DirectBlock);
+                int wanted = Math.Min(buffer.Length - done, DirectBytes - skipped);
+                int length = (skipped + wanted + DirectBlock - 1) / DirectBlock * DirectBlock;
+                nint count = Libc.Read(handle, aligned, length, offset + done - skipped);
+                if (count < 0)
+                {
+                    RetryOrThrow("read");
+                    continue;
+                }
+
+                int usable = Math.Min(wanted, (int)count - skipped);
+                if (usable <= 0)
+                {
+                    break;
+                }
+
+                new ReadOnlySpan<byte>(aligned + skipped, usable).CopyTo(buffer[done..]);
+                done += usable;
+            }
+
+            return done;
+        }
+        finally
+        {
+            NativeMemory.AlignedFree(aligned);
+        }
+    }
 
     private bool TryFlock(bool exclusive)
     {

@@ -36,6 +36,9 @@ public sealed class LocalDisk : IDisk
     public IDiskFile Open(string path, OpenMode mode) => _system.Open(path, mode);
 
     /// <inheritdoc/>
+    public IDiskFile OpenUncached(string path) => _system.OpenUncached(path);
+
+    /// <inheritdoc/>
     public string? DescribeUser(string path) => _system.DescribeUser(path);
 
     /// <inheritdoc/>

@@ -1,0 +1,58 @@
+using System.Buffers.Binary;
+using Netcd.Storage.Disk;
+
+namespace Netcd.Storage.Wal;
+
+/// <summary>Tells bytes after the last record that were never a record from a record that was damaged.</summary>
+internal static class TrailingGarbage
+{
+    private const int SectorSize = 512;
+    private const int BlockSize = 256 << 10;
+    private const int Window = RecordDecoder.FrameHeader + RecordFrame.LongestPrefix;
+
+    /// <summary>
+    /// Returns whether the bytes from the end of the last valid record on can be dropped without losing a record.
+    /// <para>
+    /// A disk damages single bits or whole sectors. Flipped bits leave the length or the fields of a record
+    /// recognizable. A replaced sector would have taken the end of the valid record with it, unless that record ends at
+    /// a sector boundary, in which case nothing can be proved.
+    /// </para>
+    /// </summary>
+    public static bool BeginsAt(IDiskFile file, long end)
+    {
+        if (end % SectorSize == 0)
+        {
+            return false;
+        }
+
+        byte[] block = new byte[BlockSize + Window];
+        for (long offset = end; offset < file.Length; offset += BlockSize)
+        {
+            block.AsSpan(file.Read(block, offset)).Clear();
+            if (offset == end && (ImpliedLength(block) is not null || IsPlausibleLength(block, file.Length - end)))
+            {
+                return false;
+            }
+
+            for (int at = 0; at < BlockSize; at += RecordDecoder.FrameHeader)
+            {
+                ReadOnlySpan<byte> frame = block.AsSpan(at, Window);
+                if (ImpliedLength(frame) == LengthOf(frame))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
+    }
+
+    private static long? ImpliedLength(ReadOnlySpan<byte> frame) =>
+        RecordFrame.ImpliedLength(frame[RecordDecoder.FrameHeader..Window]);
+
+    private static long LengthOf(ReadOnlySpan<byte> frame) =>
+        BinaryPrimitives.ReadInt64LittleEndian(frame) & 0x00FF_FFFF_FFFF_FFFF;
+
+    private static bool IsPlausibleLength(ReadOnlySpan<byte> frame, long left) =>
+        RecordFrame.Padding(BinaryPrimitives.ReadInt64LittleEndian(frame)) is not null && LengthOf(frame) <= left;
+}
