@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Mvcc;
-using Netcd.Offline;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Mvcc;
 using Netcd.Storage.Bolt;

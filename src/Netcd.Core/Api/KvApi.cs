@@ -218,6 +218,11 @@ public sealed partial class KvApi : KvRequests
             return Refused(EtcdError.MalformedRequest);
         }
 
+        if (Store.Backend.Damage.IsFound)
+        {
+            return Refused(DamageError);
+        }
+
         ValueTask<ApplyResult> applied = _proposer.ProposeAsync(InternalRequestKind.Compaction, request, caller);
         return compaction.Physical ? WaitForRemovalAsync(applied) : applied;
     }
@@ -265,7 +270,7 @@ public sealed partial class KvApi : KvRequests
     {
         AuthCaller caller = default;
         error = error == EtcdError.None ? _auth.Identify(credentials, out caller) : error;
-        ApplyResult result = error == EtcdError.None ? ReadRange(request, caller) : ApplyResult.Failed(error);
+        ApplyResult result = error == EtcdError.None ? ReadIntactRange(request, caller) : ApplyResult.Failed(error);
         Durations.OnRange(started, reading, result);
         return result;
     }
@@ -299,7 +304,8 @@ public sealed partial class KvApi : KvRequests
 
             // Move to a pool thread, because the transaction may take long. See RangeLaterAsync.
             await Task.Yield();
-            ApplyResult result = error == EtcdError.None ? ReadTxn(bytes.Span, credentials) : ApplyResult.Failed(error);
+            ApplyResult result =
+                error == EtcdError.None ? ReadIntactTxn(bytes.Span, credentials) : ApplyResult.Failed(error);
             Durations.OnReadOnlyTxn(started, result.Error);
             return result;
         }
@@ -331,6 +337,11 @@ public sealed partial class KvApi : KvRequests
 
     private ValueTask<ApplyResult> Propose(InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, long cost)
     {
+        if (Store.Backend.Damage.IsFound && !Store.IsIntactFor(kind, request))
+        {
+            return Refused(DamageError);
+        }
+
         if (!_quota.HasRoomFor(cost))
         {
             _alarm.Raise();

@@ -51,6 +51,9 @@ public sealed class MaintenanceApi(
     /// <summary>The maximum size of the database in bytes, or a negative value if there is no limit.</summary>
     public long QuotaBytes => quota.LimitBytes;
 
+    /// <summary>A sentence that says that this member's database is damaged, or null if no damage is known.</summary>
+    public string? Damage => backend.Damage.IsFound ? "the database is damaged; see the member's log" : null;
+
     /// <summary>Raised with true when defragmentation begins, and with false when it ends.</summary>
     public event Action<bool>? Defragmenting;
 
@@ -100,6 +103,11 @@ public sealed class MaintenanceApi(
         if (view.Leader == RaftId.None)
         {
             response.Errors.Add(EtcdError.NoLeader.Message());
+        }
+
+        if (Damage is { } damage)
+        {
+            response.Errors.Add(damage);
         }
 
         foreach (AlarmRecord alarm in Alarms)
@@ -261,8 +269,16 @@ public sealed class MaintenanceApi(
     {
         Invariant.That(RangeRequestView.TryParse(OneKey, out RangeRequestView request),
             "an internally generated request is malformed");
-        using RangeRead read = store.Range(request);
-        return read.Error;
+        try
+        {
+            using RangeRead read = store.Range(request);
+            return read.Error;
+        }
+        catch (Storage.InvalidDatabaseException)
+        {
+            // The member is alive, and Damage reports the rest.
+            return EtcdError.None;
+        }
     }
 
     private static bool IsKnown(AlarmType alarm) => alarm is AlarmType.None or AlarmType.Nospace or AlarmType.Corrupt;

@@ -40,6 +40,7 @@ internal sealed class ApplyLoop : IApplier
     private ulong _index;
     private ulong _term;
     private long _bytes;
+    private bool _isHalted;
 
     public ApplyLoop(
         EntryApplier applier,
@@ -102,6 +103,12 @@ internal sealed class ApplyLoop : IApplier
     /// <summary>Lets a sole voter start its election without waiting for the election timeout.</summary>
     public required SoleVoterElection FirstElection { get; init; }
 
+    /// <summary>
+    /// Whether the member runs without its database. It then sends no snapshots, and it stops applying when it receives
+    /// one, which its next start installs.
+    /// </summary>
+    public bool IsRepairing { get; init; }
+
     /// <inheritdoc/>
     /// <remarks>The inbox needs no bound of its own, because Raft limits the bytes that are in flight.</remarks>
     public void Apply(in Message committed)
@@ -116,7 +123,7 @@ internal sealed class ApplyLoop : IApplier
     /// <inheritdoc/>
     public bool TrySendSnapshot(in Message request)
     {
-        if (!Outgoing.TryAdd(request))
+        if (IsRepairing || _backend.Damage.IsFound || !Outgoing.TryAdd(request))
         {
             return false;
         }
@@ -154,7 +161,7 @@ internal sealed class ApplyLoop : IApplier
     {
         while (_position >= _batch.Entries.Length)
         {
-            if (!_inbox.TryDequeue(out _batch))
+            if (_isHalted || !_inbox.TryDequeue(out _batch))
             {
                 _batch = default;
                 _position = 0;
@@ -163,7 +170,8 @@ internal sealed class ApplyLoop : IApplier
             }
 
             _position = 0;
-            if (_batch.Snapshot is { } snapshot)
+            _isHalted = IsRepairing && _batch.Snapshot is not null;
+            if (!_isHalted && _batch.Snapshot is { } snapshot)
             {
                 Replace(snapshot);
             }

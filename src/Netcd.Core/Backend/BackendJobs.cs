@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Netcd.Storage;
 
 namespace Netcd.Core.Backend;
 
@@ -42,7 +43,7 @@ internal sealed class BackendJobs
 
         Volatile.Write(ref _isDue, false);
         (CommitVolume written, _written) = (_written, default);
-        TimeSpan pause = _jobs[0].RunSlice(written);
+        TimeSpan pause = RunSlice(_jobs[0], written);
         if (pause == Timeout.InfiniteTimeSpan)
         {
             _jobs.RemoveAt(0);
@@ -50,6 +51,18 @@ internal sealed class BackendJobs
         }
 
         return _jobs.Count > 0 ? pause : null;
+    }
+
+    /// <summary>Abandons the other jobs and runs this one to its end, unless it is null.</summary>
+    public void Finish(IBackendJob? last)
+    {
+        if (last is not null)
+        {
+            Abandon(new ObjectDisposedException(nameof(BackendStore), "the backend was stopped"));
+            while (last.RunSlice(default) != Timeout.InfiniteTimeSpan)
+            {
+            }
+        }
     }
 
     /// <summary>Abandons all jobs without finishing them.</summary>
@@ -62,6 +75,20 @@ internal sealed class BackendJobs
         }
 
         _jobs.Clear();
+    }
+
+    private static TimeSpan RunSlice(IBackendJob job, CommitVolume written)
+    {
+        try
+        {
+            return job.RunSlice(written);
+        }
+        catch (InvalidDatabaseException e)
+        {
+            // The damage has been reported. A job is optional, so the member can go on serving what is intact.
+            job.Abandon(e);
+            return Timeout.InfiniteTimeSpan;
+        }
     }
 
     private void TakeAdded()

@@ -33,6 +33,12 @@ public sealed record BackendOptions
     /// </summary>
     public long ReturnedSpace { get; init; } = 64L << 20;
 
+    /// <summary>The file that caches the page checksums, or null to compute them whenever the file is opened.</summary>
+    internal string? ChecksumPath { get; init; }
+
+    /// <summary>The file that holds the page checksums of a received database.</summary>
+    internal string? ReceivedChecksumPath { get; init; }
+
     /// <summary>The options for opening the database file.</summary>
     public BoltOptions Bolt { get; init; } = new();
 }

@@ -1,4 +1,6 @@
+using Netcd.Core.World;
 using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
 
 namespace Netcd.Core.Backend;
 
@@ -20,7 +22,7 @@ public sealed partial class BackendStore
     /// because it prevents pages from being reused.
     /// </summary>
     public Task<BackendImage> OpenImageAsync() => Ask(() =>
-        new BackendImage(_database.BeginRead(), DurableIndex, Term, _world.Clock, _metrics.Snapshot));
+        new BackendImage(_database.BeginImage(), DurableIndex, Term, _world.Clock, _metrics.Snapshot));
 
     /// <summary>
     /// Copies the database to a compact file while commits continue, then renames that file over the old one. If
@@ -41,19 +43,7 @@ public sealed partial class BackendStore
     public async Task<uint> HashAsync()
     {
         using BackendImage image = await OpenImageAsync();
-        var result = new TaskCompletionSource<uint>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _world.RunInBackground("backend hash", () =>
-        {
-            try
-            {
-                result.SetResult(BackendHash.Compute(image.Read));
-            }
-            catch (Exception fault)
-            {
-                result.SetException(fault);
-            }
-        });
-        return await result.Task;
+        return await _world.RunAsync("backend hash", () => BackendHash.Compute(image.Read));
     }
 
     /// <summary>
@@ -67,13 +57,18 @@ public sealed partial class BackendStore
     {
         lock (_disk)
         {
-            BoltDatabase received = OpenDatabase(_world, receivedPath, _options.Bolt, _log);
+            BoltOptions settings = _options.Bolt with { ChecksumPath = _options.ReceivedChecksumPath };
+            BoltDatabase received = OpenDatabase(_world, receivedPath, settings, _log);
             _buffered.BeginReplacing();
             _jobs.Abandon(new OperationCanceledException("the database was replaced by a received snapshot"));
             _jobWrites = new JobWrites();
             _world.Disk.Rename(receivedPath, _options.Path);
             SwitchTo(received, dropBuffer: true);
             ReadAppliedPosition();
+            if (_options.ReceivedChecksumPath is { } path)
+            {
+                _world.Disk.TryDelete(path);
+            }
         }
     }
 
@@ -109,7 +104,12 @@ public sealed partial class BackendStore
     {
         _world.Disk.SyncDirectory(Path.GetDirectoryName(_options.Path)!);
         BoltDatabase previous = _database;
-        _database = next;
+        Volatile.Write(ref _database, next);
+        if (_options.ChecksumPath is { } path)
+        {
+            next.KeepChecksumsIn(path);
+        }
+
         _space.Reset();
         if (dropBuffer)
         {

@@ -35,8 +35,16 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     private long _size;
     private long _sizeInUse;
 
-    private BackendStore(IWorld world, BackendOptions options, BoltDatabase database, MetricRegistry metrics, ILog log, Action<Exception> onFault)
+    private BackendStore(
+        IWorld world,
+        BackendOptions options,
+        BoltDatabase database,
+        DatabaseDamage damage,
+        MetricRegistry metrics,
+        ILog log,
+        Action<Exception> onFault)
     {
+        Damage = damage;
         _world = world;
         _options = options;
         _database = database;
@@ -51,6 +59,7 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
         _loop = world.CreateLoop("backend", Turn, onFault, LoopWaits.Long);
         _commitTimer = world.Clock.CreateTimer(static store => ((BackendStore)store!).OnCommitTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _jobTimer = world.Clock.CreateTimer(static store => ((BackendStore)store!).OnJobTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _trustTimer = world.Clock.CreateTimer(_ => ForgetVerifiedPages(), null, PageTrustTime, PageTrustTime);
     }
 
     /// <summary>The index of the last applied entry, whether its effects are buffered or on disk.</summary>
@@ -108,13 +117,16 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     public static BackendStore Open(IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault)
     {
         bool isNew = !world.Disk.FileExists(options.Path);
-        var database = OpenDatabase(world, options.Path, options.Bolt, log);
+        var damage = new DatabaseDamage();
+        options = options with { Bolt = options.Bolt with { Checksums = true, OnDamage = damage.Report } };
+        BoltOptions settings = options.Bolt with { ChecksumPath = options.ChecksumPath };
+        var database = OpenDatabase(world, options.Path, settings, log);
         if (isNew)
         {
             world.Disk.SyncDirectory(Path.GetDirectoryName(options.Path)!);
         }
 
-        return new BackendStore(world, options, database, metrics, log, onFault);
+        return new BackendStore(world, options, database, damage, metrics, log, onFault);
     }
 
     /// <summary>Acquires the current snapshot. The caller must release it exactly once.</summary>
@@ -187,9 +199,23 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     public void SetAppliedPosition(ulong index, ulong term) => _buffered.SetEntryPosition(index, term);
 
     /// <summary>Commits the buffered writes and closes the database. Active readers can still finish.</summary>
-    public void Stop()
+    public void Stop() => Stop(lastJob: null);
+
+    /// <summary>Same as <see cref="Stop()"/>.</summary>
+    public void Dispose() => Stop();
+
+    /// <summary>Closes the database without committing the buffered writes, which the WAL still has.</summary>
+    internal void Discard()
+    {
+        _buffered.Poison();
+        Stop();
+    }
+
+    /// <summary>Like <see cref="Stop()"/>, but runs one more job to its end after the last commit.</summary>
+    internal void Stop(IBackendJob? lastJob)
     {
         _loop.Stop();
+        _trustTimer.Dispose();
         _commitTimer.Dispose();
         _jobTimer.Dispose();
         _space.Dispose();
@@ -206,6 +232,7 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
                 if (!_buffered.IsPoisoned)
                 {
                     CommitPending();
+                    _jobs.Finish(lastJob);
                 }
             }
             finally
@@ -216,9 +243,6 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
             }
         }
     }
-
-    /// <summary>Same as <see cref="Stop"/>.</summary>
-    public void Dispose() => Stop();
 
     /// <summary>
     /// Sets the journal that is notified of all later entries, replacing any previous one. Requires <see cref="Gate"/>.
@@ -234,15 +258,25 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     private static BoltDatabase OpenDatabase(IWorld world, string path, BoltOptions options, ILog log)
     {
         var database = BoltDatabase.Open(world.Disk, path, options with { FlatBucket = BucketNames.Of(BucketId.Key).ToArray() }, log);
-        database.Stamp = database.StoredStamp;
-        using var write = database.BeginWrite();
-        for (int i = 0; i < BucketNames.Count; i++)
+        try
         {
-            write.GetOrCreateBucket(BucketNames.Of((BucketId)i));
-        }
+            database.Stamp = database.StoredStamp;
+            using var write = database.BeginWrite();
+            for (int i = 0; i < BucketNames.Count; i++)
+            {
+                write.GetOrCreateBucket(BucketNames.Of((BucketId)i));
+            }
 
-        write.Commit();
-        return database;
+            // The constructor reads this bucket, and could not close the file if that failed.
+            write.GetOrCreateBucket(BucketNames.Of(BucketId.Meta)).TryGet(BucketNames.ConsistentIndex, out _);
+            write.Commit();
+            return database;
+        }
+        catch
+        {
+            database.Dispose();
+            throw;
+        }
     }
 
     private void ReadAppliedPosition()

@@ -65,6 +65,15 @@ public sealed record BootstrappedMember
     internal bool HasNoHistory =>
         Log.Term(Log.LastIndex, out ulong term) == RaftError.None && term <= StoredBootstrap.Term;
 
+    /// <summary>Why the member starts with an empty placeholder for its database, or null if it does not.</summary>
+    internal string? RepairCause { get; init; }
+
+    /// <summary>Whether <see cref="Backend"/> is a placeholder that skips every entry.</summary>
+    internal bool IsRepairing => RepairCause is not null;
+
+    /// <summary>Whether the log names another voter, which could replace a damaged database.</summary>
+    internal bool CanBeRepaired { get; init; }
+
     /// <summary>Whether the member had data before this start.</summary>
     public bool IsRestart { get; init; }
 

@@ -63,6 +63,12 @@ internal sealed partial class ClusterFormation
         }
     }
 
+    /// <summary>Returns whether another member responds, and lists this one and at least two other voters.</summary>
+    public async Task<bool> IsKnownToRunningClusterAsync(CancellationToken cancellation) =>
+        await FindOwnClusterAsync([.. OtherUrls(Listed(out Member self), self.Id)], cancellation) is { } running
+        && Own(running.Members) is { } own
+        && running.Members.Count(member => !member.IsLearner && member != own) >= 2;
+
     private async Task<PeerMembers?> FindOwnClusterAsync(string[] urls, CancellationToken cancellation)
     {
         foreach (string url in urls)

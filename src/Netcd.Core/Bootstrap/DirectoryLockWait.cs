@@ -51,7 +51,8 @@ internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IW
             return segment;
         }
 
-        if (!world.Disk.FileExists(files.DatabasePath))
+        // A damaged database is not opened again, and a reader from before a restart in this process may still hold it.
+        if (!world.Disk.FileExists(files.DatabasePath) || RepairRecord.Exists(world.Disk, files.DataDirectory))
         {
             return null;
         }

@@ -42,6 +42,10 @@ public sealed class MemberBootstrap
     /// <summary>Whether the data directory already belongs to a member.</summary>
     public bool IsInitialized => WriteAheadLog.Exists(_world.Disk, _files.WalPath);
 
+    /// <summary>A WAL in a directory of its own cannot be moved aside in one step with the other files.</summary>
+    private bool CanRejoin =>
+        _options is { AutoRejoin: true, WalDirectory: null, ForceNewCluster: false } && IsInitialized;
+
     /// <summary>
     /// Opens or creates the files, waiting while another process has them locked. A member without data may contact
     /// other members first. A member with data never waits for them.
@@ -81,6 +85,19 @@ public sealed class MemberBootstrap
             catch (Exception e) when (e is DatabaseLockedException or WalException { Failure: WalFailure.Locked })
             {
                 _log.Info("another process locked the data directory first", [("error", e.Message)]);
+            }
+            catch (Exception e) when (e is WalException or BootstrapException { IsOfLostEntries: true } && CanRejoin)
+            {
+                if (!await formation.IsKnownToRunningClusterAsync(cancellation))
+                {
+                    throw;
+                }
+
+                string aside = DamagedFiles.SetAside(_world.Disk, _options, _options.DataDirectory + "/member");
+                _log.Error(
+                    "the WAL is damaged, so this member has moved its data aside and will rejoin under a new ID; check "
+                    + "the disk",
+                    [("path", aside), ("error", e.Message)]);
             }
         }
     }

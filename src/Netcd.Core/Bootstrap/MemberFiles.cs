@@ -2,6 +2,7 @@ using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Core.V2;
 using Netcd.Core.World;
+using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
@@ -61,6 +62,28 @@ internal sealed class MemberFiles
     /// <summary>Where the key index is saved.</summary>
     public static string KeyIndexPath(MemberOptions options) => options.DataDirectory + "/member/key-index";
 
+    /// <summary>Where the page checksums of the database are cached.</summary>
+    public static string ChecksumPath(MemberOptions options) => ChecksumPath(options.DataDirectory);
+
+    /// <inheritdoc cref="ChecksumPath(MemberOptions)"/>
+    public static string ChecksumPath(string dataDirectory) => dataDirectory + "/member/page-checksums";
+
+    /// <summary>Where the page checksums of a received database are kept until it is installed.</summary>
+    public static string ReceivedChecksumPath(MemberOptions options) => ChecksumPath(options) + ".received";
+
+    /// <summary>Reads what the database says about the member, without changing it.</summary>
+    /// <inheritdoc cref="StoredDatabase.Read"/>
+    public StoredDatabase ReadDatabase() =>
+        StoredDatabase.Read(_world.Disk, DatabasePath, _log, ChecksumPath(_options));
+
+    /// <summary>Opens an empty temporary database, for a member whose own is damaged. Call it after Prepare.</summary>
+    public BackendStore OpenPlaceholder()
+    {
+        var bolt = new BoltOptions { NoSync = true, GrowthStep = 0 };
+        var options = new BackendOptions { Path = SnapshotPath + "/tmp-repair", Bolt = bolt };
+        return BackendStore.Open(_world, options, _metrics, _log, _onFault);
+    }
+
     /// <summary>Makes the directories, and removes what unfinished writes left in them.</summary>
     public void Prepare()
     {
@@ -92,6 +115,8 @@ internal sealed class MemberFiles
         var options = new BackendOptions
         {
             Path = DatabasePath,
+            ChecksumPath = ChecksumPath(_options),
+            ReceivedChecksumPath = ReceivedChecksumPath(_options),
             BatchInterval = _options.BackendBatchInterval,
             BatchLimit = _options.BackendBatchLimit,
             Bolt = new BoltOptions { NoSync = _options.UnsafeNoFsync, Clock = _world.Clock },
@@ -109,7 +134,16 @@ internal sealed class MemberFiles
 
         BackendStore backend = BackendStore.Open(_world, options, _metrics, _log, _onFault);
         _log.Info("opened backend db", [("path", options.Path), ("took", _world.Clock.GetElapsedTime(started))]);
-        AddAuthRevision(backend);
+        try
+        {
+            AddAuthRevision(backend);
+        }
+        catch (InvalidDatabaseException)
+        {
+            backend.Discard();
+            throw;
+        }
+
         return backend;
     }
 

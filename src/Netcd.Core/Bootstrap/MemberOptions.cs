@@ -127,6 +127,18 @@ public sealed record MemberOptions
     /// <summary><c>--experimental-compact-hash-check-time</c>.</summary>
     public TimeSpan CompactHashCheckInterval { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary><c>--scrub-interval</c>: how often all files are verified against the disk. Zero disables it.</summary>
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(24);
+
+    /// <summary><c>--scrub-rate</c>: the bytes per second that a scrub reads at most. It must be positive.</summary>
+    public long ScrubRate { get; init; } = 16 << 20;
+
+    /// <summary>The arguments with which <c>etcdutl restore</c> finds the continuous backup, for messages.</summary>
+    public string BackupArguments { get; init; } = "";
+
+    /// <summary>Whether a damaged database is replaced from another member. Offline tools turn this off.</summary>
+    internal bool RepairsDatabase { get; init; } = true;
+
     /// <summary><c>--experimental-downgrade-check-time</c>.</summary>
     public TimeSpan DowngradeCheckInterval { get; init; } = TimeSpan.FromSeconds(5);
 

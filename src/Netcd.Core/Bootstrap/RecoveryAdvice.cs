@@ -1,5 +1,5 @@
 using Netcd.Core.Membership;
-
+using Netcd.Storage;
 
 namespace Netcd.Core.Bootstrap;
 
@@ -30,6 +30,16 @@ internal sealed class RecoveryAdvice(string? databasePath)
     public static string AfterLoss(ulong self) =>
         "a member that has lost its votes and acknowledged entries cannot safely rejoin. Restore its data directory, "
         + $"or {Replace(MemberIds.ToText(self))}";
+
+    /// <summary>Returns the command that creates a new data directory from this member's backup.</summary>
+    public static string RestoreCommand(MemberOptions options) => options.BackupArguments.Length > 0
+        ? $"etcdutl restore {options.BackupArguments} --data-dir NEW"
+        : "etcdutl snapshot restore BACKUP-FILE --data-dir NEW";
+
+    /// <summary>Adds the remedy to damage that stops a member which has no peer to repair it.</summary>
+    public static InvalidDatabaseException ForDamage(InvalidDatabaseException damage, MemberOptions options) => new(
+        $"{damage.Message}. No other member can repair it, so check the disk and restore a backup "
+        + $"(`{RestoreCommand(options)}`)");
 
     private static string Replace(string id) =>
         $"replace it (`etcdctl member replace {id}`; with etcd's tools `etcdctl member remove {id}` and `member add`) and start it with an empty data directory and --initial-cluster-state=existing";

@@ -4,6 +4,7 @@ using Netcd.Core.V2;
 using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Raft;
+using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
@@ -18,10 +19,13 @@ namespace Netcd.Core.Bootstrap;
 /// </summary>
 internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld world, ILog log)
 {
+    private readonly RepairRecord _repair = new(world.Disk, options, log);
     private Entry[] _entries = [];
     private EtcdRelease _release = EtcdRelease.Newest;
     private WalSnapshotMark _start;
     private ConfState _confState = new();
+    private bool _canBeRepaired;
+    private BackendStore? _backend;
 
     /// <summary>Whether the data directory contains keys from etcd 0.x.</summary>
     public required bool HasLegacyKeys { get; init; }
@@ -33,12 +37,28 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     /// <returns>The member, or null when the log is empty.</returns>
     /// <exception cref="BootstrapException">Files are missing, or do not belong together. Nothing was changed.</exception>
     /// <exception cref="IncompatibleClusterException">The cluster is one of a newer release. Nothing was changed.</exception>
+    /// <exception cref="InvalidDatabaseException">The database is damaged, and cannot be repaired.</exception>
+    /// <exception cref="RepairRestartException">The database is damaged, and the next start repairs it.</exception>
     public BootstrappedMember? Open(out WriteAheadLog? emptyLog)
+    {
+        try
+        {
+            _repair.FinishIfAccepted(files);
+            return OpenFiles(out emptyLog);
+        }
+        catch (InvalidDatabaseException e)
+        {
+            throw _canBeRepaired ? _repair.Begin(e.Message) : RecoveryAdvice.ForDamage(e, options);
+        }
+    }
+
+    private BootstrappedMember? OpenFiles(out WriteAheadLog? emptyLog)
     {
         emptyLog = null;
         IReadOnlyList<WalSnapshotMark> marks = ReadLog(() => WalReader.ValidSnapshotMarks(world.Disk, files.WalPath, log));
         SnapshotSearch found = files.Snapshots.Search(marks);
-        var database = StoredDatabase.Read(world.Disk, files.DatabasePath, log);
+        bool mayRepair = options.RepairsDatabase && !options.ForceNewCluster;
+        StoredDatabase database = ReadDatabase(mayRepair, out InvalidDatabaseException? damage);
         V2Store v2 = files.NewV2Store();
         if (found.Snapshot is { } snapshot)
         {
@@ -57,6 +77,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
         }
 
         RestartCheck check = CheckOf(found, marks, database, v2);
+        (check.Damage, check.CanBeRepaired) = (damage, mayRepair);
         WalContent content = null!;
         WriteAheadLog wal = ReadLog(() => WriteAheadLog.Open(world.Disk, files.WalPath, _start, files.WalOptions, log, out content, seen =>
         {
@@ -71,7 +92,31 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             return null;
         }
 
-        return Build(wal, content, found.Snapshot, v2);
+        try
+        {
+            _canBeRepaired = check.CanBeRepaired;
+            return Build(wal, content, found.Snapshot, v2, check.Damage?.Message);
+        }
+        catch (InvalidDatabaseException)
+        {
+            _backend?.Discard();
+            wal.Dispose();
+            throw;
+        }
+    }
+
+    private StoredDatabase ReadDatabase(bool mayRepair, out InvalidDatabaseException? damage)
+    {
+        try
+        {
+            damage = mayRepair && _repair.Cause is { } cause ? new InvalidDatabaseException(cause) : null;
+            return damage is null ? files.ReadDatabase() : StoredDatabase.Blank;
+        }
+        catch (InvalidDatabaseException e)
+        {
+            damage = e;
+            return StoredDatabase.Blank;
+        }
     }
 
     private RestartCheck CheckOf(
@@ -102,7 +147,8 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     /// <summary>Whether the WAL begins after a snapshot record whose .snap file is missing.</summary>
     private bool IsFromDatabase(RaftSnapshot? snapshot) => snapshot is null && _start.Index > 0;
 
-    private BootstrappedMember Build(WriteAheadLog wal, WalContent content, RaftSnapshot? snapshot, V2Store v2)
+    private BootstrappedMember Build(
+        WriteAheadLog wal, WalContent content, RaftSnapshot? snapshot, V2Store v2, string? repairCause)
     {
         var raftLog = new MemoryStorage();
         if (_start.Index > 0)
@@ -115,7 +161,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             log.Info("recovered v2 store from snapshot", [("snapshot-index", snapshot.Index), ("snapshot-size", snapshot.Data.Length)]);
         }
 
-        BackendStore backend = OpenBackend(snapshot);
+        BackendStore backend = repairCause is null ? OpenBackend(snapshot) : OpenPlaceholder(repairCause);
         if (snapshot is not null)
         {
             log.Info("recovered v3 backend from snapshot", [("backend-size-bytes", backend.Size), ("backend-size-in-use-bytes", backend.SizeInUse)]);
@@ -152,6 +198,14 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             membership.RestoreFromStore(backend);
         }
 
+        if (repairCause is not null)
+        {
+            // Entries up to the applied position change only the membership and the v2 store, which are in memory.
+            using BackendEntry local = backend.BeginLocal();
+            backend.SetAppliedPosition(long.MaxValue, 0);
+            local.Complete();
+        }
+
         log.Info("restarting local member", [
             ("cluster-id", MemberIds.ToText(content.Metadata.ClusterId)),
             ("local-member-id", MemberIds.ToText(content.Metadata.NodeId)),
@@ -174,6 +228,8 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             AppliedTerm = applied.Term,
             ConfState = _confState,
             IsRestart = true,
+            RepairCause = repairCause,
+            CanBeRepaired = _canBeRepaired && repairCause is null,
             CommitIndex = commit,
         };
     }
@@ -198,9 +254,15 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
         return commit;
     }
 
+    private BackendStore OpenPlaceholder(string cause)
+    {
+        _repair.Begin(cause);
+        return files.OpenPlaceholder();
+    }
+
     private BackendStore OpenBackend(RaftSnapshot? snapshot)
     {
-        BackendStore backend = files.OpenBackend();
+        BackendStore backend = _backend = files.OpenBackend();
         string? received = snapshot is null || backend.ConsistentIndex >= snapshot.Index ? null : files.Snapshots.DatabasePath(snapshot.Index);
         if (received is not null && world.Disk.FileExists(received))
         {

@@ -1,6 +1,7 @@
 using Netcd.Core.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Raft;
+using Netcd.Storage;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 
@@ -66,6 +67,12 @@ internal sealed class RestartCheck
     /// <summary>Whether the directory contains keys from etcd 0.x, which only the first snapshot holds.</summary>
     public bool HasLegacyKeys { get; init; }
 
+    /// <summary>The damage that keeps the database from being used, if any.</summary>
+    public InvalidDatabaseException? Damage { get; set; }
+
+    /// <summary>Whether a repair is allowed. <see cref="Run"/> clears it if the log names no other voter.</summary>
+    public bool CanBeRepaired { get; set; }
+
     private bool _holdsRequestsOfV3;
 
     private RecoveryAdvice RecoveryAdvice => new(Database.IsBlank ? null : DatabasePath);
@@ -84,7 +91,25 @@ internal sealed class RestartCheck
         string wayOn = RecoveryAdvice.Of(content.Metadata.NodeId, isAlone);
         CheckEnd(content.State.Commit, end, wayOn);
         _holdsRequestsOfV3 = entries.Any(static entry => entry.Type == EntryType.Normal && InternalRequestView.TryParse(entry.Data.Span, out _));
-        CheckDatabase(wayOn);
+        CanBeRepaired &= configuration.Voters.Any(id => id != content.Metadata.NodeId);
+        if (CanBeRepaired && !Database.IsBlank && Database.AppliedIndex < Snapshot?.Index && !HasDatabaseOfSnapshot)
+        {
+            // This is what a lost write or a damaged meta page leaves behind.
+            Damage = new InvalidDatabaseException(
+                $"{DatabasePath} has applied entry {Database.AppliedIndex}, but the snapshot next to it is at entry "
+                + $"{Snapshot!.Index}");
+        }
+
+        if (Damage is null)
+        {
+            CheckDatabase(wayOn);
+        }
+        else if (!CanBeRepaired)
+        {
+            CheckEntries(end > 0, $"{Damage.Message}, and the write-ahead log in {LogPath} is empty. {wayOn}");
+            throw Damage;
+        }
+
         if (ForcesNewCluster && (Stored.IsRemoved(content.Metadata.NodeId) || configuration.HasLeft(content.Metadata.NodeId)))
         {
             throw new BootstrapException(
@@ -104,15 +129,15 @@ internal sealed class RestartCheck
 
     private void CheckEnd(ulong committed, ulong end, string wayOn)
     {
-        Check(
+        CheckEntries(
             Database.AppliedIndex <= end,
             $"the database has applied entry {Database.AppliedIndex}, but the write-ahead log in {LogPath} ends at "
             + $"entry {end}: entries were lost, or the WAL and the database were copied at different times. {wayOn}");
-        Check(
+        CheckEntries(
             committed <= end,
             $"the write-ahead log in {LogPath} records that entry {committed} was committed, but ends at entry {end}: "
             + $"part of the WAL, or the snapshot that replaces that part, is missing. {wayOn}");
-        Check(
+        CheckEntries(
             NewestSnapshotFile <= end || HasDatabaseOfNewestFile,
             $"there is a snapshot at entry {NewestSnapshotFile} next to {DatabasePath}, but the write-ahead log in "
             + $"{LogPath} ends at entry {end}: entries were lost, or the WAL and the snapshots were copied at "
@@ -151,6 +176,14 @@ internal sealed class RestartCheck
     /// </summary>
     private bool IsFromBeforeDatabases() =>
         !_holdsRequestsOfV3 && (Stored.ClusterVersion is { } version ? version < EtcdVersion.MinCluster : V2Index > (ulong)ConfState.Voters.Length);
+
+    private static void CheckEntries(bool condition, string message)
+    {
+        if (!condition)
+        {
+            throw new BootstrapException(message) { IsOfLostEntries = true };
+        }
+    }
 
     private static void Check(bool condition, string message)
     {

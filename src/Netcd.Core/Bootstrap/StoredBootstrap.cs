@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text;
 using Netcd.Core.Membership;
+using Netcd.Primitives.Checksums;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 
@@ -31,17 +33,25 @@ internal sealed record StoredBootstrap(ulong Id, bool BeganEmpty)
     public static ulong IdOf(ReadOnlySpan<byte> request) =>
         Math.Max(1, BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(request)));
 
-    /// <summary>Reads the file. Returns null if it is missing or belongs to another member.</summary>
+    /// <summary>Reads the file. Returns null if it is missing or damaged, or belongs to another member.</summary>
     public static StoredBootstrap? Read(SideFile file, WalMetadata owner) =>
-        file.Read() is [var name, var id, var origin]
+        file.Read() is [var name, var id, var origin, var checksum]
+        && checksum == ChecksumOf([name, id, origin])
         && name == NameOf(owner)
         && MemberIds.TryParse(id, out ulong found)
             ? new StoredBootstrap(found, origin == Empty)
             : null;
 
     /// <summary>Writes the file durably.</summary>
-    public void Write(SideFile file, WalMetadata owner) =>
-        file.Write([NameOf(owner), MemberIds.ToText(Id), BeganEmpty ? Empty : "began-from-snapshot"]);
+    public void Write(SideFile file, WalMetadata owner)
+    {
+        string[] lines = [NameOf(owner), MemberIds.ToText(Id), BeganEmpty ? Empty : "began-from-snapshot"];
+        file.Write([.. lines, ChecksumOf(lines)]);
+    }
+
+    // With a damaged ID, the member and its peers would refuse each other.
+    private static string ChecksumOf(string[] lines) =>
+        $"crc {Crc32C.Append(0, Encoding.UTF8.GetBytes(string.Join('\n', lines))):x8}";
 
     private static string NameOf(WalMetadata owner) => $"cluster {owner.ClusterId:x} member {owner.NodeId:x}";
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Storage;
@@ -16,7 +15,9 @@ namespace Netcd.Core.Bootstrap;
 internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, MembershipView Membership, bool NamesRelease)
 {
     private static readonly EtcdVersion FirstThatIsComplete = EtcdVersion.Cluster(3, 6);
-    private static readonly StoredDatabase Blank = new(0, false, MembershipView.Empty, false);
+
+    /// <summary>A database that holds nothing.</summary>
+    public static StoredDatabase Blank { get; } = new(0, false, MembershipView.Empty, false);
 
     /// <summary>Whether nothing that a client was promised can be in it.</summary>
     public bool IsBlank => AppliedIndex == 0 && !HoldsKeys;
@@ -29,48 +30,42 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
     /// <summary>Reads a file and changes nothing, whether it is there or not.</summary>
     /// <exception cref="DatabaseLockedException">Another process has it open.</exception>
     /// <exception cref="InvalidDatabaseException">It is no sound database.</exception>
-    public static StoredDatabase Read(IDisk disk, string path, ILog log)
+    public static StoredDatabase Read(IDisk disk, string path, ILog log, string? checksumPath = null)
     {
         if (BoltDatabase.IsBlank(disk, path))
         {
             return Blank;
         }
 
-        using BoltDatabase database = BoltDatabase.Open(disk, path, new BoltOptions { ReadOnly = true }, log);
-        using ReadTransaction read = database.BeginRead();
-        ReadOnlySpan<byte> index = Get(read, BucketId.Meta, BucketNames.ConsistentIndex);
-        bool holdsKeys = false;
-        if (read.TryGetBucket(BucketNames.Of(BucketId.Key), out ReadBucket keys))
+        var options = new BoltOptions
         {
-            keys.ForEach((_, _, _) =>
-            {
-                holdsKeys = true;
-                return false;
-            });
-        }
-
+            ReadOnly = true,
+            Checksums = checksumPath is not null,
+            ChecksumPath = checksumPath,
+            FlatBucket = BucketNames.Of(BucketId.Key).ToArray(),
+        };
+        using BoltDatabase database = BoltDatabase.Open(disk, path, options, log);
+        using ReadTransaction read = database.BeginRead();
+        var reader = new BoltReader(read);
         return new StoredDatabase(
-            index.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64BigEndian(index) : 0,
-            holdsKeys,
-            MembershipReader.FromBackend(new Reader(read)),
-            !Get(read, BucketId.Meta, BucketNames.StorageVersion).IsEmpty);
+            reader.Number(BucketNames.ConsistentIndex),
+            HoldsKeysIn(reader),
+            MembershipReader.FromBackend(reader),
+            reader.Get(BucketId.Meta, BucketNames.StorageVersion) is { Length: > 0 });
     }
 
-    private static ReadOnlySpan<byte> Get(ReadTransaction read, BucketId bucket, ReadOnlySpan<byte> key) =>
-        read.TryGetBucket(BucketNames.Of(bucket), out ReadBucket found) && found.TryGet(key, out ReadOnlySpan<byte> value) ? value.ToArray() : [];
-
-    /// <summary>The small buckets of a database that is open for reading only.</summary>
-    private sealed class Reader(ReadTransaction read) : IBackendReader
+    private static bool HoldsKeysIn(BoltReader reader)
     {
-        public byte[]? Get(BucketId bucket, ReadOnlySpan<byte> key) =>
-            read.TryGetBucket(BucketNames.Of(bucket), out ReadBucket found) && found.TryGet(key, out ReadOnlySpan<byte> value) ? value.ToArray() : null;
-
-        public void ForEach(BucketId bucket, BackendVisitor visit)
+        bool holdsKeys = false;
+        try
         {
-            if (read.TryGetBucket(BucketNames.Of(bucket), out ReadBucket found))
-            {
-                found.ForEach((key, value, _) => visit(key, value));
-            }
+            reader.ForEach(BucketId.Key, (_, _) => !(holdsKeys = true));
+            return holdsKeys;
+        }
+        catch (InvalidDatabaseException e) when (e.DamagedPage is not null)
+        {
+            // An empty bucket has no page of its own. A saved key index may let the member start despite this one.
+            return true;
         }
     }
 }

@@ -12,8 +12,9 @@ internal static class MessageHints
     private const ulong Mark = 'n';
 
     /// <summary>
-    /// Marks a message. In a heartbeat, the mark says that the leader discards duplicate proposals. In a vote or
-    /// pre-vote request, it says that the candidate will extend leases enough for an early election.
+    /// Marks a message. In a heartbeat, the mark says that the leader discards duplicate proposals and sends
+    /// snapshots on request. In a vote or pre-vote request, it says that the candidate will extend leases enough for an
+    /// early election.
     /// </summary>
     public static Message Marked(in Message message) => message with { RejectHint = Mark };
 
@@ -25,6 +26,13 @@ internal static class MessageHints
 
     /// <summary>Returns the applied index in a heartbeat response, or 0 if the sender does not report it.</summary>
     public static ulong AppliedIndexOf(in Message response) => response.Commit;
+
+    /// <summary>Adds the state of the sender's database to a heartbeat or a heartbeat response.</summary>
+    public static Message WithDatabaseState(in Message heartbeat, DatabaseState state) =>
+        heartbeat with { LogTerm = (ulong)state };
+
+    /// <summary>Returns the state of the sender's database in a heartbeat or a heartbeat response.</summary>
+    public static DatabaseState DatabaseStateOf(in Message heartbeat) => (DatabaseState)heartbeat.LogTerm;
 
     /// <summary>
     /// Turns an append response that waits for the WAL into a receipt. A receipt says that the entries arrived, not

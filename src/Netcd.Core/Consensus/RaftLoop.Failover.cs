@@ -63,7 +63,7 @@ public sealed partial class RaftLoop
     {
         if (_options is { FastFailover: true, PreVote: true } && !_isHeld)
         {
-            WakeAt(_election.Turn(Membership, mayLead: Disk.Cause is null, _now));
+            WakeAt(_election.Turn(Membership, mayLead: Disk.Cause is null && Repair is null, _now));
         }
     }
 

@@ -73,11 +73,14 @@ public sealed partial class RaftLoop
             case MessageType.MsgVoteResp when IsOwnVotePending() && _heldVotes.Count < MaxHeldVotes:
                 _heldVotes.Add(message);
                 return;
+            case MessageType.MsgApp when Repair?.Admits(message, _node, _now) == false:
+                return;
             case MessageType.MsgApp:
                 _leaderCommit = Math.Max(_leaderCommit, message.Commit);
                 break;
-            case MessageType.MsgHeartbeat when MessageHints.IsMarked(message):
-                _deduplicatingTerm = Math.Max(_deduplicatingTerm, message.Term);
+            case MessageType.MsgHeartbeat:
+                _deduplicatingTerm = Math.Max(_deduplicatingTerm, MessageHints.IsMarked(message) ? message.Term : 0);
+                NoteLeaderDatabase(message);
                 break;
             default:
                 break;
@@ -107,6 +110,7 @@ public sealed partial class RaftLoop
             _appliedByPeer[response.From] = applied;
         }
 
+        AnswerRepair(response);
         _node.Step(response);
     }
 
@@ -128,10 +132,11 @@ public sealed partial class RaftLoop
                 break;
             case MessageType.MsgHeartbeat:
                 _heartbeats.OnSend(message.To);
-                Transmit(MessageHints.Marked(message));
+                Transmit(MessageHints.WithDatabaseState(MessageHints.Marked(message), OwnDatabase));
                 break;
             case MessageType.MsgHeartbeatResp:
-                Transmit(MessageHints.WithAppliedIndex(message, _node.BasicStatus.Applied));
+                Message response = MessageHints.WithAppliedIndex(message, _node.BasicStatus.Applied);
+                Transmit(MessageHints.WithDatabaseState(response, OwnDatabase));
                 break;
             case MessageType.MsgPreVote or MessageType.MsgVote when _options.FastFailover:
                 Transmit(MessageHints.Marked(message));

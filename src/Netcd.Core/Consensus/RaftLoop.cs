@@ -264,6 +264,7 @@ public sealed partial class RaftLoop : ILogObserver
         {
             _stalls.OnTick();
             TickFailover();
+            TickRepair();
             Reads.OnTick(_node);
             TimeSpan limit = _world.Buggify(BuggifyPoint.RequestsTimeOut) ? TimeSpan.Zero : _options.RequestTimeLimit;
             int expired = _pending.Expire(limit, TimeoutErrorOf);

@@ -97,6 +97,16 @@ public sealed class WalLoop
         _loop.Wake();
     }
 
+    /// <inheritdoc cref="WriteAheadLog.SyncToEnd"/>
+    internal async Task<WalPosition> SyncToEndAsync(bool startsSegment, CancellationToken cancellation)
+    {
+        var end = new TaskCompletionSource<WalPosition>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _commands.Enqueue(wal => end.SetResult(wal.SyncToEnd(startsSegment)));
+        _loop.Wake();
+        await end.Task.WaitOrCancelAsync(cancellation);
+        return await end.Task;
+    }
+
     /// <summary>Notes that entries which are still queued here are about to be applied. Raft loop only.</summary>
     internal void OnAppliedEarly() => Volatile.Write(ref _needed, _queued);
 

@@ -38,7 +38,7 @@ public sealed partial class EtcdMember
         {
             CompactionBatchLimit = options.CompactionBatchLimit,
             CompactionPause = options.CompactionSleepInterval,
-            CheckpointPath = MemberFiles.KeyIndexPath(options),
+            CheckpointPath = IsRepairing ? null : MemberFiles.KeyIndexPath(options),
             EarlyLoad = keyIndex,
             CountsRangesTwice = !Membership.Release.IsSince(EtcdRelease.V36.Line),
         };
@@ -60,6 +60,7 @@ public sealed partial class EtcdMember
             Peers = peers,
             Connections = Connections,
             DatabaseCommitTime = () => Backend.CommitTime,
+            IsDatabaseDamaged = () => Backend.Damage.IsFound,
         };
     }
 
@@ -67,6 +68,7 @@ public sealed partial class EtcdMember
     {
         MemberOptions options = _environment.Options;
         var bounds = new WatchOptions { ProgressInterval = options.WatchProgressInterval, FragmentBytes = options.MaxRequestBytes + (512 << 10) };
+        bounds = bounds with { CancelsOnDamage = () => !Membership.HasOtherVoters };
         if (_environment.World.Buggify(BuggifyPoint.SmallWatchBounds))
         {
             bounds = bounds with { MaxQueuedResponses = 2, MaxQueuedAnswers = 1, MaxRevisionsPerScan = 2, MaxBytesPerScan = 100, MaxRecentChanges = 2 };
@@ -96,6 +98,7 @@ public sealed partial class EtcdMember
         return new ApplyLoop(applier, confChanges, Backend, Store, _pending, AppliedIndex, Raft, raftMetrics, _environment.World, Fault)
         {
             StartTerm = files.AppliedTerm,
+            IsRepairing = IsRepairing,
             Outgoing = _outgoing,
             Installer = NewInstaller(snapshots),
             Snapshots = snapshots,
@@ -124,6 +127,7 @@ public sealed partial class EtcdMember
         {
             // With a snapshot, the directory of a member that lost its data would look like a restored one.
             IsPostponed = () => Raft.IsHeld,
+            IsRepairing = IsRepairing,
         };
     }
 

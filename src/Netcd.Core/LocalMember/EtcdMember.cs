@@ -55,13 +55,14 @@ public sealed partial class EtcdMember
     private readonly BootstrapGuard _bootstrap;
     private readonly LostDataCheck _lostData;
     private readonly CancellationTokenSource _stop = new();
-    private readonly TaskCompletionSource<Exception> _faulted;
+    private readonly MemberFaults _faults;
+    private readonly IntegrityTasks _integrity;
     private int _stopping;
 
-    private EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, TaskCompletionSource<Exception> faulted)
+    private EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, MemberFaults faults)
     {
         _environment = environment;
-        _faulted = faulted;
+        _faults = faults;
         (MemberOptions options, IWorld world, BootstrappedMember files, IPeerTransport peers, IPeerCalls calls, MetricRegistry metrics, ILog log) = environment;
         TimeProvider clock = world.Clock;
         Backend = files.Backend;
@@ -130,7 +131,11 @@ public sealed partial class EtcdMember
 
         var foreign = new ForeignEntries(Membership, files.AppliedIndex > files.SnapshotIndex ? files.AppliedIndex : 0);
         V3Applier v3 = NewApplier(spaceAlarm);
-        var applier = new EntryApplier(Backend, v3, new V2Applier(files.V2, Membership), _pending, world.ExpiryClock) { Foreign = foreign, LastOfEarlierRuns = files.CommitIndex };
+        var applier = new EntryApplier(Backend, v3, new V2Applier(files.V2, Membership), _pending, world.ExpiryClock)
+        {
+            Foreign = foreign,
+            LastOfEarlierRuns = IsRepairing ? ulong.MaxValue : files.CommitIndex,
+        };
         var confChanges = new ConfChangeApplier(Backend, Membership, _walLoop, Raft, files.ConfState, Store) { Peers = _peerSynchronizer, SelfRemoval = _selfRemoval };
         _outgoing = new SnapshotSender(Store, files.V2, peers, clock, log);
         var memoryLog = new MemoryLogTrimmer(Raft, files.Log, _outgoing, options.SnapshotCatchUpEntries, world, log);
@@ -150,9 +155,21 @@ public sealed partial class EtcdMember
         _leaseClock = new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log);
         _laggingLeader = new LaggingLeaderMonitor(environment, Raft, AppliedIndex, Lessor);
         _v2Expiry = new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock);
-        var duties = new LeaderDuties(Raft, Lessor, _compactors, _versions, loopOptions);
-        applier.NewTermApplied += duties.OnNewTermApplied;
-        Raft.ViewChanged += duties.OnViewChanged;
+        if (IsRepairing)
+        {
+            // These duties would act on leases and versions that the member does not have.
+            _versions.Dispose();
+            Raft.Repair = new SnapshotRequest(Membership, Connections, loopOptions, world.Random, log);
+        }
+        else
+        {
+            var duties = new LeaderDuties(Raft, Lessor, _compactors, _versions, loopOptions);
+            applier.NewTermApplied += duties.OnNewTermApplied;
+            Raft.ViewChanged += duties.OnViewChanged;
+        }
+
+        _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer);
+        faults.Explain = _integrity.Response.Explain;
         _headStart = new ElectionHeadStart(options, Raft, Connections, clock, log);
         _peerHandler = new PeerHandler(options, Membership, Raft, Store, files.Snapshots, world, log)
         {
@@ -164,6 +181,7 @@ public sealed partial class EtcdMember
             SelfRemoval = _selfRemoval,
             Bootstrap = _bootstrap,
             LostData = _lostData,
+            Repair = _integrity.Repair,
             Rejoins = new RejoinHandler(Members, Raft, options, world, log),
         };
         _purger = new FilePurger(options, files, _snapshots, world, log);
@@ -181,13 +199,27 @@ public sealed partial class EtcdMember
     /// <param name="cancellation">Ends the wait for others.</param>
     /// <exception cref="BootstrapException">Settings, files and cluster contradict each other.</exception>
     /// <exception cref="IncompatibleClusterException">This server must not run in the cluster of the data.</exception>
+    /// <exception cref="RepairRestartException">The database is damaged, and the next start repairs it.</exception>
     /// <exception cref="IOException">A file is damaged or the disk fails.</exception>
     public static async Task<EtcdMember> OpenAsync(MemberOptions options, IWorld world, IPeerTransport peers, IPeerCalls calls, MetricRegistry metrics, ILog log, CancellationToken cancellation = default)
     {
-        var faulted = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var faults = new MemberFaults();
         var keyIndex = new CheckpointLoad(world, MemberFiles.KeyIndexPath(options));
-        BootstrappedMember files = await new MemberBootstrap(options, world, metrics, log, reason => faulted.TrySetResult(reason)).RunAsync(calls, cancellation);
-        return new EtcdMember(new MemberEnvironment(options, world, files, peers, calls, metrics, log), keyIndex, faulted);
+        BootstrappedMember files =
+            await new MemberBootstrap(options, world, metrics, log, faults.Report).RunAsync(calls, cancellation);
+        try
+        {
+            var environment = new MemberEnvironment(options, world, files, peers, calls, metrics, log);
+            return new EtcdMember(environment, keyIndex, faults);
+        }
+        catch (Netcd.Storage.InvalidDatabaseException e)
+        {
+            files.Wal.Dispose();
+            files.Backend.Discard();
+            throw files.CanBeRepaired
+                ? new RepairRecord(world.Disk, options, log).Begin(e.Message)
+                : RecoveryAdvice.ForDamage(e, options);
+        }
     }
 
     /// <summary>This member.</summary>
@@ -197,7 +229,14 @@ public sealed partial class EtcdMember
     public ulong ClusterId => _environment.Files.ClusterId;
 
     /// <summary>Completes with the reason when the member can no longer be trusted and has to stop.</summary>
-    public Task<Exception> Faulted => _faulted.Task;
+    /// <remarks>After a <see cref="RepairRestartException"/>, stop the member and open it again.</remarks>
+    public Task<Exception> Faulted => _faults.First;
+
+    /// <summary>
+    /// Whether the member has started without its damaged database. It takes part in Raft, but its APIs must not be
+    /// used. <see cref="Faulted"/> completes when a new database has arrived.
+    /// </summary>
+    public bool IsRepairing => _environment.Files.IsRepairing;
 
     /// <summary>Completes when this member was removed from its cluster and has to stop for good.</summary>
     public Task Removed => _selfRemoval.Ended;
@@ -299,6 +338,7 @@ public sealed partial class EtcdMember
 
         _ = _lostData.RunAsync();
         _ = _headStart.RunAsync(_lostData.Released, _stop.Token);
+        _integrity.Start(Fault, _stop.Token);
         if (_environment.Options.AutoPromoteLearners)
         {
             _ = new LearnerPromoter(Members, _environment.Clock, _environment.Log).RunAsync(_stop.Token);
@@ -329,7 +369,16 @@ public sealed partial class EtcdMember
         _walLoop.Stop();
         _applyLoop.Stop();
         _outgoing.Stop();
-        Backend.Stop();
+        if (Faulted.IsCompleted)
+        {
+            Backend.Discard();
+        }
+        else
+        {
+            bool isAlone = _environment.Options.RepairsDatabase && !Membership.HasOtherVoters;
+            Backend.Stop(isAlone ? Store.LastCheckpoint() : null);
+        }
+
         if (_environment.Options.AutoJoin && Removed.IsCompleted)
         {
             new RemovedData(_environment.World.Disk, _environment.Options, _environment.Log)
@@ -337,7 +386,7 @@ public sealed partial class EtcdMember
         }
     }
 
-    private void Fault(Exception reason) => _faulted.TrySetResult(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
+    private void Fault(Exception reason) => _faults.Report(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
 
     private InvariantViolationException ExplainLoss(Exception reason)
     {

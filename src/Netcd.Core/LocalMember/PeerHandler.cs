@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Netcd.Core.Api;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
+using Netcd.Core.Integrity;
 using Netcd.Core.Maintenance;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
@@ -19,6 +20,8 @@ namespace Netcd.Core.LocalMember;
 /// <summary>Serves the other members: hands their messages to raft and answers their questions. Thread-safe.</summary>
 internal sealed class PeerHandler(MemberOptions options, ClusterMembership membership, RaftLoop raft, MvccStore store, SnapshotDirectory snapshots, IWorld world, ILog log) : IPeerHandler
 {
+    private const string Repairing = "the member is repairing its database";
+
     private uint _received = (uint)world.Random.Next();
 
     /// <summary>The release that the database is for.</summary>
@@ -47,6 +50,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
 
     /// <summary>Replaces other members that have lost their data.</summary>
     public required RejoinHandler Rejoins { get; init; }
+
+    /// <summary>Waits for a new database. While it is set, the member has no keys, leases or downgrade state.</summary>
+    public required DatabaseRepair? Repair { get; init; }
 
     /// <inheritdoc/>
     public ulong BootstrapId => Bootstrap.Id;
@@ -113,6 +119,10 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
 
         return refused == PeerReceipt.Accepted
             ? new IncomingSnapshot(world.Disk, snapshots, MemberFiles.KeyIndexPath(options), Interlocked.Increment(ref _received), message, raft, log)
+            {
+                ChecksumPath = MemberFiles.ReceivedChecksumPath(options),
+                Received = Repair is null ? null : Repair.OnReceived,
+            }
             : null;
     }
 
@@ -129,7 +139,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public void ReportSnapshot(ulong id, bool succeeded)
     {
         Outgoing.OnReported(succeeded);
-        raft.Run(node => node.ReportSnapshot(id, !succeeded));
+        raft.ReportSnapshot(id, succeeded);
     }
 
     /// <inheritdoc/>
@@ -145,14 +155,28 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     /// <inheritdoc/>
     public async ValueTask<PeerResult<bool>> IsDowngradeEnabledAsync()
     {
-        EtcdError error = await raft.Reads.WaitAsync();
+        EtcdError error = Repair is null ? await raft.Reads.WaitAsync() : EtcdError.Stopped;
         return error == EtcdError.None ? PeerResult<bool>.Of(Membership.Downgrade.Enabled) : PeerResult<bool>.Failed(error);
     }
 
     /// <inheritdoc/>
     public PeerResult<PeerHash> HashKv(long revision)
     {
-        HashKvResult hash = store.HashKv(revision);
+        HashKvResult hash;
+        try
+        {
+            if (Repair is not null)
+            {
+                return PeerResult<PeerHash>.NoAnswer(Repairing);
+            }
+
+            hash = store.HashKv(revision);
+        }
+        catch (Netcd.Storage.InvalidDatabaseException e)
+        {
+            return PeerResult<PeerHash>.NoAnswer(e.Message);
+        }
+
         return hash.Error == EtcdError.None
             ? PeerResult<PeerHash>.Of(new PeerHash(hash.Hash, hash.CompactRevision, hash.CurrentRevision, membership.Release.IsSince(EtcdRelease.V36.Line) ? hash.HashRevision : 0))
             : PeerResult<PeerHash>.Failed(hash.Error);
@@ -167,10 +191,14 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
         : new(PeerResult<ImmutableArray<Member>>.NoAnswer($"member {options.Name} runs without --auto-rejoin"));
 
     /// <inheritdoc/>
-    public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) => Leases.RenewForPeerAsync(leaseId, cancellation);
+    public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) =>
+        Repair is null ? Leases.RenewForPeerAsync(leaseId, cancellation) : new(PeerResult<long>.NoAnswer(Repairing));
 
     /// <inheritdoc/>
-    public ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request) => Leases.LookUpForPeerAsync(request);
+    public ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request) =>
+        Repair is null
+            ? Leases.LookUpForPeerAsync(request)
+            : new(PeerResult<LeaseTimeToLiveResponse>.NoAnswer(Repairing));
 
     private PeerReceipt Check(in Message message) =>
         IsRemoved(message.From) ? PeerReceipt.SenderRemoved

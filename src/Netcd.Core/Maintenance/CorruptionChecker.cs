@@ -194,20 +194,6 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
         InternalRequestKind.Alarm,
         new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = memberId, Alarm = AlarmType.Corrupt });
 
-    private Task<HashKvResult> HashAsync(long revision)
-    {
-        var hash = new TaskCompletionSource<HashKvResult>(TaskCreationOptions.RunContinuationsAsynchronously);
-        world.RunInBackground("corruption check", () =>
-        {
-            try
-            {
-                hash.SetResult(store.HashKv(revision));
-            }
-            catch (Exception e)
-            {
-                hash.SetException(e);
-            }
-        });
-        return hash.Task;
-    }
+    private Task<HashKvResult> HashAsync(long revision) =>
+        world.RunAsync("corruption check", () => store.HashKv(revision));
 }

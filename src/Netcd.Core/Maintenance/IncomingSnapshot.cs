@@ -26,7 +26,7 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     private readonly RaftLoop _raft;
     private readonly ILog _log;
     private readonly IncomingKeyIndex _keyIndex;
-    private ArrivingImage? _stamped;
+    private ArrivingImage? _image;
     private IDiskFile? _file;
     private long _length;
 
@@ -52,6 +52,12 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
         _file = disk.Open(_temporary, OpenMode.CreateNew);
     }
 
+    /// <summary>The file that receives the page checksums.</summary>
+    public required string ChecksumPath { get; init; }
+
+    /// <summary>Is told when the database is durable, and returns whether Raft may see the snapshot.</summary>
+    public Func<ReceivedDatabase, bool>? Received { get; init; }
+
     /// <inheritdoc/>
     public void Write(ReadOnlySpan<byte> bytes)
     {
@@ -75,10 +81,12 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
         _file.Sync();
         _file.Dispose();
         _file = null;
+        bool isNew;
         try
         {
             Check();
-            if (!_disk.FileExists(_path))
+            isNew = !_disk.FileExists(_path);
+            if (isNew)
             {
                 _disk.Rename(_temporary, _path);
                 _disk.SyncDirectory(_directory);
@@ -91,7 +99,9 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
         }
 
         _log.Info("saved database snapshot to disk", [("path", _path), ("bytes", _length)]);
-        return _raft.Receive(_message) ? PeerReceipt.Accepted : PeerReceipt.Full;
+        SnapshotMetadata position = _message.Snapshot!.Metadata;
+        var database = new ReceivedDatabase(_message.From, position.Index, position.Term, _image!.HasDigest && isNew);
+        return Received?.Invoke(database) != false && _raft.Receive(_message) ? PeerReceipt.Accepted : PeerReceipt.Full;
     }
 
     /// <inheritdoc/>
@@ -109,11 +119,11 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     private void WriteGathered(IDiskFile file)
     {
         ReadOnlySpan<byte> pages = _gathered.WrittenSpan;
-        _stamped ??= _length == 0 ? ArrivingImage.TryBegin(pages) : null;
-        if (_stamped is not null)
+        _image ??= _length == 0 ? ArrivingImage.TryBeginAny(pages) : null;
+        if (_image is not null)
         {
-            pages = pages[..(int)Math.Clamp(_stamped.Size - _length, 0, pages.Length)];
-            _stamped.Observe(pages, _length);
+            pages = pages[..(int)Math.Clamp(_image.Size - _length, 0, pages.Length)];
+            _image.Observe(pages, _length);
             _keyIndex.Write(_gathered.WrittenSpan[pages.Length..]);
         }
 
@@ -133,7 +143,8 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
                 throw new InvalidDataException($"the received database ends after {_length} of {database.Size} bytes");
             }
 
-            _stamped?.CheckRest(database, BucketNames.Of(BucketId.Key).ToArray());
+            (_image ?? throw new InvalidDatabaseException("its first meta page is damaged"))
+                .Seal(_disk, database, BucketNames.Of(BucketId.Key).ToArray(), ChecksumPath);
         }
         catch (InvalidDatabaseException e)
         {

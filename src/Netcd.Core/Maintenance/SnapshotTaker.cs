@@ -23,6 +23,7 @@ internal sealed class SnapshotTaker
     private readonly ILog _log;
     private readonly Action<Exception> _onFault;
     private ulong _lastIndex;
+    private ulong _requestedAfter;
     private long _bytes;
     private readonly Lock _gate = new();
     private bool _running;
@@ -76,6 +77,12 @@ internal sealed class SnapshotTaker
     /// <summary>Returns whether periodic snapshots must wait.</summary>
     internal Func<bool> IsPostponed { get; init; } = static () => false;
 
+    /// <summary>Whether the member runs without its database, so that only the log in memory may be trimmed.</summary>
+    internal bool IsRepairing { get; init; }
+
+    /// <summary>Asks for a snapshot as soon as an entry after an index has been applied. Thread-safe.</summary>
+    internal void RequestAfter(ulong index) => Volatile.Write(ref _requestedAfter, index);
+
     /// <summary>Raised when a snapshot is durable, on any thread.</summary>
     public event Action? Saved;
 
@@ -93,6 +100,7 @@ internal sealed class SnapshotTaker
             return;
         }
 
+        early |= Volatile.Read(ref _requestedAfter) is > 0 and var after && _lastIndex <= after && after < index;
         if (index - _lastIndex > (early ? 0 : _options.SnapshotCount) || _bytes > _options.SnapshotBytes)
         {
             Take(index, term, confState);
@@ -132,7 +140,12 @@ internal sealed class SnapshotTaker
 
     private void Take(ulong index, ulong term, ConfState confState)
     {
-        if (!Volatile.Read(ref _running))
+        if (IsRepairing)
+        {
+            (_lastIndex, _bytes) = (index, 0);
+            _memoryLog.OnSnapshotSaved(index, confState);
+        }
+        else if (!Volatile.Read(ref _running))
         {
             _log.Info("triggering snapshot", [("local-member-applied-index", index), ("local-member-snapshot-index", _lastIndex), ("local-member-snapshot-count", _options.SnapshotCount)]);
             (_lastIndex, _bytes) = (index, 0);

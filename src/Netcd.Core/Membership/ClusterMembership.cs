@@ -48,6 +48,9 @@ public sealed partial class ClusterMembership
     /// <summary>The newest state; stays as it is while the membership moves on.</summary>
     public MembershipView View => Volatile.Read(ref _view);
 
+    /// <summary>Whether any other member can become the leader.</summary>
+    internal bool HasOtherVoters => View.Voters().Any(id => id != LocalId);
+
     /// <summary>Whether this member is a learner; false when it is no member.</summary>
     public bool IsLocalLearner => View.Find(LocalId)?.IsLearner ?? false;
 

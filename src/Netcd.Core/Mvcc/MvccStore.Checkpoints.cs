@@ -1,3 +1,4 @@
+using Netcd.Core.Backend;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
@@ -18,6 +19,33 @@ public sealed partial class MvccStore
     // These fields require the backend's gate.
     private (long Revision, long Changes) _checkpointed;
     private bool _isCheckpointing;
+    private bool _isCheckpointRequested;
+
+    /// <summary>Saves a checkpoint soon, however small the index is. Thread-safe.</summary>
+    internal void RequestCheckpoint()
+    {
+        lock (_backend.Gate)
+        {
+            _isCheckpointRequested = true;
+            CheckpointIfDue();
+        }
+    }
+
+    /// <summary>
+    /// Returns a job that saves an index that is too small for regular checkpoints, or null if none is needed.
+    /// With it, a member that finds a damaged page at its next start still knows which keys were on that page.
+    /// </summary>
+    internal IBackendJob? LastCheckpoint()
+    {
+        lock (_backend.Gate)
+        {
+            bool isWanted = _index.Changes != _checkpointed.Changes || _compacted > _checkpointed.Revision;
+            bool isSmall = _index.LiveKeys + _index.HistoryCount < _options.CheckpointChanges;
+            return (isWanted || _isCheckpointing) && isSmall && _options.CheckpointPath is { } path
+                ? new CheckpointJob(this, _world, path)
+                : null;
+        }
+    }
 
     /// <summary>Starts a checkpoint at the current revision. Backend loop only.</summary>
     /// <returns>The steps that write it, or null while the database is being replaced.</returns>
@@ -71,9 +99,10 @@ public sealed partial class MvccStore
         long size = _index.LiveKeys + _index.HistoryCount;
         bool isBehind = size >= _options.CheckpointChanges && _index.Changes - _checkpointed.Changes >= Math.Max(_options.CheckpointChanges, size / ChangedShare);
         bool isOvertaken = _checkpointed.Revision > 0 && _compacted > _checkpointed.Revision;
-        if ((isBehind || isOvertaken) && !_isCheckpointing && _options.CheckpointPath is { } path)
+        if ((isBehind || isOvertaken || _isCheckpointRequested) && !_isCheckpointing
+            && _options.CheckpointPath is { } path)
         {
-            _isCheckpointing = true;
+            (_isCheckpointing, _isCheckpointRequested) = (true, false);
             _backend.AddJob(new CheckpointJob(this, _world, path), isFirst: true);
         }
     }

@@ -22,9 +22,17 @@ public ref struct RangeRead : IDisposable
             _view = store.AcquireView();
             Revision = _view.Revision;
             Error = _view.State.Check(request.Revision);
-            if (Error != EtcdError.None || _pairs.TryFind(_view.State, request))
+            try
             {
-                return;
+                if (Error != EtcdError.None || _pairs.TryFind(_view.State, request))
+                {
+                    return;
+                }
+            }
+            catch
+            {
+                Dispose();
+                throw;
             }
 
             _pairs.Dispose();

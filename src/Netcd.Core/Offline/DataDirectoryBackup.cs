@@ -37,6 +37,11 @@ public sealed class DataDirectoryBackup(BackupOptions options, IDisk disk, TimeP
     {
         CheckPlaces();
         string path = OfflineDatabase.PathIn(options.DataDirectory);
+        if (options.WithV3)
+        {
+            OfflineDatabase.RequireIntact(disk, options.DataDirectory, log);
+        }
+
         using BoltDatabase? source = options.WithV3 && disk.FileExists(path) ? OfflineDatabase.Open(disk, path, log) : null;
         IReadOnlyList<WalSnapshotMark> marks = WalReader.ValidSnapshotMarks(disk, options.SourceWal, log);
         RaftSnapshot? snapshot = SnapshotDirectory.FindNewest(disk, options.DataDirectory + "/member/snap", marks);

@@ -14,6 +14,9 @@ namespace Netcd.Offline;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DirectoryReport
 {
+    /// <summary>Begins the problems of .snap files. If a member needs such a file, the log has a problem too.</summary>
+    internal const string SnapshotProblem = "snapshot: ";
+
     /// <summary>Its member, in hexadecimal; empty when the log cannot be read.</summary>
     public string MemberId { get; private init; } = "";
 
@@ -54,13 +57,14 @@ public sealed record DirectoryReport
     public static DirectoryReport Read(IDisk disk, string dataDirectory, string walDirectory, ILog log)
     {
         var problems = new List<string>();
-        DirectoryReport report = ReadDatabase(disk, OfflineDatabase.PathIn(dataDirectory), problems, log);
+        DirectoryReport report = ReadDatabase(disk, dataDirectory, problems, log);
         report = ReadLog(report, disk, dataDirectory, walDirectory, problems, log);
         return report with { Problems = problems };
     }
 
-    private static DirectoryReport ReadDatabase(IDisk disk, string path, List<string> problems, ILog log)
+    private static DirectoryReport ReadDatabase(IDisk disk, string dataDirectory, List<string> problems, ILog log)
     {
+        string path = OfflineDatabase.PathIn(dataDirectory);
         if (!disk.FileExists(path))
         {
             throw OfflineDatabase.Missing(disk, "stat", path);
@@ -70,7 +74,8 @@ public sealed record DirectoryReport
         try
         {
             using BoltDatabase database = OfflineDatabase.Open(disk, path, log);
-            IReadOnlyList<string> damage = database.Check();
+            IReadOnlyList<string> damage =
+                [.. OfflineDatabase.FindDamage(disk, dataDirectory, log), .. database.Check()];
             problems.AddRange(damage.Select(static finding => "database: " + finding));
             if (damage.Count > 0)
             {
@@ -99,6 +104,15 @@ public sealed record DirectoryReport
         try
         {
             string snap = dataDirectory + "/member/snap";
+            foreach (string path in SnapshotDirectory.PathsIn(disk, snap))
+            {
+                // A power cut can leave an empty file, which a member ignores.
+                if (SnapshotDirectory.Scrub(disk, path, out long bytes) is { } problem && bytes > 0)
+                {
+                    problems.Add(SnapshotProblem + problem);
+                }
+            }
+
             IReadOnlyList<WalSnapshotMark> marks = WalReader.ValidSnapshotMarks(disk, wal, log);
             RaftSnapshot? snapshot = SnapshotDirectory.FindNewest(disk, snap, marks);
             WalContent content = WalReader.ReadAll(disk, wal, snapshot is null ? default : new(snapshot.Index, snapshot.Term), log);

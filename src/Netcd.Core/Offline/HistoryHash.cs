@@ -2,8 +2,7 @@ using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
-using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -43,54 +42,11 @@ public sealed record HistoryHash(uint Hash, long HashRevision, long CompactRevis
         }
     }
 
-    internal static HistoryHash Compute(BoltReader reader, long revision)
+    internal static HistoryHash Compute(BoltReader reader, long revision) => StoredHistory.Hash(reader, revision) switch
     {
-        var index = new KeyIndex();
-        long last = 0;
-        ForEachRevision(reader, (change, isTombstone, pair) =>
-        {
-            if (!KeyValueView.TryParse(pair, out KeyValueView view))
-            {
-                throw new InvalidDataException(
-                    $"the record of revision {change.Main} in bucket \"key\" is not a key-value pair");
-            }
-
-            last = change.Main;
-            if (isTombstone)
-            {
-                index.Delete(view.Key, change);
-            }
-            else
-            {
-                index.Set(view.Key, change, view.CreateRevision, view.Version);
-            }
-
-            return true;
-        });
-        long compacted = Math.Max(CompactionMeta.Read(reader, CompactionMeta.Finished), CompactionMeta.Read(reader, CompactionMeta.Scheduled));
-        long newest = Math.Max(Math.Max(1, last), compacted);
-        if (revision > newest)
-        {
-            throw new OfflineException("mvcc: required revision is a future revision");
-        }
-
-        if (revision > 0 && revision < compacted)
-        {
-            throw new OfflineException("mvcc: required revision has been compacted");
-        }
-
-        long at = revision <= 0 ? newest : revision;
-        var hasher = new HistoryHasher(index, compacted, at, keepsTombstones: false);
-        ForEachRevision(reader, (change, isTombstone, pair) =>
-        {
-            hasher.Append(change, isTombstone, pair);
-            return change.Main <= at;
-        });
-        return new HistoryHash(hasher.Value, at, compacted);
-    }
-
-    private static void ForEachRevision(BoltReader reader, HistoryVisitor visit) => reader.ForEach(BucketId.Key, (key, pair) =>
-        RevisionKey.TryRead(key, out Revision change, out bool isTombstone)
-            ? visit(change, isTombstone, pair)
-            : throw new InvalidDataException("bucket \"key\" holds a key that is not a revision"));
+        { Error: EtcdError.FutureRevision } =>
+            throw new OfflineException("mvcc: required revision is a future revision"),
+        { Error: EtcdError.Compacted } => throw new OfflineException("mvcc: required revision has been compacted"),
+        var result => new HistoryHash(result.Hash, result.HashRevision, result.CompactRevision),
+    };
 }

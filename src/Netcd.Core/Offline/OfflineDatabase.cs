@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Bootstrap;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -41,6 +42,51 @@ public static class OfflineDatabase
         catch (InvalidDatabaseException e)
         {
             throw new OfflineException(e.Message);
+        }
+    }
+
+    /// <summary>
+    /// Verifies the database of a data directory against its page checksums, reading from the disk. A file that another
+    /// program wrote last has no checksums and passes.
+    /// </summary>
+    /// <returns>Up to 1000 problems.</returns>
+    /// <exception cref="DatabaseLockedException">A running member has it open.</exception>
+    internal static List<string> FindDamage(IDisk disk, string dataDirectory, ILog log)
+    {
+        const int maxProblems = 1000;
+        var problems = new List<string>();
+        BoltOptions options = Reading with
+        {
+            Checksums = true,
+            ChecksumPath = MemberFiles.ChecksumPath(dataDirectory),
+            OnDamage = damage => problems.Add(damage.Message),
+        };
+        try
+        {
+            using BoltDatabase database = BoltDatabase.Open(disk, PathIn(dataDirectory), options, log);
+            using IDiskFile file = disk.OpenUncached(database.Path);
+            byte[] buffer = new byte[1 << 20];
+            for (long offset = 0; offset < database.Size && problems.Count < maxProblems; offset += buffer.Length)
+            {
+                database.Scrub(file, offset, buffer);
+            }
+        }
+        catch (InvalidDatabaseException e)
+        {
+            problems.Add(e.Message);
+        }
+
+        return [.. problems.Take(maxProblems)];
+    }
+
+    /// <summary>Keeps a tool from copying damaged pages into a file whose checksums would hide them.</summary>
+    /// <exception cref="OfflineException">The database is damaged.</exception>
+    internal static void RequireIntact(IDisk disk, string dataDirectory, ILog log)
+    {
+        if (!BoltDatabase.IsBlank(disk, PathIn(dataDirectory))
+            && FindDamage(disk, dataDirectory, log) is [var first, ..])
+        {
+            throw new OfflineException(first);
         }
     }
 

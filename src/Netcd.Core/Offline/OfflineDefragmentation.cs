@@ -28,6 +28,7 @@ public sealed record OfflineDefragmentation(long Before, long After)
         string path = OfflineDatabase.PathIn(dataDirectory);
         string directory = DiskExtensions.ParentOf(path);
         string temporary = directory + "/" + TemporaryName;
+        OfflineDatabase.RequireIntact(disk, dataDirectory, log);
         using BoltDatabase database = OfflineDatabase.Open(disk, path, log, forWriting: true);
         try
         {

@@ -52,7 +52,7 @@ internal static class OfflineMember
         using var patience = new CancellationTokenSource(Patience, world.Clock);
         try
         {
-            options = options with { TrustsFirstStart = true };
+            options = options with { TrustsFirstStart = true, RepairsDatabase = false, ScrubInterval = TimeSpan.Zero };
             return EtcdMember.OpenAsync(options, world, peers, peers, new MetricRegistry(), log, patience.Token).GetAwaiter().GetResult();
         }
         catch (Exception e) when (e is BootstrapException or IncompatibleClusterException)

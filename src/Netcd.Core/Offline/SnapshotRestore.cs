@@ -46,6 +46,11 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         }
 
         new SnapshotCopy(disk, options.SnapshotPath, options.SkipHashCheck).WriteTo(path, progress);
+        if (options.SkipHashCheck)
+        {
+            WarnIfDamaged(path);
+        }
+
         return "";
     });
 
@@ -207,5 +212,24 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         byte[] bumped = CompactionMeta.Encode(latest);
         writer.Put(BucketId.Key, bumped, []);
         writer.Put(BucketId.Meta, CompactionMeta.Scheduled, bumped);
+    }
+
+    /// <summary>A database that was copied from a data directory still has the digest of its page checksums.</summary>
+    private void WarnIfDamaged(string path)
+    {
+        try
+        {
+            BoltDatabase.Open(disk, path, new BoltOptions { ReadOnly = true, Checksums = true }, log).Dispose();
+        }
+        catch (InvalidDatabaseException e) when (e.Message.EndsWith("its last commit", StringComparison.Ordinal))
+        {
+            log.Warn(
+                "the database does not match its checksums, so the restored data may contain wrong values",
+                [("path", options.SnapshotPath)]);
+        }
+        catch (InvalidDatabaseException)
+        {
+            // The restore reports a broken structure itself, in etcd's words.
+        }
     }
 }

@@ -39,6 +39,7 @@ public static class StorageMigration
         EtcdVersion target = options.Target;
         string path = OfflineDatabase.PathIn(options.DataDirectory);
         string wal = options.WalDirectory.Length > 0 ? options.WalDirectory : OfflineDatabase.WalIn(options.DataDirectory);
+        OfflineDatabase.RequireIntact(disk, options.DataDirectory, log);
         EtcdVersion current;
         using (BoltDatabase checkedFirst = OfflineDatabase.Open(disk, path, log, forWriting: true))
         {

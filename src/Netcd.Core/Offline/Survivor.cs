@@ -52,7 +52,8 @@ public sealed record Survivor(string Directory)
     {
         ILog log = NullLog.Instance;
         DirectoryReport report = DirectoryReport.Read(disk, directory, "", log);
-        if (report.Problems is [var problem, ..])
+        if (report.Problems.FirstOrDefault(
+            static text => !text.StartsWith(DirectoryReport.SnapshotProblem, StringComparison.Ordinal)) is { } problem)
         {
             return new Survivor(directory) { Problem = problem };
         }

@@ -36,7 +36,7 @@ public sealed class OutgoingSnapshot(in Message message, BackendImage database) 
     {
         if (offset < Database.Size)
         {
-            return Database.Read.ReadImage(offset, destination, keepsStamp: Size > Database.Size);
+            return Database.Read.ReadSealedImage(offset, destination, keepsStamp: Size > Database.Size);
         }
 
         destination = destination[..(int)Math.Min(destination.Length, Size - offset)];

@@ -1,6 +1,8 @@
 using System.Runtime.InteropServices;
 using Netcd.Core.Mvcc;
 using Netcd.Primitives;
+using Netcd.Protocol.Errors;
+using Netcd.Storage;
 
 namespace Netcd.Core.Watch;
 
@@ -20,6 +22,9 @@ internal sealed class WatchCatchUp(WatcherTable table, IRevisionHistory history,
     private SharedEvent[] _lastMatches = [];
     private long _rounds = -1;
 
+    /// <summary>Cancels a watcher with a reason.</summary>
+    public required Action<Watcher, string> Cancel { get; init; }
+
     /// <summary>Reads one slice.</summary>
     /// <returns>True if more work may be available immediately.</returns>
     public bool Continue()
@@ -35,7 +40,15 @@ internal sealed class WatchCatchUp(WatcherTable table, IRevisionHistory history,
             return false;
         }
 
-        CatchUp();
+        try
+        {
+            CatchUp();
+        }
+        catch (InvalidDatabaseException) when (options.CancelsOnDamage())
+        {
+            _group.ForEach(watcher => Cancel(watcher, EtcdError.Corrupt.Message()));
+        }
+
         return true;
     }
 

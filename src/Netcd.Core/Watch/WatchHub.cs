@@ -53,7 +53,10 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
         _table = new WatcherTable(options);
         _table.Start(history.CurrentRevision);
         _delivery = new RevisionDelivery(_table);
-        _catchUp = new WatchCatchUp(_table, history, options);
+        _catchUp = new WatchCatchUp(_table, history, options)
+        {
+            Cancel = (watcher, reason) => Cancel(watcher.Stream, watcher.Id, reason),
+        };
         _metrics = new WatchMetrics(metrics, () => Read(table => table.Streams.Count), () => Read(table => table.Synced.Count + table.Lagging), () => Read(table => table.Lagging), PendingEvents);
         _loop = world.CreateLoop("watch", Turn, onFault);
         _progress = new WatchProgress(_table, interval, world.Clock, (ulong)world.Random.NextInt64(1, long.MaxValue), _loop.Wake);

@@ -53,4 +53,10 @@ public sealed record WatchOptions
 
     /// <summary>The maximum total size in bytes of the recent changes.</summary>
     public int MaxRecentBytes { get; init; } = 1024 * 1024;
+
+    /// <summary>
+    /// Returns whether to cancel the watchers that need a damaged page. Otherwise the loop fails, and the member
+    /// disconnects its clients so that they resume at another member.
+    /// </summary>
+    internal Func<bool> CancelsOnDamage { get; init; } = static () => false;
 }

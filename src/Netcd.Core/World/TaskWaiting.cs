@@ -40,6 +40,34 @@ internal static class TaskWaiting
         return true;
     }
 
+    /// <summary>Waits for any length of time. A single timer cannot wait longer than 49 days.</summary>
+    public static async Task DelayAsync(this TimeProvider clock, TimeSpan time, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        for (TimeSpan longest = TimeSpan.FromDays(1); time > TimeSpan.Zero; time -= longest)
+        {
+            await Task.Delay(time < longest ? time : longest, clock, cancellation);
+        }
+    }
+
+    /// <summary>Runs blocking work in the background, and returns its result or exception.</summary>
+    public static Task<T> RunAsync<T>(this IWorld world, string name, Func<T> work)
+    {
+        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        world.RunInBackground(name, () =>
+        {
+            try
+            {
+                result.SetResult(work());
+            }
+            catch (Exception e)
+            {
+                result.SetException(e);
+            }
+        });
+        return result.Task;
+    }
+
     private static async Task ForwardAsync(Task task, TaskCompletionSource ended)
     {
         try

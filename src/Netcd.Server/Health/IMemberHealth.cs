@@ -16,6 +16,9 @@ public interface IMemberHealth
     /// <summary>A sentence that says how the member's disk has stalled, or null while it responds.</summary>
     string? DiskStall => null;
 
+    /// <summary>A sentence that says that the member's database is damaged, or null if no damage is known.</summary>
+    string? Damage => null;
+
     /// <summary>Whether the member is a learner.</summary>
     bool IsLearner { get; }
 

@@ -22,6 +22,9 @@ public sealed class MemberHealth(ClusterApi cluster, MaintenanceApi maintenance)
     string? IMemberHealth.DiskStall => cluster.Disk.Cause;
 
     /// <inheritdoc/>
+    string? IMemberHealth.Damage => maintenance.Damage;
+
+    /// <inheritdoc/>
     ValueTask IMemberHealth.WaitForElectionAsync() => cluster.WaitForElectionAsync();
 
     /// <inheritdoc/>

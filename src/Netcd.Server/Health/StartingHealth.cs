@@ -23,6 +23,9 @@ internal sealed class StartingHealth : IMemberHealth
     public string? DiskStall => _member?.DiskStall;
 
     /// <inheritdoc/>
+    public string? Damage => _member?.Damage;
+
+    /// <inheritdoc/>
     public ValueTask WaitForElectionAsync() => _member?.WaitForElectionAsync() ?? default;
 
     /// <summary>The member is there and answers for itself from now on.</summary>

@@ -90,7 +90,7 @@ public static class DataDirCheck
             string name = Path.GetFileName(entry);
             hasMember |= name == MemberFolder;
             hasProxy |= name == ProxyFolder;
-            if (name is not (MemberFolder or ProxyFolder))
+            if (name is not (MemberFolder or ProxyFolder or "damaged" or "removed"))
             {
                 log.Warn("found invalid file under data directory", [("filename", name), ("data-dir", path)]);
             }

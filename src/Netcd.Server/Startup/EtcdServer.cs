@@ -54,7 +54,11 @@ public sealed class EtcdServer : IAsyncDisposable
         _statefulSet = options.Cluster.StatefulSet is { Length: > 0 } name ? new(name, member, log) : null;
         Member = member;
         ServerMetrics.Register(metrics, options, member.Members, member.Maintenance, member.V2);
-        listeners.Status.Begin(member.Members, member.Maintenance);
+        if (!member.IsRepairing)
+        {
+            listeners.Status.Begin(member.Members, member.Maintenance);
+        }
+
         var guard = new MemberGuard(member.Members, options.Raft.ElectionTimeout, TimeProvider.System);
         _api = new ServerApi(member, options, listeners, guard, peers.Statistics, outputs.Audit, metrics, log);
         _monitors =
@@ -147,6 +151,10 @@ public sealed class EtcdServer : IAsyncDisposable
     /// <summary>The member that the server runs.</summary>
     public EtcdMember Member { get; }
 
+    /// <summary>The settings with which a restart binds the same ports, even if the system chose them.</summary>
+    internal EtcdOptions OptionsForRestart =>
+        BoundPorts.Keep(_options, _listeners.Clients.Listeners, _listeners.Peers.Listeners);
+
     /// <summary>The client and metrics listeners, with the ports that were bound.</summary>
     public IEnumerable<RpcListener> ClientListeners => _listeners.Clients.Listeners.Where(static listener => listener.BoundEndPoint is not null);
 
@@ -157,13 +165,21 @@ public sealed class EtcdServer : IAsyncDisposable
     /// <exception cref="OperationCanceledException">
     /// Canceled before the member had published its attributes.
     /// </exception>
-    /// <exception cref="MemberFaultedException">The Raft log could not be replayed.</exception>
+    /// <exception cref="MemberFaultedException">
+    /// The Raft log could not be replayed. If the cause is a <see cref="RepairRestartException"/>, dispose the server
+    /// and open it again.
+    /// </exception>
     public async Task StartAsync(CancellationToken cancellation)
     {
         await _listeners.Peers.StartAsync(cancellation);
         foreach (RpcListener listener in _listeners.Peers.Listeners)
         {
             StartupLog.PeerTraffic("serving", listener, _log);
+        }
+
+        if (Member.IsRepairing)
+        {
+            await RepairAsync(cancellation);
         }
 
         await StartDefragmentation.RunAsync(Member.Backend, _options.Storage.BootstrapDefragThresholdMegabytes, _log);
@@ -258,6 +274,16 @@ public sealed class EtcdServer : IAsyncDisposable
         await _api.DisposeAsync();
         await _outputs.DisposeAsync();
         _world.Dispose();
+    }
+
+    /// <summary>Takes part in Raft and sends clients elsewhere until the member asks for a restart.</summary>
+    private async Task RepairAsync(CancellationToken cancellation)
+    {
+        _listeners.Clients.RefuseHttp2(true);
+        _listeners.ClientHttp.Close();
+        _listeners.ConsoleHttp.Close();
+        Member.Start();
+        throw new MemberFaultedException(await Member.Faulted.WaitAsync(cancellation));
     }
 
     private Task PublishAsync(CancellationToken cancellation) =>

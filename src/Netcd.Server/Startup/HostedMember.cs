@@ -18,15 +18,22 @@ namespace Netcd.Server.Lifetime;
 
 /// <summary>
 /// Runs one <see cref="EtcdServer"/> for a process or an embedding program. It stops the server when the member is
-/// removed, and reports errors that a user can fix as <see cref="MemberStartException"/>.
+/// removed, restarts it when the repair of its database asks for that, and reports errors that a user can fix as
+/// <see cref="MemberStartException"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, MetricRegistry metrics) : IMember
 {
+    // This keeps a disk that damages every new copy from causing a busy loop.
+    private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly IReadOnlyList<MetricFamily> _hostMetrics = metrics.Families;
     private Task _start = Task.CompletedTask;
-    private EtcdServer? _server;
+    private volatile EtcdServer? _server;
+    private EtcdOptions _options = options;
     private Task? _ending;
 
     /// <inheritdoc/>
@@ -47,7 +54,7 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
     internal async Task<EtcdError> RefreshPeerUrlsAsync()
     {
         EtcdMember member = _server!.Member;
-        string[] own = [.. options.Urls.AdvertisePeer.Select(static url => url.Text)];
+        string[] own = [.. _options.Urls.AdvertisePeer.Select(static url => url.Text)];
         return member.Membership.View.Find(member.MemberId) is { } known && !MemberUrls.SameSet(known.PeerUrls, own)
             ? (await member.Members.UpdateAsync(member.MemberId, own)).Error
             : EtcdError.None;
@@ -63,13 +70,69 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
     {
         try
         {
-            _server = await EtcdServer.OpenAsync(options, new ServerDependencies(disk, log, metrics) { PrepareAsync = PrepareAsync }, _stop.Token);
-            _ = WatchAsync(_server.Member).Observe(log, "member supervisor");
-            await _server.StartAsync(_stop.Token);
+            while (!await TryStartAsync())
+            {
+                await CloseForRestartAsync();
+            }
         }
         catch (Exception e) when (e is BootstrapException or IncompatibleClusterException or IOException or SocketException or UnauthorizedAccessException or InvalidDataException)
         {
-            throw new MemberStartException(DataDirAccess.WithRemedy(e.Message, options), e);
+            throw new MemberStartException(DataDirAccess.WithRemedy(e.Message, _options), e);
+        }
+    }
+
+    /// <returns>False if the member must be restarted to continue a repair.</returns>
+    private async Task<bool> TryStartAsync()
+    {
+        var isServing = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            var dependencies = new ServerDependencies(disk, log, metrics) { PrepareAsync = PrepareAsync };
+            _server = await EtcdServer.OpenAsync(_options, dependencies, _stop.Token);
+            _options = _server.OptionsForRestart;
+            _ = WatchAsync(_server.Member, isServing.Task).Observe(log, "member supervisor");
+            await _server.StartAsync(_stop.Token);
+            isServing.SetResult(true);
+            return true;
+        }
+        catch (Exception e)
+            when (e is RepairRestartException or MemberFaultedException { InnerException: RepairRestartException })
+        {
+            log.Warn("restarting the member", [("reason", e.Message)]);
+            return false;
+        }
+        finally
+        {
+            isServing.TrySetResult(false);
+        }
+    }
+
+    private async Task CloseForRestartAsync()
+    {
+        if (_server is { } server)
+        {
+            await server.StopAsync(TimeSpan.Zero, server.Member.Transfer.LeaveAsync);
+        }
+
+        metrics.KeepOnly(_hostMetrics);
+        await Task.Delay(RestartPause, _stop.Token);
+    }
+
+    private async Task RestartAsync(Exception reason)
+    {
+        try
+        {
+            log.Warn("restarting the member", [("reason", reason.Message)]);
+            await CloseForRestartAsync();
+            await OpenAndStartAsync();
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            // EndAsync completes Stopped.
+        }
+        catch (Exception e)
+        {
+            _stopped.TrySetException(e as MemberFaultedException ?? new MemberFaultedException(e));
         }
     }
 
@@ -83,11 +146,24 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
         return ClassicStart.JoinAsync(given, log, _stop.Token);
     }
 
-    private async Task WatchAsync(EtcdMember member)
+    private async Task WatchAsync(EtcdMember member, Task<bool> isServing)
     {
         if (await Task.WhenAny(member.Faulted, member.Removed) == member.Faulted)
         {
-            _stopped.TrySetException(new MemberFaultedException(await member.Faulted));
+            Exception reason = await member.Faulted;
+            if (reason is not RepairRestartException)
+            {
+                _stopped.TrySetException(new MemberFaultedException(reason));
+            }
+            else if (await isServing)
+            {
+                // During startup, the start itself sees the fault and restarts.
+                lock (_gate)
+                {
+                    _start = _stop.IsCancellationRequested ? _start : Task.Run(() => RestartAsync(reason));
+                }
+            }
+
             return;
         }
 
@@ -102,7 +178,13 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
         await _stop.CancelAsync();
 
         // The caller of StartAsync observes its result. Here, startup only needs to be over.
-        await _start.ContinueWith(static _ => { }, TaskScheduler.Default);
+        Task start;
+        lock (_gate)
+        {
+            start = _start;
+        }
+
+        await start.ContinueWith(static _ => { }, TaskScheduler.Default);
         if (_server is not null)
         {
             await _server.DisposeAsync();

@@ -53,6 +53,16 @@ public sealed class MetricRegistry
     public MetricFamilyOf<Histogram> Histograms(string name, string help, double[] bounds, params string[] labelNames) =>
         Family(name, help, "histogram", labelNames, () => new Histogram(bounds));
 
+    /// <summary>Removes all other families, so that a restarted component can register its own again.</summary>
+    /// <param name="kept">An earlier value of <see cref="Families"/>.</param>
+    public void KeepOnly(IReadOnlyList<MetricFamily> kept)
+    {
+        foreach (MetricFamily family in _families.Values.Except(kept))
+        {
+            _families.TryRemove(family.Name, out _);
+        }
+    }
+
     private MetricFamilyOf<T> Family<T>(string name, string help, string type, string[] labelNames, Func<T> create)
         where T : class =>
         _families.GetOrAdd(name, _ => new MetricFamilyOf<T>(name, help, type, labelNames, create)) as MetricFamilyOf<T>

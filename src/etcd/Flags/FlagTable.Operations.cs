@@ -80,6 +80,12 @@ internal static partial class FlagTable
         .. Renamed("compact-hash-check-time", FlagKind.Duration, "1m0s", FlagGroup.Maintenance,
             "Interval between the leader's comparisons of compaction hashes.",
             Into.Corruption((o, v) => o with { CompactHashCheckInterval = v.Duration })),
+        new("scrub-interval", FlagKind.Duration, "24h0m0s", FlagGroup.Maintenance,
+            "Interval between scrubs, which read all files from the disk to find damage (0 disables them).")
+            { Set = Into.Member((o, v) => o with { ScrubInterval = v.Duration }) },
+        new("scrub-rate", FlagKind.Int64, "16777216", FlagGroup.Maintenance,
+            "Maximum bytes per second that a scrub reads.")
+            { Unit = FlagUnit.Bytes, Set = Into.Member((o, v) => o with { ScrubRate = (long)v.Number }) },
         new("experimental-enable-lease-checkpoint", FlagKind.Bool, "false", FlagGroup.Maintenance,
             "Have the leader send the remaining TTLs of leases to the other members, so that a leader change does not "
             + "reset them.")

@@ -30,6 +30,8 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
     /// <summary>A loop whose turns come late, and by how much. "disk" names all loops that write.</summary>
     public (string Name, TimeSpan Delay) SlowLoop { get; set; }
 
+    public TestSupport.RecordingLog Log { get; } = new();
+
     public EtcdMember? Member { get; private set; }
 
     public TimeProvider Clock => _world!.Clock;
@@ -113,9 +115,9 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
     private async Task OpenAsync(SimWorld world)
     {
         var transport = new TestTransport(Url, cluster.Network, world);
-        EtcdMember member = await EtcdMember.OpenAsync(Options, world, transport, transport, new MetricRegistry(), NullLog.Instance);
+        EtcdMember member = await EtcdMember.OpenAsync(Options, world, transport, transport, new MetricRegistry(), Log);
         Member = member;
         member.Start();
-        _announced = member.Announcer.PublishAttributesAsync(default);
+        _announced = member.IsRepairing ? null : member.Announcer.PublishAttributesAsync(default);
     }
 }

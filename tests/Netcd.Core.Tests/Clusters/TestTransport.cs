@@ -39,9 +39,21 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public void SendSnapshot(OutgoingSnapshot snapshot)
     {
         var database = new byte[snapshot.Database.Size];
-        Assert.Equal(database.Length, snapshot.Database.ReadAt(0, database));
         Message message = Copy(snapshot.Message);
-        snapshot.Dispose();
+        try
+        {
+            Assert.Equal(database.Length, snapshot.Database.ReadAt(0, database));
+        }
+        catch (Storage.InvalidDatabaseException)
+        {
+            Handler!.ReportSnapshot(message.To, succeeded: false);
+            return;
+        }
+        finally
+        {
+            snapshot.Dispose();
+        }
+
         bool taken = Target(message.To) is { } target
             && target.Handler!.Admits(Handler!.MemberId, Handler.BootstrapId, Handler.PeerUrls)
             && target.TakeSnapshot(message, database);

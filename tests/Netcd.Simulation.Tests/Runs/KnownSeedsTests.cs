@@ -36,6 +36,10 @@ public sealed class KnownSeedsTests
     [InlineData("wiped", 783473876, "the simulator reported a false failure")]
     [InlineData("lease", 783473932, "the simulator reported a false failure")]
     [InlineData("alone", 1846060949, "a cluster of two stopped for good after its leader removed itself")]
+    [InlineData("damage", 8, "the leader took the proposals that make it trim its log for duplicates")]
+    [InlineData("damage", 383, "a database that was compacted at its last revision was never confirmed")]
+    [InlineData("damage", 1224, "a member that had just rejoined refused to start with a damaged, empty database")]
+    [InlineData("damage", 1225, "a lost request for a hash stopped the scrubber for ten minutes")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

@@ -67,9 +67,9 @@ internal static class Api
             await member.Backend.DefragmentAsync();
             return default;
         }
-        catch (OperationCanceledException)
+        catch (Exception e) when (e is OperationCanceledException or Storage.InvalidDatabaseException)
         {
-            // A received snapshot has replaced the database. A real client gets an error too.
+            // A received snapshot has replaced the database, or it is damaged. A real client gets an error too.
             return new Answer(EtcdError.RequestCanceled, 0);
         }
     }

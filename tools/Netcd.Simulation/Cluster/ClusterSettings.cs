@@ -53,6 +53,12 @@ public sealed record ClusterSettings
     /// <summary>Whether members without data rejoin, and learners are promoted, by themselves.</summary>
     public bool Heals { get; init; }
 
+    /// <summary>The time between two scrubs.</summary>
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromSeconds(8);
+
+    /// <summary>Whether leaders act like etcd in a repair: they send no snapshot on request, and no digest.</summary>
+    public bool RepairsAsWithEtcd { get; init; }
+
     /// <summary>Space quota in bytes, 0 for the default.</summary>
     public long Quota { get; init; }
 
@@ -139,6 +145,7 @@ public sealed record ClusterSettings
         WalSegmentBytes = WalSegmentBytes,
         MaxWals = FilesKept,
         MaxSnapshots = FilesKept,
+        ScrubInterval = ScrubInterval,
         PurgeInterval = TimeSpan.FromSeconds(1),
         DowngradeCheckInterval = TimeSpan.FromSeconds(1),
         ServesV2 = Releases.ServesV2,

@@ -1,23 +1,37 @@
 using System.Globalization;
 using System.Text;
-using Netcd.Simulation.Runs;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Simulation.Cluster;
 
-/// <summary>Brings a member's log lines into the trace.</summary>
-internal sealed class MemberLog(string member, Trace trace) : ILog
+/// <summary>Brings a member's log lines into the trace, and reports those that raise a false alarm.</summary>
+internal sealed class MemberLog(SimMachine machine, SimCluster cluster) : ILog
 {
-    public bool IsEnabled(LogLevel level) => trace.IsOn;
+    public bool IsEnabled(LogLevel level) => cluster.Trace.IsOn || level >= LogLevel.Warn;
 
     public void Write(LogLevel level, string message, ReadOnlySpan<LogField> fields, string caller)
     {
+        bool mayBeDamaged = machine.MustHeal || machine.IsDamaged || machine.LostFilesBefore;
+        bool isFalseAlarm = !machine.Disk.IsOff
+            && (message.Contains("different keys", StringComparison.Ordinal)
+                || message.Contains("keys differ", StringComparison.Ordinal)
+                || message.Contains("background task", StringComparison.Ordinal)
+                || (!mayBeDamaged && message.Contains("damaged", StringComparison.Ordinal)));
+        if (!isFalseAlarm && !cluster.Trace.IsOn)
+        {
+            return;
+        }
+
         var text = new StringBuilder($"log {level}: {message}");
         foreach (LogField field in fields)
         {
             text.Append(CultureInfo.InvariantCulture, $" {field.Key}={(field.Value is Exception e ? e.GetType().Name + ": " + e.Message : field.Value)}");
         }
 
-        trace.Line(member, text.ToString());
+        cluster.Trace.Line(machine.Name, text.ToString());
+        if (isFalseAlarm)
+        {
+            cluster.Violations.Add("no false alarm", $"{machine.Name}: {text}");
+        }
     }
 }

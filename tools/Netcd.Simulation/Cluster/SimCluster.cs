@@ -69,6 +69,9 @@ public sealed class SimCluster : ITarget
     /// <summary>Told, inside its process, of each machine that begins to serve.</summary>
     public Action<SimMachine>? MemberServes { get; set; }
 
+    /// <summary>Whether the faults have ended.</summary>
+    public bool IsHealed { get; set; }
+
     /// <summary>Where members put their backups.</summary>
     public MemoryDisk BackupDisk { get; } = new();
 
@@ -167,7 +170,7 @@ public sealed class SimCluster : ITarget
     internal Task<EtcdMember> OpenAsync(SimMachine machine, SimWorld process)
     {
         var peers = new SimPeers(this, machine, process);
-        return EtcdMember.OpenAsync(machine.Options, process, peers, peers, new MetricRegistry(), new MemberLog(machine.Name, Trace));
+        return EtcdMember.OpenAsync(machine.Options, process, peers, peers, new MetricRegistry(), new MemberLog(machine, this));
     }
 
     private static string NameOf(int index) => $"n{index}";

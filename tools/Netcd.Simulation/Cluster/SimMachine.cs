@@ -14,7 +14,7 @@ namespace Netcd.Simulation.Cluster;
 /// A machine with a disk on which a member runs, dies and is started again. Everything here is called from events that belong to
 /// no process.
 /// </summary>
-public sealed class SimMachine
+public sealed partial class SimMachine
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(300);
 
@@ -71,6 +71,12 @@ public sealed class SimMachine
 
     /// <summary>Whether its files were damaged on purpose, so that it may refuse to start.</summary>
     public bool IsDamaged { get; set; }
+
+    /// <summary>Whether its disk has damaged files, which it must survive without an operator.</summary>
+    public bool MustHeal { get; set; }
+
+    /// <summary>Whether it has ever started with missing or older files.</summary>
+    public bool LostFilesBefore { get; set; }
 
     /// <summary>Whether others take its member for one of 3.4, and it writes into the log as one does.</summary>
     public bool IsOldest { get; set; }
@@ -265,7 +271,10 @@ public sealed class SimMachine
         member.Start();
         _ = WatchFaultAsync(member, process);
         _ = WatchRemovalAsync(member, process);
-        _ = AnnounceAsync(member);
+        if (!member.IsRepairing)
+        {
+            _ = AnnounceAsync(member);
+        }
     }
 
     private async Task AnnounceAsync(EtcdMember member)
@@ -285,73 +294,6 @@ public sealed class SimMachine
             Retire("it was removed from the cluster");
             _cluster.MemberLeft?.Invoke(this);
         }
-    }
-
-    private async Task WatchFaultAsync(EtcdMember member, SimWorld process)
-    {
-        Exception reason = await member.Faulted;
-        bool hadDiskFault = Faults.WereInjected;
-        if (process.IsKilled || Disk.IsOff)
-        {
-            return;
-        }
-
-        Ended(process, Disk.Kill, $"faulted: {reason.Message}");
-        if (IsDamaged)
-        {
-            Retire("it noticed that its files are damaged");
-            return;
-        }
-
-        if (reason is IncompatibleClusterException)
-        {
-            IsTooOld = true;
-            _cluster.Releases.OnIncompatible(this, member.Membership.Release.Line, reason.Message);
-        }
-        else if ((!hadDiskFault || reason is not IOException) && !(_isWiped && reason is BootstrapException))
-        {
-            _cluster.Violations.Add("member faulted", $"{Name}: {reason}");
-        }
-
-        StartLater(RestartPause);
-    }
-
-    private void RefusedToStart(SimWorld process, Exception reason)
-    {
-        // Whoever joins has to reach a member, and the members must not change meanwhile.
-        bool isExpected = (reason is IOException && Faults.WereInjected) || (reason is BootstrapException && (IsJoining || _isWiped));
-        Ended(process, Disk.Kill, $"refuses to start: {reason.Message}");
-        if (Lost is { } lost && !(reason is IOException && Faults.WereInjected))
-        {
-            Lost = null;
-            if (lost.JudgeRefusal(this, reason) is { } wrong)
-            {
-                _cluster.Violations.Add("restart on lost files", $"{Name}: {wrong}");
-            }
-
-            StartLater(RestartPause);
-            return;
-        }
-
-        if (IsDamaged)
-        {
-            Retire("its files are damaged");
-            return;
-        }
-
-        if (reason is IncompatibleClusterException && Options.Release is { } release)
-        {
-            IsTooOld = true;
-            _cluster.Releases.OnIncompatible(this, release.Line, reason.Message);
-        }
-        else if (!isExpected)
-        {
-            _cluster.Violations.Add("restart", $"{Name} refuses to start: {reason}");
-            Retire("it does not start");
-            return;
-        }
-
-        StartLater(RestartPause);
     }
 
     private void Ended(SimWorld process, Action restartDisk, string how)

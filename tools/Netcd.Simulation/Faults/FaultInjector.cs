@@ -11,6 +11,7 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
     private static readonly TimeSpan SurvivorDowntime = TimeSpan.FromMilliseconds(300);
     private static readonly string[] Loops = ["apply", "backend", "wal", "raft", "watch"];
 
+    private readonly DiskDamage _damage = new(cluster, random);
     private bool _isOver;
 
     private SimSchedule Schedule => cluster.Schedule;
@@ -38,6 +39,7 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
     public void Heal()
     {
         _isOver = true;
+        cluster.IsHealed = true;
         cluster.LeaderElected = null;
         cluster.MemberLeft = null;
         cluster.Trace.Line("fault", "all is healed");
@@ -85,6 +87,9 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
                     machine.StartLater(fault.Duration);
                 }
 
+                break;
+            case FaultKind.Damage:
+                _damage.Strike(machine);
                 break;
             case FaultKind.WipeInOutage:
                 WipeInOutage(fault, machine);
@@ -183,6 +188,7 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
                     HeartbeatInterval = cluster.Settings.HeartbeatInterval,
                     ElectionTimeout = cluster.Settings.ElectionTimeout,
                     Releases = cluster.Settings.Releases,
+                    ScrubInterval = cluster.Settings.ScrubInterval,
                 }) with
                 { Release = machine.Options.Release };
                 break;
@@ -205,6 +211,7 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
         if (machine.Lost is null && (!isAged || earlier is not null))
         {
             machine.Lost = LostFiles.Strike(machine, isAged ? earlier : null, applied, random);
+            machine.LostFilesBefore |= machine.Lost is not null;
             cluster.Trace.Line(machine.Name, machine.Lost is null ? "keeps its files" : "lost a part of its files");
         }
     }

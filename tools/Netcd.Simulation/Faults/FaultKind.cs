@@ -117,4 +117,7 @@ public enum FaultKind
 
     /// <summary>The WAL makes no progress while the database still does, and then the process is killed.</summary>
     KillBehindStuckWal,
+
+    /// <summary>A disk damages a file of a member, which has to heal by itself.</summary>
+    Damage,
 }

@@ -19,6 +19,11 @@ public static class FaultPlan
 
         // A run uses few kinds, so that each shapes it; which ones is its seed's choice.
         FaultKind[] chosen = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => kinds[random.Next(kinds.Count)])];
+        if (kinds.Contains(FaultKind.Damage))
+        {
+            chosen = [FaultKind.Damage, FaultKind.Damage, .. chosen[1..]];
+        }
+
         double at = 0;
         while (true)
         {

@@ -51,7 +51,7 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
 
         if (_cluster.MachineAt(url) is { } to && _cluster.Network.Running(to) is not null && !_cluster.Network[Machine, to].IsCut)
         {
-            _cluster.Network.Send(Machine, to, message.Type, RaftCodec.Encode(message));
+            _cluster.Network.Send(Machine, to, message.Type, RaftCodec.Encode(AsSent(message)));
             return;
         }
 
@@ -223,6 +223,13 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
     /// <summary>A member of 3.4 says so, and the member that stands for it must not write what only newer ones read.</summary>
     private PeerVersions Told(PeerVersions versions, SimMachine? other) =>
         Machine.IsOldest || other is { IsOldest: true } ? versions with { Server = "3.4.23", Storage = null } : versions;
+
+    /// <summary>etcd neither sets nor reads the hints with which a member asks for a snapshot.</summary>
+    private Message AsSent(in Message message) =>
+        _cluster.Settings.RepairsAsWithEtcd && message.Entries.IsEmpty
+        && message.Type is MessageType.MsgHeartbeat or MessageType.MsgHeartbeatResp
+            ? message with { RejectHint = 0, LogTerm = 0 }
+            : message;
 
     private string? UrlOf(ulong id) => _peers.GetValueOrDefault(id) ?? _remotes.GetValueOrDefault(id);
 

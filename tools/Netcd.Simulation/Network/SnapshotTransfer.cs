@@ -86,6 +86,11 @@ internal sealed class SnapshotTransfer
             }
             catch (Exception e) when (e is IOException or InvalidDataException)
             {
+                if (e is InvalidDataException && !_to.MustHeal)
+                {
+                    _cluster.Violations.Add("intact snapshot", $"{_sender.Machine.Name} sent {_to.Name}: {e.Message}");
+                }
+
                 next = Fail;
             }
 
@@ -101,7 +106,19 @@ internal sealed class SnapshotTransfer
             return;
         }
 
-        int count = _snapshot.ReadAt(_offset, _part);
+        int count;
+        try
+        {
+            count = _cluster.Settings.RepairsAsWithEtcd
+                ? _snapshot.Database.ReadAt(_offset, _part)
+                : _snapshot.ReadAt(_offset, _part);
+        }
+        catch (Storage.InvalidDatabaseException)
+        {
+            Fail();
+            return;
+        }
+
         if (count == 0)
         {
             InReceiver(Complete);

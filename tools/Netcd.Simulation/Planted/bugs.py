@@ -241,4 +241,32 @@ BUGS = [
         (CORE + "Mvcc/MvccStore.Restore.cs", "RestoreRecords(start.Revision,", "RestoreRecords(start.Revision + (_isReplacing && start.Revision > 0 && $BUG ? 5 : 0),")]),
     ("defragment-skips-record", "defragmentation loses the record between two slices", "checkpoint", [
         (STORAGE + "Bolt/OnlineCopy.cs", "_next = hasMore ?", "_next = hasMore && $BUG ? [.. cursor.Key, 0] : hasMore ?")]),
+
+    # Damaged data
+    ("pages-not-verified", "readers do not verify database pages", "damage", [
+        (STORAGE + "Bolt/Paging/Snapshot.cs", "checksums && length > 0)", "checksums && length > 0 && !$BUG)")]),
+    ("pages-trusted-forever", "a page that passed once is never verified again", "damage", [
+        (STORAGE + "Bolt/Paging/PageChecksums.cs", "=> Interlocked.Increment(ref _period);",
+         "=> Interlocked.Add(ref _period, $BUG ? 0U : 1U);")]),
+    ("image-not-verified", "damaged pages are copied into snapshots and backups", "damage", [
+        (STORAGE + "Bolt/ReadTransaction.cs", "snapshot.Checksums!.VerifyCopy(id,",
+         "if (!$BUG) snapshot.Checksums!.VerifyCopy(id,")]),
+    ("digest-ignored", "checksums that are computed again are not compared with the digest", "damage", [
+        (STORAGE + "Bolt/BoltDatabase.Checksums.cs", "return meta.Digest is null ||",
+         "return $BUG || meta.Digest is null ||")]),
+    ("stale-checksums-used", "a checksum file that a power cut left outdated is believed", "single,crash-disk", [
+        (STORAGE + "Bolt/Checksums/ChecksumLedger.cs", "= Digest == meta.Digest &&",
+         "= ($BUG || Digest == meta.Digest) &&")]),
+    ("wal-not-scrubbed", "the scrubber skips the WAL", "damage", [
+        (CORE + "Integrity/Scrubber.cs", "string? segment = await", "string? segment = $BUG ? null : await")]),
+    ("database-not-scrubbed", "the scrubber skips the database", "damage", [
+        (CORE + "Integrity/Scrubber.cs", "int pages = await", "int pages = $BUG ? 0 : await")]),
+    ("wal-set-aside-early", "damaged WAL segments are removed before a snapshot replaces them", "damage", [
+        (CORE + "Integrity/LogRenewal.cs", "while (snapshots.Durable", "while (!$BUG && snapshots.Durable")]),
+    ("repair-ahead-of-wal", "a received database is used before the WAL reaches it", "damage", [
+        (CORE + "Integrity/DatabaseRepair.cs", "while (raft.CommitIndex <", "while (!$BUG && raft.CommitIndex <"),
+        (CORE + "Integrity/DatabaseRepair.cs", "await wal.SyncToEndAsync(", "if (!$BUG) await wal.SyncToEndAsync(")]),
+    ("repairing-member-snapshots", "a member without a database takes Raft snapshots and sends them", "damage", [
+        (CORE + "Apply/ApplyLoop.cs", "if (IsRepairing || _backend", "if ((IsRepairing && !$BUG) || _backend"),
+        (CORE + "Maintenance/SnapshotTaker.cs", "if (IsRepairing)", "if (IsRepairing && !$BUG)")]),
 ]

@@ -1,10 +1,12 @@
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
+using Netcd.Offline;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Verification;
 using Netcd.Simulation.Workloads;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Simulation.Runs;
 
@@ -19,7 +21,8 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
 
     /// <returns>False when something was wrong.</returns>
     public bool Run() =>
-        wait(IsHealthy, Limit, "healthy members after the faults")
+        DamageHeals()
+        && wait(IsHealthy, Limit, "healthy members after the faults")
         && wait(() => !cluster.Settings.Heals || cluster.AllHaveVotes(), Limit, "votes for members that rejoined")
         && wait(() => stage.Working == 0, Limit, "answers to all clients")
         && wait(cluster.Releases.AreSettled, Limit, "the release of the oldest member for cluster and databases")
@@ -29,6 +32,27 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
         && wait(AreAtOneIndex, Limit, "equal revisions")
         && AreEqual()
         && HashesAreEqual();
+
+    /// <summary>Waits until `etcdutl verify` would pass on the disk of every member that was damaged.</summary>
+    private bool DamageHeals()
+    {
+        long nextLook = 0;
+        return wait(AreIntact, Limit, "intact files at the members that were damaged");
+
+        bool AreIntact()
+        {
+            if (cluster.Schedule.Now < nextLook)
+            {
+                return false;
+            }
+
+            nextLook = cluster.Schedule.Now + TimeSpan.TicksPerSecond;
+            return Members.Where(static machine => machine.MustHeal).All(static machine =>
+                machine is { IsServing: true, Member.Maintenance.Damage: null }
+                && !machine.Disk.FileExists("/data/member/repair")
+                && DirectoryReport.Read(machine.Disk.Clone(), "/data", "", NullLog.Instance).Problems.Count == 0);
+        }
+    }
 
     private bool IsHealthy()
     {

@@ -47,6 +47,18 @@ public sealed class SimulationRun
             Heals = profile.Faults.Contains(FaultKind.WipeDisk) || profile.Faults.Contains(FaultKind.WipeInOutage),
         };
         settings = profile.ChecksAvailability ? AvailabilityWorkload.Suitable(settings) : settings;
+        if (profile.Faults.Contains(FaultKind.Damage))
+        {
+            bool isWithEtcd = draw.Next(4) == 0;
+            settings = settings with
+            {
+                Heals = true,
+                ScrubInterval = TimeSpan.FromSeconds(1 + draw.Next(4)),
+                RepairsAsWithEtcd = isWithEtcd,
+                CatchUpEntries = isWithEtcd ? Math.Min(settings.CatchUpEntries, 100) : settings.CatchUpEntries,
+            };
+        }
+
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
         _plan = FaultPlan.Draw(draw, profile.Faults, profile.FaultRate, profile.Length, members);
         _faults = new FaultInjector(_cluster, [.. _plan.Where((_, i) => options.Faults?.Contains(i) ?? true)], new Random(seeds.Next()));

@@ -38,7 +38,7 @@ internal sealed class BackupCheck
         };
         cluster.MemberServes = machine =>
         {
-            var recorder = new BackupRecorder(new MemberBackupSource(machine.Member!), _archive, _schedule, machine.Process!, new MetricRegistry(), new MemberLog(machine.Name, cluster.Trace));
+            var recorder = new BackupRecorder(new MemberBackupSource(machine.Member!), _archive, _schedule, machine.Process!, new MetricRegistry(), new MemberLog(machine, cluster));
             _status[machine] = recorder.Status;
             recorder.Start();
         };

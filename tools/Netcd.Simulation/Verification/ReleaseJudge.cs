@@ -47,7 +47,8 @@ public sealed class ReleaseJudge(SimCluster cluster)
     internal void OnStarted(SimMachine machine, EtcdMember member)
     {
         EtcdVersion release = member.Membership.Release.Line;
-        bool knowsCluster = MembershipReader.FromBackend(member.Backend).ClusterVersion > EtcdVersion.MinCluster;
+        bool knowsCluster = !machine.MustHeal
+            && MembershipReader.FromBackend(member.Backend).ClusterVersion > EtcdVersion.MinCluster;
         // A leader that was told to rise may have written so and ended before the others heard of it.
         if (machine.Options.Release is null && knowsCluster && release > _highest && _highest >= V35
             && StoredLog.Read(machine.Disk.Clone(), ulong.MaxValue).Versions.All(version => version < release))
@@ -64,7 +65,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
             Id = member.Membership.LocalId,
             TookOverAt = takesOver ? cluster.Schedule.Now : before?.TookOverAt ?? long.MinValue,
             IsLate = Newest > release,
-            Known = member.Backend.ConsistentIndex,
+            Known = member.IsRepairing ? ulong.MaxValue : member.Backend.ConsistentIndex,
             Storage = member.Storage.Current,
         };
     }
@@ -218,7 +219,8 @@ public sealed class ReleaseJudge(SimCluster cluster)
         // A disk that is full now need not be when somebody takes the files over.
         files.Capacity = long.MaxValue;
         ulong applied = member.AppliedIndex.Value;
-        if (machine.IsDamaged || machine.Lost is not null || machine.IsRetired || applied == 0 || member.Storage.Current is not { } stored || !_seen.TryGetValue(machine.Index, out MemberVersions? seen))
+        if (machine.IsDamaged || machine.MustHeal || member.IsRepairing || machine.Lost is not null
+            || machine.IsRetired || applied == 0 || member.Storage.Current is not { } stored || !_seen.TryGetValue(machine.Index, out MemberVersions? seen))
         {
             return;
         }

@@ -139,6 +139,25 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
         return false;
     }
 
+    /// <summary>Writer: adds the existing keys of one leaf, from a key on, with their newest revisions.</summary>
+    /// <returns>The first key of the next leaf, or null if there is none.</returns>
+    public byte[]? CopyLeaf(byte[] start, List<(byte[] Key, Revision Revision)> found)
+    {
+        LeafView view = Descend(start, out _, out byte[]? upper).View;
+        int first = view.LowerBound(start, out _);
+        _keys.Clear();
+        view.CopyKeys(first, view.Count, _keys);
+        for (int i = first; i < view.Count; i++)
+        {
+            if (view[i].IsLive)
+            {
+                found.Add((_keys[i - first].ToArray(), view[i].Revision));
+            }
+        }
+
+        return upper;
+    }
+
     private bool AnyKeyAt(LeafView view, long revision, bool orDeletedThen)
     {
         for (int i = 0; i < view.Count; i++)

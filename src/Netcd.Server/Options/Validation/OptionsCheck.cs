@@ -28,6 +28,8 @@ public static class OptionsCheck
             ElectionError(options.Raft),
             options.Urls.ListenClient.Count > 0 && options.Urls.AdvertiseClient.Count == 0 ? AdvertiseClientUrlsRequired : "",
             MaintenanceError(options),
+            options.Member.ScrubRate <= 0 ? "--scrub-rate must be positive; --scrub-interval=0 disables scrubs" : "",
+            options.Member.ScrubInterval < TimeSpan.Zero ? "--scrub-interval must not be negative" : "",
             TlsError(options.Tls),
             TracingError(options.Monitoring),
             BackupError(options.Backup),

@@ -30,6 +30,19 @@ internal static class BoundPorts
         };
     }
 
+    /// <summary>Returns the options with the bound ports in the client and peer listen URLs.</summary>
+    public static EtcdOptions Keep(
+        EtcdOptions options, IReadOnlyList<RpcListener> clients, IReadOnlyList<RpcListener> peers)
+    {
+        // With several such URLs on one side, they cannot be told apart.
+        UrlOptions urls = options.Urls;
+        urls = urls with { ListenClient = Of(urls.ListenClient, clients), ListenPeer = Of(urls.ListenPeer, peers) };
+        return options with { Urls = urls };
+
+        static IReadOnlyList<EtcdUrl> Of(IReadOnlyList<EtcdUrl> given, IReadOnlyList<RpcListener> bound) =>
+            given.Count(IsOpen) == 1 ? [.. given.Select(url => Real(url, bound))] : given;
+    }
+
     private static bool IsOpen(EtcdUrl url) => !url.IsUnixSocket && url.PortText == "0";
 
     /// <summary>Fills in the port of a listener that also used port 0, preferring one with the same address.</summary>

@@ -38,6 +38,7 @@ internal static class MemberOptionsCheck
         new("CorruptCheckInterval", static m => m.CorruptCheckInterval, "Corruption.CheckInterval"),
         new("CompactHashCheck", static m => m.CompactHashCheck, "Corruption.CompactHashCheck"),
         new("CompactHashCheckInterval", static m => m.CompactHashCheckInterval, "Corruption.CompactHashCheckInterval"),
+        new("BackupArguments", static m => m.BackupArguments, "Backup.Location"),
         new("DowngradeCheckInterval", static m => m.DowngradeCheckInterval, "DowngradeCheckInterval"),
         new("MaxSnapshots", static m => m.MaxSnapshots, "Storage.MaxSnapshots"),
         new("MaxWals", static m => m.MaxWals, "Storage.MaxWals"),

@@ -34,6 +34,7 @@ internal static class MemberSettings
         CorruptCheckInterval = options.Corruption.CheckInterval,
         CompactHashCheck = options.Corruption.CompactHashCheck,
         CompactHashCheckInterval = options.Corruption.CompactHashCheckInterval,
+        BackupArguments = BackupArguments(options.Backup),
         DowngradeCheckInterval = options.DowngradeCheckInterval,
         InitialClusterToken = options.Cluster.Token,
         PeerUrls = [.. options.Urls.AdvertisePeer.Select(u => u.Text)],
@@ -89,4 +90,11 @@ internal static class MemberSettings
             ? IPAddress.IsLoopback(address)
             : url.Text.Contains("://localhost:", StringComparison.Ordinal)
                 || url.Text.StartsWith("unix", StringComparison.Ordinal);
+
+    private static string BackupArguments(ContinuousBackupOptions backup) =>
+        backup.Location.Length == 0 ? ""
+        : backup.KeyFile.Length == 0 ? Quoted(backup.Location)
+        : $"{Quoted(backup.Location)} --key-file {Quoted(backup.KeyFile)}";
+
+    private static string Quoted(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

@@ -1,6 +1,7 @@
 using Netcd.Classic.Statistics;
 using Netcd.Core.LocalMember;
 using Netcd.Network.Http;
+using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Health;
@@ -46,7 +47,7 @@ internal sealed class ServerApi : IAsyncDisposable
         InflightLimiter? inflight = options.Limits.MaxInflightBytes > 0 ? new(options.Limits.MaxInflightBytes, metrics) : null;
         var stages = new SlowStages(metrics, TimeProvider.System);
         member.Raft.ViewChanged += stages.OnViewChanged;
-        member.Raft.Disk.RefusingChanged += listeners.Clients.RefuseHttp2;
+        member.Raft.Disk.RefusingChanged += refuses => listeners.Clients.RefuseHttp2(refuses || member.IsRepairing);
         MemberServices.Register(listeners.Services, member, callers, inflight, new HealthService(), options, metrics, log);
         _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions { Dial = (_, _) => listeners.Clients.DialAsync(listeners.InProcess), MaxSendMessageSize = int.MaxValue });
         RecentCalls? recent = null;
@@ -73,7 +74,9 @@ internal sealed class ServerApi : IAsyncDisposable
         // gRPC calls reach the API at the peer port too, as in etcd.
         foreach (RpcServerOptions side in (RpcServerOptions[])[listeners.ClientOptions, listeners.PeerOptions])
         {
-            side.Admission = guard.HoldDuringElections(rates is null ? callers.WaitForTokenAsync : rates.AdmitAsync);
+            side.Admission = member.IsRepairing
+                ? RefuseDuringRepair
+                : guard.HoldDuringElections(rates is null ? callers.WaitForTokenAsync : rates.AdmitAsync);
             foreach (RpcInterceptor interceptor in interceptors.OfType<RpcInterceptor>())
             {
                 side.Interceptors.Add(interceptor);
@@ -120,5 +123,11 @@ internal sealed class ServerApi : IAsyncDisposable
         {
             await _traces.DisposeAsync();
         }
+    }
+
+    private static ValueTask RefuseDuringRepair(RpcCall call)
+    {
+        call.Fail(RpcStatusCode.Unavailable, "etcdserver: the member is repairing its database");
+        return default;
     }
 }

@@ -1,0 +1,90 @@
+using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
+using Netcd.Core.World;
+using Netcd.Protocol.Errors;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Integrity;
+
+/// <summary>
+/// Compares this member's keys with those of the others, and names the members in the minority. It only reports, and
+/// never raises an alarm. Each compaction leaves a hash behind, so the comparison is free in a cluster that compacts.
+/// </summary>
+internal sealed class DivergenceCheck(
+    MvccStore store, ClusterMembership membership, PeerHashes peers, IWorld world, ILog log)
+{
+    private volatile string[] _divergent = [];
+    private volatile bool _hasComparedCompaction;
+
+    /// <summary>The IDs of the members that differed last time, or "0" if there was no majority. Thread-safe.</summary>
+    public IReadOnlyList<string> Divergent => _divergent;
+
+    /// <summary>Compares the hash of the newest compaction at an interval, until it is canceled.</summary>
+    public async Task RunAsync(TimeSpan interval, CancellationToken cancellation)
+    {
+        long compared = 0;
+        while (true)
+        {
+            // The wait lets the other members finish the same compaction.
+            HashKvResult newest = store.CompactionHashes.LastOrDefault();
+            await world.Clock.DelayAsync(interval, cancellation);
+            if (newest.HashRevision > compared)
+            {
+                compared = newest.HashRevision;
+                _hasComparedCompaction |= await CompareAsync(newest, cancellation);
+            }
+        }
+    }
+
+    /// <summary>Hashes all keys on every member, unless a compaction was compared since the last call.</summary>
+    /// <exception cref="IOException">The database is damaged.</exception>
+    public async Task CompareAllIfNeededAsync(CancellationToken cancellation)
+    {
+        if (!_hasComparedCompaction && membership.View.Members.Length > 1 && !store.Backend.Damage.IsFound)
+        {
+            HashKvResult own = await world.RunAsync("hash", () => store.HashKv(0));
+            if (own.Error == EtcdError.None)
+            {
+                await CompareAsync(own, cancellation);
+            }
+        }
+
+        _hasComparedCompaction = false;
+    }
+
+    /// <returns>Whether every member gave a hash that could be compared.</returns>
+    private async Task<bool> CompareAsync(HashKvResult own, CancellationToken cancellation)
+    {
+        var answers = await peers.AskAsync(own.HashRevision, store.Backend.Size, cancellation);
+        (ulong Id, uint Hash)[] hashes =
+        [
+            (membership.LocalId, own.Hash),
+            .. answers
+                .Where(peer => peer.Answer.Succeeded && peer.Answer.Value!.CompactRevision == own.CompactRevision)
+                .Select(static peer => (peer.Id, peer.Answer.Value!.Hash)),
+        ];
+        bool isComplete = hashes.Length > answers.Length;
+        var largest = hashes.GroupBy(static member => member.Hash).MaxBy(static group => group.Count())!;
+        string[] differing = largest.Count() == hashes.Length ? []
+            : largest.Count() <= (answers.Length + 1) / 2 ? ["0"]
+            : [.. hashes.Except(largest).Select(static member => MemberIds.ToText(member.Id))];
+
+        // Silence does not clear a finding.
+        _divergent = isComplete || differing.Length > 0 ? differing : _divergent;
+        if (differing.Length > 0)
+        {
+            log.Warn(
+                differing is ["0"]
+                    ? "the members have different keys, and no majority agrees; compare them with `etcdctl endpoint "
+                      + "hashkv --cluster`"
+                    : "a member has different keys than the majority; replace it with `etcdctl member replace`",
+                [
+                    ("divergent-member-ids", string.Join(',', differing)),
+                    ("revision", own.HashRevision),
+                    ("hashes", string.Join(',', hashes.Select(static m => $"{MemberIds.ToText(m.Id)}={m.Hash}"))),
+                ]);
+        }
+
+        return isComplete;
+    }
+}

@@ -1,0 +1,46 @@
+using Netcd.Telemetry.Metrics;
+
+namespace Netcd.Core.Integrity;
+
+/// <summary>The metrics of scrubbing, damage and divergence.</summary>
+internal sealed class IntegrityMetrics(MetricRegistry registry)
+{
+    public Gauge Progress { get; } = registry.Gauge(
+        "netcd_scrub_progress_ratio",
+        "The part of the database that the running scrub has verified, or 1 if none is running.");
+
+    public Gauge LastScrub { get; } = registry.Gauge(
+        "netcd_scrub_last_completed_timestamp_seconds",
+        "When the last scrub of all files ended, or 0 if none has since the member started.");
+
+    public Counter ScrubbedBytes { get; } =
+        registry.Counter("netcd_scrub_bytes_total", "The bytes that the scrubber has read from the disk.");
+
+    public Counter ScrubFailures { get; } = registry.Counter(
+        "netcd_scrub_failures_total", "The scrubs that ended early because a file could not be opened or written.");
+
+    public Counter Findings { get; } = registry.Counter(
+        "netcd_scrub_findings_total", "The damaged pages, WAL segments and snapshot files that scrubs have found.");
+
+    public Gauge DamagedLog { get; } = registry.Gauge(
+        "netcd_wal_damaged", "1 while the member replaces a damaged WAL segment or snapshot file, otherwise 0.");
+
+    public Gauge Repairing { get; } = registry.Gauge(
+        "netcd_database_repairing", "1 while the member waits for a database from its leader, otherwise 0.");
+
+    public Gauge SetAside { get; } = registry.Gauge(
+        "netcd_damaged_files_set_aside", "The entries in DATA/damaged, which repairs have replaced.");
+
+    /// <summary>Registers the metrics whose values other classes own.</summary>
+    public void Observe(Func<int> damagedPages, Func<IReadOnlyList<string>> divergent)
+    {
+        registry.GaugeFrom(
+            "netcd_database_damaged_pages", "The database pages that failed verification.", () => damagedPages());
+        registry.GaugesFrom(
+            "netcd_divergent_member",
+            "1 for each member whose keys differed from the majority's in the last comparison. The ID is 0 if there "
+            + "was no majority.",
+            ["member_id"],
+            () => [.. divergent().Select(static id => KeyValuePair.Create(new[] { id }, 1.0))]);
+    }
+}

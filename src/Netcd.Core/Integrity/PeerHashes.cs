@@ -1,0 +1,22 @@
+using Netcd.Core.Membership;
+using Netcd.Core.Peers;
+
+namespace Netcd.Core.Integrity;
+
+/// <summary>Asks the other members for the hash of their keys. Thread-safe.</summary>
+internal sealed class PeerHashes(ClusterMembership membership, IPeerCalls calls)
+{
+    /// <summary>Returns the answer of each other member for a revision.</summary>
+    /// <param name="revision">The last revision to hash, or 0 for the newest.</param>
+    /// <param name="size">The bytes of the database, all of which a member reads to answer.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public Task<(ulong Id, PeerResult<PeerHash> Answer)[]> AskAsync(
+        long revision, long size, CancellationToken cancellation)
+    {
+        const double SlowBytesPerSecond = 10 << 20;
+        TimeSpan limit = TimeSpan.FromSeconds(5 + (size / SlowBytesPerSecond));
+        IEnumerable<Member> others = membership.View.Members.Where(member => member.Id != membership.LocalId);
+        return Task.WhenAll(others.Select(async member => (member.Id, await PeerSurvey.AskAsync(
+            member, url => calls.GetHashKvAsync(url, membership.ClusterId, revision, limit, cancellation)))));
+    }
+}
