@@ -138,6 +138,26 @@ public sealed class VerdictTests
         }
     }
 
+    [Theory]
+    [InlineData("netcd_database_repairing 1", false, "degraded", "b is repairing its damaged database")]
+    [InlineData("netcd_database_damaged_pages 2", true, "degraded", "The database of b is damaged")]
+    [InlineData("netcd_wal_damaged 1", true, "degraded", "A WAL or snapshot file of b is damaged")]
+    [InlineData(
+        "netcd_divergent_member{member_id=\"3\"} 1", true, "degraded", "c has different keys than the majority")]
+    [InlineData("netcd_divergent_member{member_id=\"0\"} 1", true, "degraded", "The members have different keys")]
+    [InlineData("netcd_damaged_files_set_aside 1", true, "healthy", "b has repaired damaged data")]
+    [InlineData("", true, "healthy", "b is scrubbing its data")]
+    public void Damage_and_scrubs_are_reported(string metric, bool answers, string state, string title)
+    {
+        string text = $"\n{metric}\nnetcd_scrub_progress_ratio {(metric.Length > 0 ? "1" : "0.5")}\n";
+        var page = new MetricsPage(System.Text.Encoding.UTF8.GetBytes(text));
+        MemberSample b = Member(1, answers) with { Figures = MemberFigures.Of(page, Now) with { MemberId = "2" } };
+
+        OverviewAnswer overview = Overview.Of(Sample(Liveness.Of([], [Witness(["2", "3"]), b, Member(2, true)])), 0);
+
+        Assert.Equal((state, title), (overview.State, Assert.Single(overview.Risks).Title));
+    }
+
     [Fact]
     public void Without_a_witness_no_member_is_called_down()
     {

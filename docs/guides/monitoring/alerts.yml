@@ -84,3 +84,19 @@ groups:
           summary: "The continuous backup of etcd member {{ $labels.instance }} is failing or far behind"
           description: >-
             The member logs the cause. The backup catches up automatically once the backup location is available again.
+
+      - alert: EtcdDamagedData
+        expr: >-
+          netcd_database_damaged_pages{job="etcd"} > 0 or netcd_database_repairing{job="etcd"} == 1
+          or netcd_damaged_files_set_aside{job="etcd"} > 0 or increase(netcd_scrub_findings_total{job="etcd"}[1d]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "etcd member {{ $labels.instance }} has found damaged data"
+          description: "Check its disk. Run `etcdctl doctor` to see whether the member has repaired itself."
+
+      - alert: EtcdDivergentMember
+        expr: netcd_divergent_member{job="etcd"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "etcd member {{ $labels.member_id }} has different keys than the other members"
+          description: "Compare them with `etcdctl endpoint hashkv --cluster`, then replace the member that differs."

@@ -29,7 +29,12 @@ internal static class Liveness
             {
                 // A load balancer can send the status request and the metrics request to different members.
                 return found.Figures?.MemberId == own.Id
-                    ? found with { Member = own.Member, DiskStall = found.Figures.DiskStall }
+                    ? found with
+                    {
+                        Member = own.Member,
+                        DiskStall = found.Figures.DiskStall,
+                        Integrity = found.Figures.Integrity,
+                    }
                     : found with { Member = own.Member, Figures = null, FiguresBefore = null };
             }
 
@@ -42,6 +47,7 @@ internal static class Liveness
 
                 // A member that refuses gRPC because of its disk still serves its metrics.
                 DiskStall = own.Figures?.MemberId == own.Id ? own.Figures.DiskStall : null,
+                Integrity = own.Figures?.MemberId == own.Id ? own.Figures.Integrity : null,
             };
         }
     }

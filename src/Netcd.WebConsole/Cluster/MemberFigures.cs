@@ -14,6 +14,7 @@ public sealed record MemberFigures
         "netcd_last_backup_timestamp_seconds", "netcd_backup_failing", "netcd_backup_gaps_total", "netcd_audit_lost_events_total", "process_start_time_seconds",
         "etcd_debugging_mvcc_compact_revision", "etcd_server_id", "etcd_server_has_leader",
         "netcd_disk_wal_stall_seconds", "netcd_disk_backend_stall_seconds",
+        .. IntegrityReport.Names,
     ];
 
     /// <summary>When it was read.</summary>
@@ -85,6 +86,9 @@ public sealed record MemberFigures
     /// <summary>How long a write has been waiting for the disk, or null if the disk does not count as stalled.</summary>
     internal TimeSpan? DiskStall { get; init; }
 
+    /// <summary>What the member says about damaged data, or null if it does not check its data.</summary>
+    internal IntegrityReport? Integrity { get; init; }
+
     /// <summary>Reads a page.</summary>
     public static MemberFigures Of(MetricsPage page, DateTimeOffset at)
     {
@@ -116,6 +120,7 @@ public sealed record MemberFigures
             MemberId = LabelsOf(page, "etcd_server_id", "server_id").FirstOrDefault(),
             HasLeader = page.Sum("etcd_server_has_leader") is { } hasLeader ? hasLeader > 0 : null,
             DiskStall = DiskStallOf(page),
+            Integrity = IntegrityReport.Of(page, [.. LabelsOf(page, IntegrityReport.DivergentName, "member_id")]),
             Unreached = [.. page.Values("etcd_network_active_peers").Where(static peer => peer.Value <= 0).Select(static peer => LabelOf(peer.Labels, "Remote"))],
         };
     }

@@ -38,6 +38,9 @@ internal sealed record MemberSample(Member Member, bool Answers)
     /// <summary>How long its disk has been stalled, or null if it is not known to be.</summary>
     public TimeSpan? DiskStall { get; init; }
 
+    /// <summary>What it says about damaged data, or null if that is not known.</summary>
+    public IntegrityReport? Integrity { get; init; }
+
     /// <summary>The figures of the look before; null: there was none.</summary>
     public MemberFigures? FiguresBefore { get; init; }
 

@@ -21,6 +21,7 @@ internal static class RiskList
     public static IReadOnlyList<RiskAnswer> Of(ClusterSample sample, double growth) =>
     [
         .. Alarms(sample)
+            .Concat(IntegrityRisks.Of(sample))
             .Concat(StalledDisks(sample))
             .Concat(Outages(sample))
             .Concat(sample.Members.Where(static member => member.Answers).SelectMany(member => OfMember(sample, member, growth)))
@@ -84,14 +85,15 @@ internal static class RiskList
             yield return new(Severity.Critical, "The cluster has no leader", "Writes and linearizable reads fail.");
         }
 
-        foreach (MemberSample member in sample.Members.Where(static m => m is { Answers: false, DiskStall: null }))
+        foreach (MemberSample member in sample.Members.Where(
+            static m => m is { Answers: false, DiskStall: null, Integrity: not { IsRepairing: true } }))
         {
             string cause = member.Problem.TrimEnd('.');
             yield return member.IsDown
                 ? new(
                     sample.IsDown ? Severity.Critical : Severity.Warning,
                     $"{member.Name} is down",
-                    $"No member that responds is connected to it, and a direct request failed: {cause}.",
+                    $"None of the responding members is connected to it, and a direct request failed: {cause}.",
                     Member: member.Member.Name)
                 : new(
                     Severity.Warning,
@@ -234,8 +236,9 @@ internal static class RiskList
             yield return new(
                 Severity.Warning,
                 last is null ? $"No backup for at least {Amounts.Of(age)}" : $"The last backup is {Amounts.Of(age)} old",
-                "Replication does not protect against a wrong command or the loss of the whole cluster. Disk "
-                + "snapshots are not detected. This command overwrites backup.db if it exists.",
+                "Replication does not protect against a wrong command or the loss of the whole cluster. This check "
+                + "cannot see backups made with disk snapshots. The following command overwrites backup.db if "
+                + "it exists.",
                 "etcdctl snapshot save backup.db");
         }
     }
@@ -276,7 +279,8 @@ internal static class RiskList
             yield return new(
                 Severity.Warning,
                 "The members have different quotas",
-                $"{least.Name} stops all writes at {Amounts.OfBytes(least.Quota!.Value)}, although {most.Name} allows "
+                $"The cluster rejects writes once the database of {least.Name} reaches "
+                + $"{Amounts.OfBytes(least.Quota!.Value)}, although {most.Name} allows "
                 + $"{Amounts.OfBytes(most.Quota!.Value)}. Set the same --quota-backend-bytes on every member.");
         }
 

@@ -47,6 +47,11 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
             return new("degraded", "Corruption detected. One member's data differs from the others'.", First(risks));
         }
 
+        if (IntegrityRisks.Of(sample).FirstOrDefault(static risk => risk.Severity == Severity.Critical) is { } damage)
+        {
+            return new("degraded", $"Degraded. {damage.Title}.", First(risks));
+        }
+
         if (sample.Voters.FirstOrDefault(static member => member.DiskStall is not null) is { } stalled)
         {
             return new("degraded", $"Degraded. {up}, but the disk of {stalled.Name} has stalled.", First(risks));
@@ -93,8 +98,8 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         if (started.Length == 0)
         {
             return new NextStep(
-                $"{down[0].Name} was added but has never started, and it already counts toward the quorum. Start it. "
-                + "Or remove it with this command, which needs a quorum and cannot be undone.",
+                $"{down[0].Name} was added but has never started, and it already counts toward the quorum. Start it, "
+                + "or remove it with the following command. Removal needs a quorum and cannot be undone.",
                 $"etcdctl member remove {down[0].Id}");
         }
 
