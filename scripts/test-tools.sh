@@ -83,9 +83,9 @@ install_test_tools() {
   done
 }
 
-# Process tests run the native programs that are shipped.
+# Process tests run the native programs that are shipped. Their debug symbols would only be stripped off again.
 publish_programs() {
-  scripts/publish.sh artifacts/netcd || return
+  scripts/publish.sh artifacts/netcd "" -p:NativeDebugSymbols=false || return
   export NETCD_SERVER=$PWD/artifacts/netcd/etcd
 }
 
