@@ -24,6 +24,7 @@ public static class BoltCompactor
     /// <exception cref="IOException">
     /// The file exists, or the disk failed. The caller must delete a partial file.
     /// </exception>
+    /// <exception cref="InvalidDatabaseException">The source is damaged.</exception>
     public static long Copy(ReadTransaction source, IDisk disk, string path, BoltOptions options, ILog log, Action<long>? progress = null)
     {
         if (disk.FileExists(path))

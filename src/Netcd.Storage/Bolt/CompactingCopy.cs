@@ -41,12 +41,25 @@ internal sealed class CompactingCopy : IDisposable
 
     public void Dispose() => _transaction.Dispose();
 
+    /// <summary>Checks a source key, because the copy would silently reorder or merge damaged ones.</summary>
+    /// <param name="previous">The key before it in its bucket, which is empty for the first key.</param>
+    /// <param name="key">The key.</param>
+    /// <exception cref="InvalidDatabaseException">The key is out of order or has an invalid length.</exception>
+    public static void CheckKey(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> key)
+    {
+        if (key.Length > PageLayout.MaxKeySize || previous.SequenceCompareTo(key) >= 0)
+        {
+            throw new InvalidDatabaseException($"a key of {key.Length} bytes is out of order, empty or too long");
+        }
+    }
+
     private void CopyEntries(ReadBucket source)
     {
         BoltCursor cursor = source.OpenCursor();
         WriteBucket target = Target();
-        while (cursor.Next())
+        for (ReadOnlySpan<byte> previous = []; cursor.Next(); previous = cursor.Key)
         {
+            CheckKey(previous, cursor.Key);
             if (_path.Count == 0 && cursor.Key.SequenceEqual(Skipped))
             {
                 continue;
@@ -59,13 +72,22 @@ internal sealed class CompactingCopy : IDisposable
                     throw TreeSearch.TooNested();
                 }
 
-                source.TryGetBucket(cursor.Key, out ReadBucket nested);
+                if (!source.TryGetBucket(cursor.Key, out ReadBucket nested))
+                {
+                    throw new InvalidDatabaseException("a bucket cannot be found by its name");
+                }
+
                 target.CreateBucket(cursor.Key).Sequence = nested.Sequence;
                 _path.Add(cursor.Key.ToArray());
                 CopyEntries(nested);
                 _path.RemoveAt(_path.Count - 1);
                 target = Target();
                 continue;
+            }
+
+            if (_path.Count == 0)
+            {
+                throw new InvalidDatabaseException("the root bucket contains a key that is not a bucket");
             }
 
             ReadOnlySpan<byte> value = cursor.Value;

@@ -13,6 +13,7 @@ namespace Netcd.Storage.Bolt;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OnlineCopy(BoltDatabase target, byte[] bucket)
 {
+    private byte[] _last = [];
     private byte[] _next = [];
 
     /// <summary>
@@ -40,14 +41,19 @@ public sealed class OnlineCopy(BoltDatabase target, byte[] bucket)
         WriteBucket to = write.GetOrCreateBucket(bucket);
         (to.FillPercent, to.Sequence) = (CompactingCopy.FillPercent, from.Sequence);
         BoltCursor cursor = from.OpenCursor();
+        ReadOnlySpan<byte> previous = _last;
         bool hasMore = cursor.Seek(_next);
         for (; hasMore && bytes > 0; hasMore = cursor.Next())
         {
+            // This also ends a copy that damaged keys would lead in a circle.
+            CompactingCopy.CheckKey(previous, cursor.Key);
+            previous = cursor.Key;
             to.Put(cursor.Key, cursor.IsBucket ? throw new InvalidDatabaseException("a bucket of plain keys holds a nested bucket") : cursor.Value);
             bytes -= cursor.Value.Length;
         }
 
         write.Commit();
+        _last = previous.ToArray();
         _next = hasMore ? cursor.Key.ToArray() : [];
         return !hasMore;
     }
