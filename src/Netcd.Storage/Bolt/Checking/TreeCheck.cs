@@ -105,6 +105,10 @@ internal sealed class TreeCheck(Snapshot snapshot, PageBitmap? free)
                 string name = Convert.ToHexString(page.Key(i));
                 CheckTree(BucketRoot.Read(page.Value(i), entry.At + entry.KeySize, snapshot.PageSize), $"bucket {name} in {bucket}");
             }
+            else if (_nesting == 1)
+            {
+                Report($"page {page.Id} of {bucket}: element {i} is not a bucket");
+            }
         }
     }
 
