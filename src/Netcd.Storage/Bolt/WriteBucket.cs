@@ -152,7 +152,7 @@ public sealed partial class WriteBucket
             index = leaf.LowerBound(key, out exact);
         }
 
-        if (exact && leaf[index].Flags != flags)
+        if (exact && leaf[index].IsBucket != (flags == PageLayout.BucketFlag))
         {
             throw new InvalidOperationException("the key refers to a bucket");
         }
