@@ -37,10 +37,20 @@ public sealed class BackupArchive(IBackupStore store, BackupKey key)
     /// <exception cref="IOException">The store failed, the key is not that of the file, or the file is damaged.</exception>
     internal IEnumerable<ReadOnlyMemory<byte>> Read(string name) => Read(name, []);
 
-    /// <summary>Returns the blocks of several files in order, and fetches ahead if the store is remote.</summary>
+    /// <summary>Returns the changes in a segment. Each is valid until the next one is asked for.</summary>
+    /// <exception cref="IOException">The store failed, the key is wrong, or the file is damaged.</exception>
+    internal IEnumerable<ChangeRecord> ReadChanges(string name) => ReadChanges(name, []);
+
+    /// <summary>Returns the changes in several segments in order, and fetches ahead if the store is remote.</summary>
     /// <exception cref="IOException">The store failed, the key is wrong, or a file is damaged.</exception>
-    internal IEnumerable<ReadOnlyMemory<byte>> ReadAll(IEnumerable<string> names) =>
-        ReadAhead.Of(store, names).SelectMany(file => Read(file.Name, file.Head));
+    internal IEnumerable<ChangeRecord> ReadChanges(IEnumerable<string> names) =>
+        ReadAhead.Of(store, names).SelectMany(file => ReadChanges(file.Name, file.Head));
+
+    // A block can be authentic and still malformed, because anyone can write a backup that has no key.
+    private IEnumerable<ChangeRecord> ReadChanges(string name, byte[] head) => Read(name, head).SelectMany(block =>
+        ChangeRecord.IsValid(block.Span)
+            ? ChangeRecord.AllIn(block)
+            : throw StoreReader.Damaged(store, name, "it contains a malformed change"));
 
     private IEnumerable<ReadOnlyMemory<byte>> Read(string name, byte[] head)
     {
@@ -105,7 +115,15 @@ public sealed class BackupArchive(IBackupStore store, BackupKey key)
 
         plain.SetLength(0);
         using var inflate = new DeflateStream(new MemoryStream(body), CompressionMode.Decompress);
-        inflate.CopyTo(plain);
+        try
+        {
+            inflate.CopyTo(plain);
+        }
+        catch (InvalidDataException)
+        {
+            throw file.Damaged($"block {number} cannot be decompressed");
+        }
+
         return length > 0;
     }
 

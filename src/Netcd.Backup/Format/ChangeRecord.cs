@@ -15,6 +15,9 @@ internal readonly record struct ChangeRecord(long Position, long Revision, DateT
     private const int WriteHeadBytes = 9;
     private const int Deleted = -1;
 
+    // The limit of bbolt.
+    private const int MaxKeyBytes = 32768;
+
     /// <summary>Bytes of its encoded form.</summary>
     public int Size => HeadBytes + Writes.Length;
 
@@ -31,7 +34,27 @@ internal readonly record struct ChangeRecord(long Position, long Revision, DateT
         writes.Advance(size);
     }
 
-    /// <summary>The records of a block, whose memory they share.</summary>
+    /// <summary>Returns whether a block consists of whole records whose writes a database can take.</summary>
+    public static bool IsValid(ReadOnlySpan<byte> block)
+    {
+        while (block.Length >= HeadBytes)
+        {
+            ulong ticks = ReadUInt64LittleEndian(block[16..]);
+            uint length = ReadUInt32LittleEndian(block[24..]);
+            block = block[HeadBytes..];
+            bool hasValidTime = ticks <= (ulong)DateTime.MaxValue.Ticks;
+            if (!hasValidTime || length > block.Length || !AreValidWrites(block[..(int)length]))
+            {
+                return false;
+            }
+
+            block = block[(int)length..];
+        }
+
+        return block.IsEmpty;
+    }
+
+    /// <summary>The records of a valid block (<see cref="IsValid"/>), whose memory they share.</summary>
     public static IEnumerable<ChangeRecord> AllIn(ReadOnlyMemory<byte> block)
     {
         while (!block.IsEmpty)
@@ -75,5 +98,24 @@ internal readonly record struct ChangeRecord(long Position, long Revision, DateT
                 rest = rest[valueLength..];
             }
         }
+    }
+
+    private static bool AreValidWrites(ReadOnlySpan<byte> writes)
+    {
+        while (writes.Length >= WriteHeadBytes)
+        {
+            int keyLength = ReadInt32LittleEndian(writes[1..]);
+            int valueLength = ReadInt32LittleEndian(writes[5..]);
+            long size = (long)WriteHeadBytes + keyLength + Math.Max(valueLength, 0);
+            bool hasValidKey = valueLength == Deleted ? keyLength >= 0 : keyLength is > 0 and <= MaxKeyBytes;
+            if (writes[0] >= BucketNames.Count || !hasValidKey || valueLength < Deleted || size > writes.Length)
+            {
+                return false;
+            }
+
+            writes = writes[(int)size..];
+        }
+
+        return writes.IsEmpty;
     }
 }

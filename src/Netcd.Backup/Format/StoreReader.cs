@@ -17,9 +17,15 @@ internal sealed class StoreReader(IBackupStore store, string name, byte[] head) 
     /// <exception cref="IOException">The store failed, or the file ends before them.</exception>
     public byte[] Take(int count)
     {
-        byte[] taken = GC.AllocateUninitializedArray<byte>(count);
-        for (Span<byte> rest = taken; !rest.IsEmpty;)
+        // The count may come from a damaged file, so a large array grows only as its bytes arrive.
+        byte[] taken = GC.AllocateUninitializedArray<byte>(Math.Min(count, _buffer.Length));
+        for (int done = 0; done < count;)
         {
+            if (done == taken.Length)
+            {
+                Array.Resize(ref taken, (int)Math.Min(count, 4L * done));
+            }
+
             if (_unread.IsEmpty)
             {
                 int read = store.Read(name, _offset, _buffer);
@@ -27,17 +33,20 @@ internal sealed class StoreReader(IBackupStore store, string name, byte[] head) 
                 _offset += read;
             }
 
-            int length = Math.Min(rest.Length, _unread.Length);
-            _unread.Span[..length].CopyTo(rest);
+            int length = Math.Min(taken.Length - done, _unread.Length);
+            _unread.Span[..length].CopyTo(taken.AsSpan(done));
             _unread = _unread[length..];
-            rest = rest[length..];
+            done += length;
         }
 
         return taken;
     }
 
     /// <summary>The error for a file that is not what was written.</summary>
-    public IOException Damaged(string how) => new(
+    public IOException Damaged(string how) => Damaged(store, name, how);
+
+    /// <summary>Returns the error for a damaged file of any store.</summary>
+    public static IOException Damaged(IBackupStore store, string name, string how) => new(
         $"{name} in {store.Location} is damaged: {how}; "
         + "use another --timeline, or a moment that does not need this file",
         new InvalidDataException(how));

@@ -67,7 +67,7 @@ internal sealed class Predecessors(RecordingContext context, TimelineExtent[] ti
             await context.InBackgroundAsync(() =>
             {
                 string name = furthest.Id.PathOf(segment.Name);
-                foreach (ChangeRecord record in context.Archive.Read(name).SelectMany(ChangeRecord.AllIn))
+                foreach (ChangeRecord record in context.Archive.ReadChanges(name))
                 {
                     record.ApplyTo(writes);
                 }

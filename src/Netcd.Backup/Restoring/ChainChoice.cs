@@ -123,7 +123,7 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
         {
             (long Revision, long Position) last = archive is null
                 ? (segment.To <= time ? (segment.Revision, segment.Last) : default)
-                : archive.Read(chain.Timeline.PathOf(segment.Name)).SelectMany(ChangeRecord.AllIn)
+                : archive.ReadChanges(chain.Timeline.PathOf(segment.Name))
                     .TakeWhile(record => record.Time <= time)
                     .Select(static r => (r.Revision, r.Position)).LastOrDefault();
             if (last != default)

@@ -46,8 +46,7 @@ public sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long, 
             }
 
             IEnumerable<ChangeRecord> changes = archive
-                .ReadAll(chain.Segments.Select(segment => chain.Timeline.PathOf(segment.Name)))
-                .SelectMany(ChangeRecord.AllIn);
+                .ReadChanges(chain.Segments.Select(segment => chain.Timeline.PathOf(segment.Name)));
             reached = Apply(database, chain.Copy, changes.Where(record => record.Position > chain.Copy.Position).TakeWhile(record => !isTooLate(record)));
 
             // Free pages count against the quota of the member that starts on the file.
