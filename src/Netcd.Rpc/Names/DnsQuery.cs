@@ -10,6 +10,7 @@ namespace Netcd.Rpc.Names;
 internal static class DnsQuery
 {
     private const string Malformed = "the answer of the name server is malformed";
+    private const int MaxNameBytes = 255;
     private const int Success = 0;
     private const int NoSuchName = 3;
     private static readonly string[] Codes = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
@@ -85,12 +86,15 @@ internal static class DnsQuery
     /// <summary>Reads a 16-bit number.</summary>
     public static int Number(byte[] message, int at) => BinaryPrimitives.ReadUInt16BigEndian(message.AsSpan(at));
 
-    /// <summary>Reads a name, which may end in a pointer back into the message. Pointer loops are refused.</summary>
+    /// <summary>
+    /// Reads a name, which may end in a pointer back into the message. Pointer loops are refused. So are names above
+    /// the standard's limit, because every two-byte pointer to one would allocate it again.
+    /// </summary>
     public static string Name(byte[] message, ref int offset)
     {
-        var labels = new List<string>();
+        Span<byte> name = stackalloc byte[MaxNameBytes];
         int? after = null;
-        for (int jumps = 0; jumps < message.Length; jumps++)
+        for (int jumps = 0, size = 0; jumps < MaxNameBytes; jumps++)
         {
             int length = message.AsSpan(offset, 1)[0];
             if (length >= 0xc0)
@@ -103,10 +107,17 @@ internal static class DnsQuery
             if (length == 0)
             {
                 offset = after ?? offset + 1;
-                return string.Join('.', labels);
+                return Encoding.ASCII.GetString(name[..Math.Max(size - 1, 0)]);
             }
 
-            labels.Add(Encoding.ASCII.GetString(message.AsSpan(offset + 1, length)));
+            if (size + length + 1 >= MaxNameBytes)
+            {
+                break;
+            }
+
+            message.AsSpan(offset + 1, length).CopyTo(name[size..]);
+            name[size + length] = (byte)'.';
+            size += length + 1;
             offset += length + 1;
         }
 
