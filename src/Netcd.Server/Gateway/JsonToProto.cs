@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -36,6 +37,12 @@ internal readonly ref partial struct JsonToProto(ReadOnlySpan<byte> json)
         if (reader.TokenType != JsonTokenType.StartObject)
         {
             throw Unexpected(reader);
+        }
+
+        // MaxDepth levels need more stack than a thread has on some systems, and an overflow would end the process.
+        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        {
+            throw new GatewayException("proto: exceeded max recursion depth");
         }
 
         var seen = new HashSet<int>();

@@ -56,6 +56,21 @@ public sealed class GatewayCostTests
         Assert.Equal(txn.ToByteArray(), encoded);
     }
 
+    [Fact]
+    public void A_deeply_nested_request_is_rejected_before_it_overflows_a_small_stack()
+    {
+        string Repeat(string text) => string.Concat(Enumerable.Repeat(text, 3000));
+        byte[] json = Encoding.UTF8.GetBytes(Repeat("""{"success":[{"request_txn":""") + "{}" + Repeat("}]}"));
+        Exception? failure = null;
+        var thread = new Thread(
+            () => failure = Record.Exception(() => new JsonToProto(json).Encode(TxnRequest.Descriptor)), 256 << 10);
+
+        thread.Start();
+        thread.Join();
+
+        Assert.Equal("proto: exceeded max recursion depth", Assert.IsType<GatewayException>(failure).Message);
+    }
+
     private static List<string> Split(byte[] body, int pieceLength)
     {
         var splitter = new JsonValueSplitter();
