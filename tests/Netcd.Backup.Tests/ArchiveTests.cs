@@ -30,6 +30,19 @@ public sealed class ArchiveTests
         Assert.Contains("renamed", Assert.Throws<IOException>(() => Read(archive, "t/g")).Message);
     }
 
+    [Fact]
+    public void A_block_larger_than_the_read_buffer_is_read_whole()
+    {
+        IBackupStore store = Written(BackupKey.None).Store;
+        byte[] block = new byte[5 << 20];
+        new Random(1).NextBytes(block);
+        store.Write("t/large", [block]);
+
+        using var reader = new StoreReader(store, "t/large", block[..3]);
+
+        Assert.True(reader.Take(block.Length).AsSpan().SequenceEqual(block));
+    }
+
     [Theory]
     [InlineData(Secret, "", "is encrypted: name its key")]
     [InlineData(Secret, Secret + "x", "another key")]
