@@ -52,6 +52,7 @@ report_findings() {
   ((found == 0)) && echo "$target: no findings (${#files[@]} saved inputs no longer fail)"
 }
 
+# shellcheck disable=SC2329 # The EXIT trap calls it.
 clean_up() {
   local running
   mapfile -t running < <(jobs -pr)
