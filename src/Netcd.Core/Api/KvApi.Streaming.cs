@@ -11,12 +11,9 @@ namespace Netcd.Core.Api;
 /// <content>Ranges in parts, as etcd 3.7 has them.</content>
 public sealed partial class KvApi
 {
-    private const long FirstPartLimit = 10;
-
     /// <summary>
     /// Reads a range in parts, so that neither side holds all of it in memory. Every part is read at the revision of
-    /// the first one. The number of keys per part is adjusted so that a part is about as large as the maximum request
-    /// size.
+    /// the first one. Parts grow until they are about as large as the maximum request size.
     /// </summary>
     /// <param name="credentials">The caller's credentials.</param>
     /// <param name="request">The range, which must be in key order and have no filters.</param>
@@ -25,6 +22,20 @@ public sealed partial class KvApi
     /// error ends the sequence.
     /// </returns>
     public async IAsyncEnumerable<ApplyResult> RangeStreamAsync(Credentials credentials, RangeRequest request)
+    {
+        await foreach (ApplyResult part in EncodedRangeStreamAsync(credentials, request))
+        {
+            using PooledBuffer? body = part.Body;
+            RangeResponse? response = body is null ? null : RangeResponse.Parser.ParseFrom(body.Written);
+            yield return new(part.Error, part.Revision, null, response);
+        }
+    }
+
+    /// <summary>
+    /// Like <see cref="RangeStreamAsync"/>, but each part has the encoded fields after the header as its body, which
+    /// the caller must dispose.
+    /// </summary>
+    public async IAsyncEnumerable<ApplyResult> EncodedRangeStreamAsync(Credentials credentials, RangeRequest request)
     {
         AuthCaller caller = default;
         EtcdError error = CheckStream(request);
@@ -36,36 +47,14 @@ public sealed partial class KvApi
             yield break;
         }
 
-        long wanted = request.Limit > 0 ? request.Limit : long.MaxValue;
-        long sent = 0;
-        RangeRequest part = request.Clone();
-        part.Limit = request.CountOnly ? 0 : Math.Min(FirstPartLimit, wanted);
-        for (long first = 0; ;)
+        var parts = new RangeParts(Store, request, _streamPartBytes);
+        ApplyResult part;
+        do
         {
-            ApplyResult read = ReadPart(part, caller, out RangeResponse response);
-            if (read.Error != EtcdError.None)
-            {
-                yield return read;
-                yield break;
-            }
-
-            first = first == 0 ? read.Revision : first;
-            part.Revision = part.Revision > 0 ? part.Revision : first;
-            int size = response.CalculateSize();
-            bool isLast = !response.More || sent + response.Kvs.Count == wanted;
-            response.Count += sent;
-            sent += response.Kvs.Count;
-            if (isLast)
-            {
-                yield return new(EtcdError.None, first, null, response);
-                yield break;
-            }
-
-            part.Key = ByteString.CopyFrom([.. response.Kvs[^1].Key.Span, 0]);
-            part.Limit = Math.Min(size < _streamPartBytes / 2 ? part.Limit * 2 : size > _streamPartBytes * 2 ? Math.Max(part.Limit / 2, 1) : part.Limit, wanted - sent);
-            (response.More, response.Count) = (false, 0);
-            yield return new(EtcdError.None, 0, null, response);
+            part = ReadPart(parts, caller);
+            yield return part;
         }
+        while (part.Error == EtcdError.None && !parts.IsDone);
     }
 
     private EtcdError CheckStream(RangeRequest request)
@@ -78,21 +67,28 @@ public sealed partial class KvApi
             : EtcdError.None;
     }
 
-    private ApplyResult ReadPart(RangeRequest part, in AuthCaller caller, out RangeResponse response)
+    private ApplyResult ReadPart(RangeParts parts, in AuthCaller caller)
     {
-        response = new RangeResponse();
         long reading = Durations.Now;
-        RangeRequestView.TryParse(part.ToByteArray(), out RangeRequestView view);
-        ApplyResult read = ReadRange(view, caller);
-        using PooledBuffer? body = read.Body;
-        using var rest = read.Response as RangeRest;
-        if (body is not null)
+        var body = new PooledBuffer();
+        EtcdError error = _auth.PermitOf(caller).Read(parts.Next.Key.Span, parts.Next.RangeEnd.Span);
+        try
         {
-            rest?.WriteNext(body, int.MaxValue);
-            response.MergeFrom(body.Written);
+            error = error == EtcdError.None ? parts.WriteNext(body) : error;
+            error = error == EtcdError.None && _auth.IsStale(caller) ? EtcdError.AuthOldRevision : error;
+        }
+        catch (Storage.InvalidDatabaseException)
+        {
+            error = DamageError;
         }
 
-        Durations.OnPart(reading, read.Error);
-        return new(read.Error, read.Revision);
+        Durations.OnPart(reading, error);
+        if (error != EtcdError.None)
+        {
+            body.Dispose();
+            return ApplyResult.Failed(error);
+        }
+
+        return new(error, parts.IsDone ? parts.Revision : 0, body);
     }
 }

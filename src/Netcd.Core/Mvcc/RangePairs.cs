@@ -27,18 +27,24 @@ internal struct RangePairs : IDisposable
     private bool _more;
     private long _count;
 
+    /// <summary>The number of keys in the range, if <see cref="TryFind"/> counted them all.</summary>
+    public readonly long Count => _count;
+
+    /// <summary>Whether the range has keys after those that were written.</summary>
+    public readonly bool HasMore => _more || _next < _revisions.Count;
+
     /// <summary>Finds the keys for a request whose revision has been checked.</summary>
     /// <returns>
     /// False if a compaction pruned the index in the meantime. The caller must retry with a newer state.
     /// </returns>
-    public bool TryFind(in ReadState state, in RangeRequestView request)
+    public bool TryFind(in ReadState state, in RangeRequestView request, bool countsAll = true)
     {
         long revision = request.Revision <= 0 ? state.Revision : request.Revision;
         var range = new KeyRange(request.Key, request.RangeEnd);
         bool needsAll = request.SortOrder != 0 || request.HasFilters;
         long limit = request.CountOnly ? 0 : needsAll || request.Limit is <= 0 or long.MaxValue ? long.MaxValue : request.Limit + 1;
         _revisions = new RevisionList(range.IsSingle ? 1 : (int)Math.Min(limit, 64));
-        _count = state.Index.Collect(range, revision, limit, ref _revisions);
+        _count = state.Index.Collect(range, revision, limit, ref _revisions, countsAll);
         if (!state.Index.IsReliable(revision))
         {
             return false;
@@ -69,6 +75,35 @@ internal struct RangePairs : IDisposable
     /// <returns>True if the last field was written.</returns>
     public bool WriteNext(in ReadState state, IBufferWriter<byte> output, int limit)
     {
+        if (WritePairs(state, output, limit) > limit - MaxTail || _next < _revisions.Count)
+        {
+            return false;
+        }
+
+        WriteTail(output, _more, _count);
+        return true;
+    }
+
+    /// <summary>Writes the first pairs that fit into a limit, without <c>more</c> and <c>count</c>.</summary>
+    /// <returns>The number of pairs, and the key of the last one.</returns>
+    public (int Count, byte[] LastKey) WritePart(in ReadState state, IBufferWriter<byte> output, int limit)
+    {
+        WritePairs(state, output, limit);
+        return (_next, _next == 0 ? [] : state.Decoded(_revisions.Items[_next - 1]).Key.ToArray());
+    }
+
+    /// <summary>Writes the <c>more</c> and <c>count</c> fields.</summary>
+    public static void WriteTail(IBufferWriter<byte> output, bool more, long count)
+    {
+        var writer = new ProtoWriter(output.GetSpan(MaxTail));
+        writer.BoolField(MoreField, more);
+        writer.VarintField(CountField, (ulong)count);
+        output.Advance(writer.Written);
+    }
+
+    /// <returns>The bytes written.</returns>
+    private int WritePairs(in ReadState state, IBufferWriter<byte> output, int limit)
+    {
         LeafPosition position = default;
         int written = 0;
         for (int first = _next; _next < _revisions.Count; _next++)
@@ -80,7 +115,7 @@ internal struct RangePairs : IDisposable
             int size = FieldSize(pair);
             if (written > 0 && size > limit - written)
             {
-                return false;
+                break;
             }
 
             if (_next == first)
@@ -93,13 +128,7 @@ internal struct RangePairs : IDisposable
             written += size;
         }
 
-        if (written > limit - MaxTail)
-        {
-            return false;
-        }
-
-        WriteTail(output);
-        return true;
+        return written;
     }
 
     /// <summary>
@@ -170,14 +199,6 @@ internal struct RangePairs : IDisposable
         var writer = new ProtoWriter(target);
         writer.MessageStart(PairsField, size);
         output.Advance(writer.Written + view.WriteTo(target[writer.Written..]));
-    }
-
-    private readonly void WriteTail(IBufferWriter<byte> output)
-    {
-        var writer = new ProtoWriter(output.GetSpan(MaxTail));
-        writer.BoolField(MoreField, _more);
-        writer.VarintField(CountField, (ulong)_count);
-        output.Advance(writer.Written);
     }
 
     private static KeyValueView WithoutValue(ReadOnlySpan<byte> pair)

@@ -15,7 +15,7 @@ public ref struct RangeRead : IDisposable
     private MvccView? _view;
     private RangePairs _pairs;
 
-    internal RangeRead(MvccStore store, in RangeRequestView request)
+    internal RangeRead(MvccStore store, scoped in RangeRequestView request, bool countsAll = true)
     {
         while (true)
         {
@@ -24,7 +24,7 @@ public ref struct RangeRead : IDisposable
             Error = _view.State.Check(request.Revision);
             try
             {
-                if (Error != EtcdError.None || _pairs.TryFind(_view.State, request))
+                if (Error != EtcdError.None || _pairs.TryFind(_view.State, request, countsAll))
                 {
                     return;
                 }
@@ -45,6 +45,16 @@ public ref struct RangeRead : IDisposable
 
     /// <summary>Store revision at the time of the read, for the response header.</summary>
     public long Revision { get; }
+
+    /// <inheritdoc cref="RangePairs.Count"/>
+    internal readonly long Count => _pairs.Count;
+
+    /// <inheritdoc cref="RangePairs.HasMore"/>
+    internal readonly bool HasMore => _pairs.HasMore;
+
+    /// <inheritdoc cref="RangePairs.WritePart"/>
+    internal (int Count, byte[] LastKey) WritePart(IBufferWriter<byte> output, int limit) =>
+        _pairs.WritePart(_view!.State, output, limit);
 
     /// <summary>Writes the fields of <c>RangeResponse</c> that follow the header: kvs, more, count.</summary>
     public void WriteBody(IBufferWriter<byte> output) => _pairs.WriteTo(_view!.State, output);

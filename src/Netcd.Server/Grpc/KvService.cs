@@ -37,7 +37,7 @@ internal sealed class KvService(KvApi kv, CallerAuthenticator callers, ResponseW
 
     private async ValueTask RangeStream(RpcCall call, RangeRequest request, RpcStreamWriter<RangeStreamResponse> output)
     {
-        await foreach (ApplyResult part in kv.RangeStreamAsync(callers.CredentialsOf(call), request))
+        await foreach (ApplyResult part in kv.EncodedRangeStreamAsync(callers.CredentialsOf(call), request))
         {
             if (part.Error != EtcdError.None)
             {
@@ -45,9 +45,8 @@ internal sealed class KvService(KvApi kv, CallerAuthenticator callers, ResponseW
                 return;
             }
 
-            var response = (RangeResponse)part.Response!;
-            response.Header = part.Revision > 0 ? responses.Header(part.Revision) : null;
-            await output.WriteAsync(new RangeStreamResponse { RangeResponse = response });
+            responses.WritePart(call, part.Revision, part.Body!);
+            await call.FlushAsync();
         }
     }
 }

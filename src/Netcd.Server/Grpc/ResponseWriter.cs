@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Netcd.Core.Api;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Requests;
+using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -37,6 +38,24 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Inf
         TResponse response = (TResponse?)found.Response ?? new TResponse();
         setHeader(response, Header(found.Revision));
         return response;
+    }
+
+    /// <summary>Writes a <c>RangeStreamResponse</c> and disposes its body. Revision 0 omits the header.</summary>
+    public void WritePart(RpcCall call, long revision, PooledBuffer body)
+    {
+        using (body)
+        {
+            Span<byte> header = stackalloc byte[ResponseHeaderWriter.MaxSize];
+            int length = revision == 0
+                ? 0
+                : ResponseHeaderWriter.Write(header, source.ClusterId, source.MemberId, revision, source.Term);
+            int size = ProtoSize.Message(1, length + body.Length);
+            Span<byte> message = call.BeginMessage(size);
+            new ProtoWriter(message).MessageStart(1, length + body.Length);
+            header[..length].CopyTo(message[(size - body.Length - length)..]);
+            body.Written.CopyTo(message[(size - body.Length)..]);
+            call.EndMessage(size);
+        }
     }
 
     /// <summary>The header of responses that are built as messages.</summary>

@@ -28,6 +28,7 @@ public sealed class RangeStreamTests
             new() { Key = Bytes("k"), RangeEnd = Bytes("l") }, new() { Key = Bytes("k"), RangeEnd = Bytes("l"), Limit = 250 }, new() { Key = Bytes("k"), RangeEnd = Bytes("l"), Limit = Keys },
             new() { Key = Bytes("k0003") }, new() { Key = Bytes("x") }, new() { Key = Bytes("k"), RangeEnd = Bytes("l"), CountOnly = true },
             new() { Key = Bytes("k"), RangeEnd = Bytes("\0"), KeysOnly = true, Serializable = true }, new() { Key = Bytes("k"), RangeEnd = Bytes("l"), Revision = 500 },
+            new() { Key = Bytes("k"), RangeEnd = Bytes("l"), Limit = 999, SortOrder = RangeRequest.Types.SortOrder.Ascend },
         ])
         {
             RangeResponse whole = await channel.UnaryAsync("/etcdserverpb.KV/Range", request, RangeResponse.Parser);

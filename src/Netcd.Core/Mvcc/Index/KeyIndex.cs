@@ -67,8 +67,9 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
     /// <param name="revision">Revision to read at.</param>
     /// <param name="limit">The maximum number of revisions to add to <paramref name="found"/>.</param>
     /// <param name="found">Receives the newest change of each key, in key order.</param>
-    /// <returns>The number of keys in the range, including those beyond the limit.</returns>
-    public long Collect(KeyRange range, long revision, long limit, ref RevisionList found)
+    /// <param name="countsAll">False to stop at the limit, so that the cost does not depend on the other keys.</param>
+    /// <returns>The number of keys in the range, including those beyond the limit if all are counted.</returns>
+    public long Collect(KeyRange range, long revision, long limit, ref RevisionList found, bool countsAll = true)
     {
         if (range.IsSingle)
         {
@@ -106,7 +107,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
             }
 
             total += count;
-            if (isLast)
+            if (isLast || (!countsAll && found.Count >= limit))
             {
                 return total;
             }
