@@ -6,6 +6,7 @@ internal sealed class WalReplay(WalSnapshotMark start)
 {
     private readonly List<WalEntry> _entries = [];
     private readonly List<WalSnapshotMark> _marks = [];
+    private readonly RecordTypeCheck _types = new();
     private ReadOnlyMemory<byte>? _metadata;
     private WalHardState _state;
     private ulong _lastIndex;
@@ -21,10 +22,10 @@ internal sealed class WalReplay(WalSnapshotMark start)
         switch ((WalRecordType)record.Type)
         {
             case WalRecordType.Entry:
-                AddEntry(WalMessages.DecodeEntry(record.Data));
+                AddEntry(RecordTypeCheck.Checked(WalMessages.DecodeEntry(record.Data)));
                 break;
             case WalRecordType.State:
-                _state = WalMessages.DecodeState(record.Data.Span);
+                _state = _types.Checked(WalMessages.DecodeState(record.Data.Span));
                 break;
             case WalRecordType.Metadata:
                 if (_metadata is { } known && !known.Span.SequenceEqual(record.Data.Span))

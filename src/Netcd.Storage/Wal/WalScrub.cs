@@ -10,7 +10,9 @@ public sealed class WalScrub : IDisposable
 {
     private readonly List<IDiskFile> _files = [];
     private readonly RecordDecoder? _decoder;
+    private readonly RecordTypeCheck _types = new();
     private readonly long _end;
+    private (int Segment, long Record) _position = (-1, 0);
 
     /// <summary>Opens the segments up to a position that is durable.</summary>
     /// <exception cref="IOException">A segment cannot be opened.</exception>
@@ -49,9 +51,14 @@ public sealed class WalScrub : IDisposable
         {
             try
             {
-                done += decoder.Next(out WalRecord record)
-                    ? RecordDecoder.FrameHeader + record.Data.Length
-                    : throw new WalException(WalFailure.UnexpectedEof, "records that were synced are missing");
+                if (!decoder.Next(out WalRecord record))
+                {
+                    throw new WalException(WalFailure.UnexpectedEof, "records that were synced are missing");
+                }
+
+                _position = (decoder.Segment, decoder.Segment == _position.Segment ? _position.Record + 1 : 0);
+                _types.Check(record, _position.Record);
+                done += RecordDecoder.FrameHeader + record.Data.Length;
             }
             catch (IOException e)
             {

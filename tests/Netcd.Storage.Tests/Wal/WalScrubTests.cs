@@ -34,6 +34,25 @@ public sealed class WalScrubTests
         }
     }
 
+    [Theory]
+    [InlineData(0UL)]
+    [InlineData(0x8e9e05c52164694dUL)]
+    public void A_hard_state_whose_type_has_flipped_does_not_replace_an_entry(ulong vote)
+    {
+        MemoryDisk disk = Written(entries: 5, out WalPosition state);
+        WalPosition end;
+        using (var wal = WriteAheadLog.Open(disk, Directory, default, Options, NullLog.Instance, out _))
+        {
+            wal.AppendState(new WalHardState(2, vote, 5));
+            end = wal.SyncToEnd(startsSegment: false);
+        }
+
+        Overwrite(disk, state.Offset + 9, [2]);
+
+        Assert.Contains("type of a record", Assert.Throws<WalException>(() => Scrub(disk, end)).Message);
+        Assert.Contains("type of a record", Assert.Throws<WalException>(() => Open(disk)).Message);
+    }
+
     [Fact]
     public void Garbage_after_the_last_record_is_cut_off()
     {

@@ -107,11 +107,24 @@ internal sealed class LinuxDisk : IDisk
 
     public IDiskFile OpenUncached(string path)
     {
-        // File systems without direct I/O, such as tmpfs, refuse the flag. Any other error recurs in the plain open.
+        // Some file systems refuse the flag, and others refuse the reads. Neither may look like a bad sector.
         int descriptor = Libc.Open(path, Libc.OpenReadOnly | Libc.OpenDirect | Libc.OpenCloseOnExec, 0);
-        return descriptor < 0
-            ? Open(path, OpenMode.Read)
-            : new LinuxFile(path, new SafeFileHandle(descriptor, ownsHandle: true)) { IsDirect = true };
+        if (descriptor < 0)
+        {
+            return Open(path, OpenMode.Read);
+        }
+
+        var file = new LinuxFile(path, new SafeFileHandle(descriptor, ownsHandle: true)) { IsDirect = true };
+        try
+        {
+            file.Read(stackalloc byte[1], 0);
+            return file;
+        }
+        catch (IOException)
+        {
+            file.Dispose();
+            return Open(path, OpenMode.Read);
+        }
     }
 
     public string? DescribeUser(string path) => FileUsers.Describe(path);
