@@ -83,6 +83,12 @@ internal sealed class DatabaseRepair(
         {
             received = Volatile.Read(ref _newest)!;
             objection = await FindObjectionAsync(received, cancellation);
+
+            // Neither netcd nor etcd can start from a database that is ahead of its WAL.
+            while (raft.CommitIndex < received.Index && objection is null && received == Volatile.Read(ref _newest))
+            {
+                await world.Clock.DelayAsync(options.HeartbeatInterval, cancellation);
+            }
         }
         while (!TryDecide(received));
 
@@ -90,12 +96,6 @@ internal sealed class DatabaseRepair(
         {
             world.Disk.Delete(files.Snapshots.DatabasePath(received.Index));
             return new RepairRestartException($"the received database was discarded because {objection}");
-        }
-
-        // Neither netcd nor etcd can start from a database that is ahead of its WAL.
-        while (raft.CommitIndex < received.Index)
-        {
-            await world.Clock.DelayAsync(options.HeartbeatInterval, cancellation);
         }
 
         await wal.SyncToEndAsync(startsSegment: false, cancellation);

@@ -38,6 +38,15 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     /// <param name="confState">Configuration there.</param>
     public void OnSnapshotSaved(ulong index, ConfState confState) => raft.Run(node => CutBehindSnapshot(node, index, confState));
 
+    /// <summary>Bounds the log of a member that takes no snapshots because it has no database. Thread-safe.</summary>
+    public void CutWithoutSnapshot(ulong index, ConfState confState) => raft.Run(node =>
+    {
+        if (index <= node.StableIndex)
+        {
+            CutBehindSnapshot(node, index, confState);
+        }
+    });
+
     private void CutAlone(RawNode node, ulong index, ConfState confState)
     {
         if (node.IsAlone && !outgoing.IsInFlight && index <= node.StableIndex)

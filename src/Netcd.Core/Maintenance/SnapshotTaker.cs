@@ -143,7 +143,7 @@ internal sealed class SnapshotTaker
         if (IsRepairing)
         {
             (_lastIndex, _bytes) = (index, 0);
-            _memoryLog.OnSnapshotSaved(index, confState);
+            _memoryLog.CutWithoutSnapshot(index, confState);
         }
         else if (!Volatile.Read(ref _running))
         {

@@ -39,7 +39,9 @@ public sealed class KnownSeedsTests
     [InlineData("damage", 8, "the leader took the proposals that make it trim its log for duplicates")]
     [InlineData("damage", 383, "a database that was compacted at its last revision was never confirmed")]
     [InlineData("damage", 1224, "a member that had just rejoined refused to start with a damaged, empty database")]
-    [InlineData("damage", 1225, "a lost request for a hash stopped the scrubber for ten minutes")]
+    [InlineData("damage", 750, "a member refused the snapshots that it needed to reach the one it had accepted")]
+    [InlineData("damage", 2241, "the scrubber missed a flipped bit in the type of a WAL record")]
+    [InlineData("damage", 2554, "a repairing member trimmed entries that were not in its WAL yet")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

@@ -63,7 +63,7 @@ public sealed partial class SimMachine
             return;
         }
 
-        if (reason is IncompatibleClusterException && MustHeal && !Disk.DirectoryExists("/data/member/wal"))
+        if (reason is BootstrapException && MustHeal && !Disk.DirectoryExists("/data/member/wal"))
         {
             // The cluster may have risen while this member was removed, as after a wipe.
             Options = Options with { Release = null };

@@ -47,10 +47,20 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
             }
 
             nextLook = cluster.Schedule.Now + TimeSpan.TicksPerSecond;
-            return Members.Where(static machine => machine.MustHeal).All(static machine =>
-                machine is { IsServing: true, Member.Maintenance.Damage: null }
-                && !machine.Disk.FileExists("/data/member/repair")
-                && DirectoryReport.Read(machine.Disk.Clone(), "/data", "", NullLog.Instance).Problems.Count == 0);
+            return Members.Where(static machine => machine.MustHeal).All(IsIntact);
+        }
+
+        bool IsIntact(SimMachine machine)
+        {
+            if (machine is not { IsServing: true, Member.Maintenance.Damage: null }
+                || machine.Disk.FileExists("/data/member/repair"))
+            {
+                return false;
+            }
+
+            DirectoryReport report = DirectoryReport.Read(machine.Disk.Clone(), "/data", "", NullLog.Instance);
+            cluster.Trace.Line(machine.Name, $"is verified: {string.Join("; ", report.Problems.DefaultIfEmpty("OK"))}");
+            return report.Problems.Count == 0;
         }
     }
 
