@@ -197,8 +197,8 @@ BUGS = [
     ("failover-proposal-without-term", "a forwarded proposal can be appended in a later term, after it was repeated", "failover,network", [
         (CORE + "Consensus/RaftLoop.Proposals.cs", "Term = _node.BasicStatus.HardState.Term,",
          "Term = $BUG ? 0 : _node.BasicStatus.HardState.Term,"),
-        (CORE + "Consensus/RaftLoop.Peers.cs", "when MessageHints.IsMarked(message):",
-         "when MessageHints.IsMarked(message) && !$BUG:")]),
+        (CORE + "Consensus/RaftLoop.Peers.cs", "MessageHints.IsMarked(message) ? message.Term",
+         "MessageHints.IsMarked(message) && !$BUG ? message.Term")]),
     ("failover-repeats-behind-snapshot", "a proposal that a received snapshot may contain is repeated", "snapshot,failover", [
         (CORE + "Consensus/SentProposals.cs", "with { IsHidden = true }",
          "with { IsHidden = !$BUG }")]),
