@@ -3,6 +3,7 @@ using Netcd.Core.Backend;
 using Netcd.Core.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Mvcc;
+using Netcd.Storage;
 using Netcd.Storage.Bolt;
 
 namespace Netcd.Backup.Recording;
@@ -67,25 +68,39 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
     }
 
     /// <summary>Its content. Each block is valid until the next one is asked for.</summary>
-    /// <exception cref="InvalidDataException">The database is damaged. Thrown after the last block.</exception>
+    /// <exception cref="InvalidDataException">The database is damaged. Also thrown after the last block.</exception>
     internal IEnumerable<ReadOnlyMemory<byte>> Blocks(CancellationToken cancellation)
     {
         byte[] block = new byte[BlockBytes];
         for (long offset = 0; offset < Size; offset += BlockBytes)
         {
             cancellation.ThrowIfCancellationRequested();
-            yield return block.AsMemory(0, database.ReadImage(offset, block));
+            yield return block.AsMemory(0, UnlessDamaged(() => database.ReadImage(offset, block)));
         }
 
         // The check comes last for two reasons. It then covers damage that arose during the copy. And an unreadable
         // sector has already failed a read above, whereas the check's access through the memory map would be fatal.
-        if ((database.Check() is [var first, ..] ? first : FirstBadRecord()) is { } problem)
+        if (UnlessDamaged(() => database.Check() is [var first, ..] ? first : FirstBadRecord()) is { } problem)
         {
-            throw new InvalidDataException(
-                $"the database is damaged, so no full copy was saved ({problem}): replace this member, or restore "
-                + "the backup, whose last good copy is kept");
+            throw Damaged(problem);
         }
     }
+
+    private static T UnlessDamaged<T>(Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (InvalidDatabaseException e)
+        {
+            throw Damaged(e.Message);
+        }
+    }
+
+    private static InvalidDataException Damaged(string problem) => new(
+        $"the database is damaged, so no full copy was saved ({problem}): replace this member, or restore the backup, "
+        + "whose last good copy is kept");
 
     private string? FirstBadRecord()
     {
