@@ -115,7 +115,9 @@ public sealed record DirectoryReport
 
             IReadOnlyList<WalSnapshotMark> marks = WalReader.ValidSnapshotMarks(disk, wal, log);
             RaftSnapshot? snapshot = SnapshotDirectory.FindNewest(disk, snap, marks);
-            WalContent content = WalReader.ReadAll(disk, wal, snapshot is null ? default : new(snapshot.Index, snapshot.Term), log);
+            WalSnapshotMark start =
+                snapshot is null ? report.StartWithoutFile(marks) : new(snapshot.Index, snapshot.Term);
+            WalContent content = WalReader.ReadAll(disk, wal, start, log);
             report = report with
             {
                 MemberId = MemberIds.ToText(content.Metadata.NodeId),
@@ -149,5 +151,12 @@ public sealed record DirectoryReport
         }
 
         return report;
+    }
+
+    /// <summary>From etcd 3.6 on, which records a storage version, a member can start without a .snap file.</summary>
+    private WalSnapshotMark StartWithoutFile(IReadOnlyList<WalSnapshotMark> marks)
+    {
+        WalSnapshotMark newest = marks.OrderBy(static mark => mark.Index).LastOrDefault();
+        return StorageVersion.Length > 0 && ConsistentIndex >= newest.Index ? newest : default;
     }
 }

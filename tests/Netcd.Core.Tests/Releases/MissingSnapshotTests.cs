@@ -1,7 +1,9 @@
 using Netcd.Core.Membership;
 using Netcd.Core.Tests.Clusters;
+using Netcd.Offline;
 using Netcd.Protocol.Errors;
 using Netcd.Storage.Wal;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Tests.Releases;
 
@@ -20,6 +22,7 @@ public sealed class MissingSnapshotTests
         string[] members = [.. cluster.Leader!.Member!.Membership.View.Members.Select(static m => m.ToString())];
         TestMember member = cluster.Members[0];
         Lose(member, crashes);
+        Assert.Empty(Verify(member).Problems);
         member.Start();
         cluster.Run(() => member.IsAnnounced);
         cluster.Agree();
@@ -41,6 +44,7 @@ public sealed class MissingSnapshotTests
         TestCluster cluster = NewCluster(72, EtcdRelease.V35);
         TestMember member = cluster.Members[0];
         Lose(member, crashes: false);
+        Assert.NotEmpty(Verify(member).Problems);
         member.Start();
         cluster.Run(() => member.StartError is not null);
         Assert.IsType<WalException>(member.StartError);
@@ -65,6 +69,9 @@ public sealed class MissingSnapshotTests
         cluster.RunFor(TimeSpan.FromSeconds(5));
         return cluster;
     }
+
+    private static DirectoryReport Verify(TestMember member) =>
+        DirectoryReport.Read(member.Disk.Clone(), "/data", "", NullLog.Instance);
 
     private static void Lose(TestMember member, bool crashes)
     {

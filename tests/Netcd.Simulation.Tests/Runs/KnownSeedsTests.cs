@@ -42,6 +42,7 @@ public sealed class KnownSeedsTests
     [InlineData("damage", 750, "a member refused the snapshots that it needed to reach the one it had accepted")]
     [InlineData("damage", 2241, "the scrubber missed a flipped bit in the type of a WAL record")]
     [InlineData("damage", 2554, "a repairing member trimmed entries that were not in its WAL yet")]
+    [InlineData("damage", 4082, "verify rejected a directory without a .snap file, from which the member starts")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();
