@@ -37,7 +37,10 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
     private bool DamageHeals()
     {
         long nextLook = 0;
-        return wait(AreIntact, Limit, "intact files at the members that were damaged");
+
+        // etcd does not trim its log for 30 seconds after it has sent a snapshot, and a repair waits for a trim.
+        TimeSpan limit = Limit + TimeSpan.FromSeconds(cluster.Settings.RepairsAsWithEtcd ? 30 : 0);
+        return wait(AreIntact, limit, "intact files at the members that were damaged");
 
         bool AreIntact()
         {
