@@ -43,7 +43,7 @@ public sealed class SnapshotTests : IDisposable
         await Soon.TrueAsync(() => left.Member.HasReport(2, succeeded: true), left.Log.ToString);
         Assert.True(right.Member.Incoming.TryDequeue(out ReceivedSnapshot? received));
         Assert.True(received.IsComplete && received.IsDisposed);
-        Assert.Equal(expected.ToArray(), received.Database);
+        Assert.Equal(expected.ToArray(), WithoutDigest(received.Database));
         Assert.Equal(RaftCodec.EncodePeerMessage(snapshot.Message), RaftCodec.EncodePeerMessage(received.Message));
         Assert.Empty(left.Member.Unreachable);
         Assert.True(left.Log.Has("sent database snapshot snapshot-index=180 remote-peer-id=2"));
@@ -106,7 +106,8 @@ public sealed class SnapshotTests : IDisposable
         snapshot.Database.WriteTo(expected);
         left.Transport.SendSnapshot(snapshot);
         await Soon.TrueAsync(() => left.Member.HasReport(2, succeeded: true), left.Log.ToString);
-        Assert.True(Assert.Single(right.Member.Incoming).Database.AsSpan().SequenceEqual(expected.ToArray()));
+        byte[] received = WithoutDigest(Assert.Single(right.Member.Incoming).Database);
+        Assert.True(received.AsSpan().SequenceEqual(expected.ToArray()));
         Assert.True(left.Log.Has("resuming database snapshot"));
     }
 
@@ -157,6 +158,20 @@ public sealed class SnapshotTests : IDisposable
     }
 
     private static Task<string> PostAsync(PeerNode node, byte[] body) => RawHttp.ExchangeAsync(node.EndPoint, RawHttp.Request("POST /raft/snapshot", body));
+
+    /// <summary>A snapshot for a peer differs from a plain image only by the digest in its two meta pages.</summary>
+    private static byte[] WithoutDigest(byte[] image)
+    {
+        int pageSize = BinaryPrimitives.ReadInt32LittleEndian(image.AsSpan(24));
+        foreach (int meta in (int[])[0, pageSize])
+        {
+            Span<byte> digest = image.AsSpan(meta + 88, 16);
+            Assert.True(digest.ContainsAnyExcept((byte)0));
+            digest.Clear();
+        }
+
+        return image;
+    }
 
     private static byte[] Frame(in Message message, int databaseBytes)
     {
