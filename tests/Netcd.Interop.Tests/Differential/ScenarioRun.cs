@@ -97,6 +97,12 @@ internal sealed partial class ScenarioRun : IDisposable
     private string Execute(ScenarioStep step)
     {
         string[] words = [.. step.Arguments.Select(Fill)];
+        if (_api == "2" && words is ["user" or "-u", ..])
+        {
+            // The v2 API ignores --bcrypt-cost, and on a busy machine a hash can outlast etcdctl's default timeouts.
+            words = ["--timeout=30s", "--total-timeout=30s", .. words];
+        }
+
         if (_tools.Etcdctl == OwnCtl.Path && step.Lines is null && words is not ["etcdutl", ..] && OwnCtl.CanRunHere(words))
         {
             return Compare(step, OwnCtl.RunHere(words, step.Input, Endpoint, _api));

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 
@@ -9,6 +10,12 @@ internal static class ConnectionOwner
     private const int LocalColumn = 1;
     private const int RemoteColumn = 2;
     private const int InodeColumn = 9;
+    private const int EndpointLength = 13;
+
+    private static readonly string[] Tables = ["/proc/net/tcp", "/proc/net/tcp6"];
+    private static readonly Dictionary<(string Local, string Remote), string> Inodes = [];
+    private static readonly Lock Gate = new();
+    private static long _readAt;
 
     /// <summary>Returns the process that holds the socket with these endpoints, or null if none of them does.</summary>
     /// <remarks>
@@ -28,24 +35,38 @@ internal static class ConnectionOwner
         return $"{Convert.ToHexString(octets)}:{endpoint.Port.ToString("X4", CultureInfo.InvariantCulture)}";
     }
 
+    /// <summary>
+    /// Reading the tables is slow, so callers that wait at the same time share one read. Otherwise, on a busy machine,
+    /// members would time out and reconnect faster than their connections are looked up.
+    /// </summary>
     private static string? InodeOf(string local, string remote)
     {
-        foreach (string table in (string[])["/proc/net/tcp", "/proc/net/tcp6"])
+        long askedAt = Stopwatch.GetTimestamp();
+        lock (Gate)
         {
-            foreach (string line in File.Exists(table) ? File.ReadLines(table) : [])
+            if (_readAt <= askedAt)
             {
-                string[] columns = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+                _readAt = Stopwatch.GetTimestamp();
+                ReadTables();
+            }
+
+            return Inodes.GetValueOrDefault((local, remote));
+        }
+    }
+
+    private static void ReadTables()
+    {
+        Inodes.Clear();
+        foreach (string line in Tables.Where(File.Exists).SelectMany(File.ReadLines).Where(static l => l.Contains(':')))
+        {
+            string[] columns = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            if (columns.Length > InodeColumn && columns[InodeColumn] != "0")
+            {
                 // A socket for both protocols shows its address as ::ffff:a.b.c.d.
-                if (columns.Length > InodeColumn && columns[InodeColumn] != "0"
-                    && columns[LocalColumn].EndsWith(local, StringComparison.Ordinal)
-                    && columns[RemoteColumn].EndsWith(remote, StringComparison.Ordinal))
-                {
-                    return columns[InodeColumn];
-                }
+                var endpoints = (columns[LocalColumn][^EndpointLength..], columns[RemoteColumn][^EndpointLength..]);
+                Inodes[endpoints] = columns[InodeColumn];
             }
         }
-
-        return null;
     }
 
     private static bool Holds(int process, string socket)
