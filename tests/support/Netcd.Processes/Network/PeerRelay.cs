@@ -59,7 +59,9 @@ internal sealed class PeerRelay : IAsyncDisposable
         {
             try
             {
-                _ = ServeAsync(await _listener.AcceptSocketAsync(_ended.Token), target);
+                // Finding out who connected is slow and must not hold up the next connection.
+                Socket client = await _listener.AcceptSocketAsync(_ended.Token);
+                _ = Task.Run(() => ServeAsync(client, target));
             }
             catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException or InvalidOperationException)
             {
