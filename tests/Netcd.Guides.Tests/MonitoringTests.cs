@@ -8,7 +8,7 @@ namespace Netcd.Guides.Tests;
 public sealed partial class MonitoringTests
 {
     /// <summary>Series that exist only between members.</summary>
-    private static readonly string[] OfPeers = ["etcd_network_peer_round_trip_time_seconds"];
+    private static readonly string[] OfPeers = ["etcd_network_peer_round_trip_time_seconds", "netcd_divergent_member"];
 
     private static string Folder => Path.Join(RepositoryPaths.Root, "docs/guides/monitoring");
 
