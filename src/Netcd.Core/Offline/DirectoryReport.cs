@@ -153,10 +153,11 @@ public sealed record DirectoryReport
         return report;
     }
 
-    /// <summary>From etcd 3.6 on, which records a storage version, a member can start without a .snap file.</summary>
+    /// <summary>From etcd 3.6 on, which has no v2 keys, a member can start without a .snap file.</summary>
     private WalSnapshotMark StartWithoutFile(IReadOnlyList<WalSnapshotMark> marks)
     {
         WalSnapshotMark newest = marks.OrderBy(static mark => mark.Index).LastOrDefault();
-        return StorageVersion.Length > 0 && ConsistentIndex >= newest.Index ? newest : default;
+        bool mayOmitFile = Version.TryParse(StorageVersion, out Version? version) && version >= new Version(3, 6);
+        return mayOmitFile && ConsistentIndex >= newest.Index ? newest : default;
     }
 }
