@@ -6,6 +6,7 @@ using Netcd.Simulation.Clients;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Verification;
 using Netcd.Simulation.World;
+using Netcd.Storage;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Simulation.Cluster;
@@ -161,7 +162,9 @@ public sealed partial class SimMachine
                 failure = e;
             }
 
-            if (failure is not null && !process.SimulatedDisk.IsOff && !Faults.WereInjected)
+            // The last commit may need a damaged page, in which case the stop is right to fail.
+            bool hitDamage = MustHeal && failure is InvalidDatabaseException;
+            if (failure is not null && !hitDamage && !process.SimulatedDisk.IsOff && !Faults.WereInjected)
             {
                 _cluster.Violations.Add("orderly stop", $"{Name}: {failure}");
             }

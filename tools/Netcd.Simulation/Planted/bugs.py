@@ -259,8 +259,9 @@ BUGS = [
          "= ($BUG || Digest == meta.Digest) &&")]),
     ("wal-not-scrubbed", "the scrubber skips the WAL", "damage", [
         (CORE + "Integrity/Scrubber.cs", "string? segment = await", "string? segment = $BUG ? null : await")]),
-    ("database-not-scrubbed", "the scrubber skips the database", "damage", [
-        (CORE + "Integrity/Scrubber.cs", "int pages = await", "int pages = $BUG ? 0 : await")]),
+    ("database-not-scrubbed", "a scrub neither reads nor hashes the database", "cold-damage", [
+        (CORE + "Integrity/Scrubber.cs", "int pages = await", "int pages = $BUG ? 0 : await"),
+        (CORE + "Integrity/Scrubber.cs", "await Divergence.", "if (!$BUG) await Divergence.")]),
     ("wal-set-aside-early", "damaged WAL segments are removed before a snapshot replaces them", "damage", [
         (CORE + "Integrity/LogRenewal.cs", "while (snapshots.Durable", "while (!$BUG && snapshots.Durable")]),
     ("repair-ahead-of-wal", "a received database is used before the WAL reaches it", "damage", [
