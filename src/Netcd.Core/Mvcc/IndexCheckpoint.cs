@@ -14,7 +14,10 @@ namespace Netcd.Core.Mvcc;
 internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
 {
     // Leaves are stored in their memory layout, so any change to that layout needs a new format number.
-    private const int Format = 2;
+    private const int Format = 3;
+
+    // In this format, the leaves have no lease IDs. They are added from the list of leased keys.
+    private const int FormatWithoutLeases = 2;
 
     private enum Item
     {
@@ -79,7 +82,8 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
     {
         using var file = new BlockFile(disk.Open(path, OpenMode.Read));
         var input = new PackedReader(file.Read());
-        Require(input.Number() == Format, "it was written in a different format version");
+        long format = input.Number();
+        Require(format is Format or FormatWithoutLeases, "it was written in a different format version");
         ulong stamp = (ulong)input.Number();
         long revision = input.Number();
         var checkpoint = new IndexCheckpoint(revision, new KeyIndex(firstPlace: input.Number())) { Stamp = stamp };
@@ -95,7 +99,13 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
                     checkpoint.Index.UnpackLeaf(ref input);
                     break;
                 case Item.LeasedKey:
-                    checkpoint.Leased[input.Bytes().ToArray()] = input.Number();
+                    byte[] key = input.Bytes().ToArray();
+                    long lease = checkpoint.Leased[key] = input.Number();
+                    if (format == FormatWithoutLeases)
+                    {
+                        checkpoint.Index.SetLease(key, lease);
+                    }
+
                     break;
                 case var last:
                     Require(last == Item.End, "it holds an unknown item");

@@ -81,7 +81,7 @@ public sealed partial class MvccStore
                 }
                 else
                 {
-                    index.Set(view.Key, revision, view.CreateRevision, view.Version);
+                    index.Set(view.Key, revision, view.CreateRevision, view.Version, view.Lease);
                 }
 
                 if (!isTombstone && view.Lease != 0)

@@ -29,7 +29,7 @@ public sealed partial class MvccStore
     internal void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long lease)
     {
         var revision = new Revision(NextRevision, _sub++);
-        var state = _index.Put(key, revision);
+        var state = _index.Put(key, revision, lease);
         var pair = new KeyValueView
         {
             Key = key,

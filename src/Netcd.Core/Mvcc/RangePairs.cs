@@ -15,6 +15,7 @@ internal struct RangePairs : IDisposable
     private const int PairsField = 2;
     private const int MoreField = 3;
     private const int CountField = 4;
+    private const int Descend = 2;
     private const int MaxTail = 16;
     private const int MaxGuess = 16 << 20;
     private const int AnnouncedAtOnce = 64;
@@ -24,6 +25,7 @@ internal struct RangePairs : IDisposable
     private int _next;
     private int _announced;
     private bool _keysOnly;
+    private KeysOnlyReader? _keys;
     private bool _more;
     private long _count;
 
@@ -53,6 +55,8 @@ internal struct RangePairs : IDisposable
         _keysOnly = request.KeysOnly;
         if (!request.CountOnly)
         {
+            bool isWholeAndInOrder = !request.HasFilters && request.SortTarget == 0 && request.SortOrder != Descend;
+            _keys = _keysOnly && !range.IsSingle && isWholeAndInOrder ? new(state.Index, request.Key, revision) : null;
             Arrange(state, request);
         }
 
@@ -89,7 +93,7 @@ internal struct RangePairs : IDisposable
     public (int Count, byte[] LastKey) WritePart(in ReadState state, IBufferWriter<byte> output, int limit)
     {
         WritePairs(state, output, limit);
-        return (_next, _next == 0 ? [] : state.Decoded(_revisions.Items[_next - 1]).Key.ToArray());
+        return (_next, _next == 0 ? [] : (_keys is null ? state.Decoded(_revisions.Items[_next - 1]).Key : _keys.LastKey).ToArray());
     }
 
     /// <summary>Writes the <c>more</c> and <c>count</c> fields.</summary>
@@ -104,6 +108,11 @@ internal struct RangePairs : IDisposable
     /// <returns>The bytes written.</returns>
     private int WritePairs(in ReadState state, IBufferWriter<byte> output, int limit)
     {
+        if (_keys is not null)
+        {
+            return _keys.Write(state, _revisions.Items, ref _next, output, limit);
+        }
+
         LeafPosition position = default;
         int written = 0;
         for (int first = _next; _next < _revisions.Count; _next++)
@@ -140,6 +149,11 @@ internal struct RangePairs : IDisposable
     {
         LeafPosition position = default;
         long size = (_more ? 2 : 0) + ProtoSize.VarintField(CountField, (ulong)_count);
+        if (_keys is not null)
+        {
+            return size + _keys.SizeOf(state, _revisions.Items[_next..]);
+        }
+
         _stored = ArrayPool<StoredValue>.Shared.Rent(_revisions.Count);
         for (int i = _next; i < _revisions.Count; i++)
         {
@@ -193,12 +207,7 @@ internal struct RangePairs : IDisposable
             return;
         }
 
-        var view = WithoutValue(pair);
-        int size = view.EncodedSize;
-        var target = output.GetSpan(ProtoSize.Message(PairsField, size));
-        var writer = new ProtoWriter(target);
-        writer.MessageStart(PairsField, size);
-        output.Advance(writer.Written + view.WriteTo(target[writer.Written..]));
+        KeysOnlyReader.WriteField(WithoutValue(pair), output);
     }
 
     private static KeyValueView WithoutValue(ReadOnlySpan<byte> pair)
@@ -218,7 +227,7 @@ internal struct RangePairs : IDisposable
 
         if (request.SortOrder != 0 || request.SortTarget != 0)
         {
-            PairSorter.Sort(state, _revisions.Items, request.SortTarget, isDescending: request.SortOrder == 2);
+            PairSorter.Sort(state, _revisions.Items, request.SortTarget, isDescending: request.SortOrder == Descend);
         }
 
         if (request.Limit > 0 && _revisions.Count > request.Limit)

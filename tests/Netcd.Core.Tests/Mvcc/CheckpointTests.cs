@@ -1,4 +1,6 @@
+using Google.Protobuf;
 using Netcd.Core.Mvcc;
+using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk.Memory;
@@ -163,6 +165,9 @@ public class CheckpointTests
         Assert.Empty(fixture.Backend.Check());
         var all = new RangeRequest { Key = StoreFixture.Bytes("a"), RangeEnd = StoreFixture.Bytes("z") };
         Assert.All(rebuilt.Range(all).Response.Kvs, pair => Assert.Equal(rebuilt.Store.Index.Find(pair.Key.Span, long.MaxValue), fixture.Store.Index.Find(pair.Key.Span, long.MaxValue)));
+        Assert.Equal(
+            rebuilt.Range(all).Response.Kvs.Select(static pair => new KeyValue(pair) { Value = ByteString.Empty }),
+            fixture.Range(new RangeRequest(all) { KeysOnly = true }).Response.Kvs);
         for (all.Revision = Math.Max(1, fixture.Store.CompactedRevision); all.Revision <= fixture.Revision; all.Revision += 97)
         {
             Assert.Equal(rebuilt.Range(all), fixture.Range(all));

@@ -72,6 +72,9 @@ public sealed class ReleasedFormatTests
 
         JsonElement keys = Ask("get", "", "--prefix", "--keys-only");
         Assert.Equal(expected.GetProperty("keys").GetInt32(), keys.GetProperty("kvs").GetArrayLength());
+
+        // These come from the key index, which had no lease IDs in format 2.
+        Assert.Equal(Items(Ask("get", "", "--prefix"), "kvs").Select(Metadata), Items(keys, "kvs").Select(Metadata));
         Assert.Equal(
             expected.GetProperty("revision").GetInt64(),
             keys.GetProperty("header").GetProperty("revision").GetInt64());
@@ -84,6 +87,9 @@ public sealed class ReleasedFormatTests
         Assert.Equal(
             Items(expected, "users").Select(static name => name.GetString()),
             Items(Ask("user", "list"), "users").Select(static name => name.GetString()));
+
+        static string Metadata(JsonElement pair) =>
+            string.Join(' ', pair.EnumerateObject().Where(static field => field.Name != "value"));
 
         JsonElement Ask(params string[] words)
         {

@@ -32,8 +32,8 @@ internal sealed partial class KeyIndex
     }
 
     /// <summary>
-    /// Serializes one leaf as it was at a revision. A key that has changed since then lacks its version and create
-    /// revision, so the later changes must be applied after unpacking.
+    /// Serializes one leaf as it was at a revision. A key that has changed since then lacks its version, create
+    /// revision and lease, so the later changes must be applied after unpacking.
     /// </summary>
     /// <param name="start">Empty for the first leaf, and otherwise the result of the previous call.</param>
     /// <param name="revision">The revision.</param>
@@ -42,16 +42,7 @@ internal sealed partial class KeyIndex
     /// <returns>The start of the next leaf, or null after the last one.</returns>
     public byte[]? PackLeaf(byte[] start, long revision, IndexLeaf copy, PackedWriter output)
     {
-        IndexLeaf leaf;
-        int version;
-        byte[]? upper;
-        do
-        {
-            leaf = Descend(start, out version, out upper);
-            leaf.CopyTo(copy);
-        }
-        while (!leaf.Version.IsUnchanged(version));
-
+        byte[]? upper = CopyLeaf(start, copy);
         if (copy.MaxModified > revision)
         {
             Rewind(copy, revision);

@@ -28,11 +28,11 @@ internal sealed partial class KeyIndex
 
     /// <summary>Records a put.</summary>
     /// <returns>The key's new state.</returns>
-    public KeyState Put(ReadOnlySpan<byte> key, Revision revision)
+    public KeyState Put(ReadOnlySpan<byte> key, Revision revision, long lease = 0)
     {
         var leaf = Descend(key, out _, out _);
         int position = leaf.View.LowerBound(key, out bool found);
-        var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = revision.Main, Version = 1 };
+        var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = revision.Main, Version = 1, Lease = lease };
         if (found && leaf[position] is { IsLive: true } old)
         {
             state.Created = old.Created;
@@ -46,12 +46,23 @@ internal sealed partial class KeyIndex
     /// <summary>
     /// Records a change with a given create revision and version, for restoring. Version 0 is a deletion.
     /// </summary>
-    public void Set(ReadOnlySpan<byte> key, Revision revision, long created, long version)
+    public void Set(ReadOnlySpan<byte> key, Revision revision, long created, long version, long lease = 0)
     {
-        var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = created, Version = version };
+        var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = created, Version = version, Lease = lease };
         var leaf = Descend(key, out _, out _);
         int position = leaf.View.LowerBound(key, out bool found);
         Store(key, leaf, position, found, ref state);
+    }
+
+    /// <summary>Sets the lease of a key's newest change, if the key exists. The index must not have readers yet.</summary>
+    public void SetLease(ReadOnlySpan<byte> key, long lease)
+    {
+        IndexLeaf leaf = Descend(key, out _, out _);
+        int position = leaf.View.LowerBound(key, out bool found);
+        if (found && leaf[position] is { IsLive: true } state)
+        {
+            leaf.Replace(position, state with { Lease = lease });
+        }
     }
 
     /// <summary>Records the deletion of a key. Returns false if the key does not exist.</summary>

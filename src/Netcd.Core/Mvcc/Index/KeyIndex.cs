@@ -140,6 +140,21 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
         return false;
     }
 
+    /// <summary>Reader: makes a consistent copy of the leaf that a key belongs to.</summary>
+    /// <returns>The first key of the next leaf, or null if there is none.</returns>
+    public byte[]? CopyLeaf(ReadOnlySpan<byte> key, IndexLeaf copy)
+    {
+        while (true)
+        {
+            IndexLeaf leaf = Descend(key, out int version, out byte[]? upper);
+            leaf.CopyTo(copy);
+            if (leaf.Version.IsUnchanged(version))
+            {
+                return upper;
+            }
+        }
+    }
+
     /// <summary>Writer: adds the existing keys of one leaf, from a key on, with their newest revisions.</summary>
     /// <returns>The first key of the next leaf, or null if there is none.</returns>
     public byte[]? CopyLeaf(byte[] start, List<(byte[] Key, Revision Revision)> found)

@@ -19,6 +19,9 @@ internal struct KeyState
     /// </summary>
     public long History;
 
+    /// <summary>The ID of the lease that the newest change gave the key, or 0.</summary>
+    public long Lease;
+
     /// <summary>Sub revision of the newest change.</summary>
     public int Sub;
 

@@ -6,15 +6,16 @@ namespace Netcd.Core.Mvcc.Index;
 
 /// <summary>
 /// Encodes a <see cref="KeyState"/> as a group varint: two bytes with the widths of its five numbers (three bits each),
-/// then the numbers without leading zeros. Every span must have at least <see cref="MaxSize"/> bytes. Decoding never
-/// throws, whatever the content.
+/// then the numbers without leading zeros. The remaining bit says whether eight bytes with a lease ID follow. Every span
+/// must have at least <see cref="MaxSize"/> bytes. Decoding never throws, whatever the content.
 /// </summary>
 internal static class StateCodec
 {
-    public const int MaxSize = sizeof(ushort) + (Numbers * sizeof(long));
+    public const int MaxSize = sizeof(ushort) + ((Numbers + 1) * sizeof(long));
 
     private const int Numbers = 5;
     private const int CodeBits = 3;
+    private const int HasLease = 1 << (Numbers * CodeBits);
 
     // This code means eight bytes instead of seven.
     private const int WidestCode = (1 << CodeBits) - 1;
@@ -36,6 +37,13 @@ internal static class StateCodec
             size += Width(code);
         }
 
+        if (state.Lease != 0)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(buffer[size..], state.Lease);
+            codes |= HasLease;
+            size += sizeof(long);
+        }
+
         BinaryPrimitives.WriteUInt16LittleEndian(buffer, (ushort)codes);
         return buffer[..size];
     }
@@ -51,14 +59,16 @@ internal static class StateCodec
         state.Version = Next(bytes, ref at, ref codes);
         state.History = Next(bytes, ref at, ref codes);
         state.Created = state.Modified - Next(bytes, ref at, ref codes);
+        state.Lease = codes == 0 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[at..]);
         return state;
     }
 
     /// <summary>Returns the encoded length of the state at the start of <paramref name="bytes"/>.</summary>
     public static int SizeOf(ReadOnlySpan<byte> bytes)
     {
-        int size = sizeof(ushort);
-        for (int i = 0, codes = BinaryPrimitives.ReadUInt16LittleEndian(bytes); i < Numbers; i++, codes >>= CodeBits)
+        int codes = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
+        int size = sizeof(ushort) + ((codes & HasLease) == 0 ? 0 : sizeof(long));
+        for (int i = 0; i < Numbers; i++, codes >>= CodeBits)
         {
             size += Width(codes & WidestCode);
         }

@@ -1,0 +1,160 @@
+using System.Buffers;
+using Netcd.Core.Backend;
+using Netcd.Core.Mvcc.Index;
+using Netcd.Primitives.Protobuf;
+using Netcd.Protocol.Codec;
+
+namespace Netcd.Core.Mvcc;
+
+/// <summary>
+/// Writes the pairs of a keys-only range from the key index, so that the values are not read from the disk. It walks
+/// the index beside the revisions that the range has found, which must be in key order. Not thread-safe.
+/// <para>
+/// The index describes only the newest change of each key, and it keeps changing. An entry is therefore used only if it
+/// has exactly the wanted revision. Otherwise the stored record is read.
+/// </para>
+/// </summary>
+internal sealed class KeysOnlyReader
+{
+    private const int PairsField = 2;
+
+    private readonly KeyIndex _index;
+    private readonly long _revision;
+    private readonly IndexLeaf _leaf = new();
+    private readonly KeyList _keys = new();
+    private byte[]? _nextLeaf;
+    private int _position;
+    private byte[] _lastKey;
+    private int _lastKeyLength;
+
+    /// <param name="index">The index in which the keys were found.</param>
+    /// <param name="start">The start of the range.</param>
+    /// <param name="revision">The revision at which the range is read.</param>
+    public KeysOnlyReader(KeyIndex index, ReadOnlySpan<byte> start, long revision)
+    {
+        (_index, _revision, _lastKey) = (index, revision, []);
+        _nextLeaf = start.ToArray();
+    }
+
+    /// <summary>The key of the last pair that was written.</summary>
+    public ReadOnlySpan<byte> LastKey => _lastKey.AsSpan(0, _lastKeyLength);
+
+    /// <summary>Writes a pair as an element of <c>RangeResponse.kvs</c>.</summary>
+    public static void WriteField(in KeyValueView pair, IBufferWriter<byte> output)
+    {
+        int size = pair.EncodedSize;
+        Span<byte> target = output.GetSpan(ProtoSize.Message(PairsField, size));
+        var writer = new ProtoWriter(target);
+        writer.MessageStart(PairsField, size);
+        output.Advance(writer.Written + pair.WriteTo(target[writer.Written..]));
+    }
+
+    /// <summary>Writes the next pairs that fit into a limit, but at least one.</summary>
+    /// <returns>The number of bytes written.</returns>
+    public int Write(
+        in ReadState state, ReadOnlySpan<Revision> revisions, ref int next, IBufferWriter<byte> output, int limit)
+    {
+        int written = 0;
+        for (; next < revisions.Length; next++)
+        {
+            KeyValueView pair = Peek(state, revisions[next], out bool isIndexed);
+            int size = ProtoSize.Message(PairsField, pair.EncodedSize);
+            if (written > 0 && size > limit - written)
+            {
+                break;
+            }
+
+            WriteField(pair, output);
+            written += size;
+            RememberKey(pair.Key);
+            MovePast(pair.Key, isIndexed);
+        }
+
+        return written;
+    }
+
+    /// <summary>Returns the size of the pairs that are not written yet, without moving this reader.</summary>
+    public long SizeOf(in ReadState state, ReadOnlySpan<Revision> rest)
+    {
+        var reader = new KeysOnlyReader(_index, [.. LastKey, 0], _revision);
+        long size = 0;
+        foreach (Revision revision in rest)
+        {
+            KeyValueView pair = reader.Peek(state, revision, out bool isIndexed);
+            size += ProtoSize.Message(PairsField, pair.EncodedSize);
+            reader.MovePast(pair.Key, isIndexed);
+        }
+
+        return size;
+    }
+
+    private KeyValueView Peek(in ReadState state, Revision wanted, out bool isIndexed)
+    {
+        for (; HasEntry(); _position++)
+        {
+            KeyState entry = _leaf[_position];
+            if (entry.IsLive && entry.Revision == wanted)
+            {
+                isIndexed = true;
+                return new KeyValueView
+                {
+                    Key = _keys[_position],
+                    CreateRevision = entry.Created,
+                    ModRevision = entry.Modified,
+                    Version = entry.Version,
+                    Lease = entry.Lease,
+                };
+            }
+
+            // Skip the keys that certainly did not exist at the revision.
+            if (entry.IsLive || entry.Modified > _revision)
+            {
+                break;
+            }
+        }
+
+        isIndexed = false;
+        KeyValueView stored = state.Decoded(wanted);
+        stored.Value = default;
+        return stored;
+    }
+
+    private void MovePast(ReadOnlySpan<byte> key, bool isIndexed)
+    {
+        if (isIndexed)
+        {
+            _position++;
+            return;
+        }
+
+        while (HasEntry() && _keys[_position].SequenceCompareTo(key) <= 0)
+        {
+            _position++;
+        }
+    }
+
+    private bool HasEntry()
+    {
+        while (_position == _leaf.Count && _nextLeaf is { } start)
+        {
+            _nextLeaf = _index.CopyLeaf(start, _leaf);
+            LeafView view = _leaf.View;
+            _keys.Clear();
+            view.CopyKeys(0, view.Count, _keys);
+            _position = view.LowerBound(start, out _);
+        }
+
+        return _position < _leaf.Count;
+    }
+
+    private void RememberKey(ReadOnlySpan<byte> key)
+    {
+        if (key.Length > _lastKey.Length)
+        {
+            _lastKey = new byte[2 * key.Length];
+        }
+
+        key.CopyTo(_lastKey);
+        _lastKeyLength = key.Length;
+    }
+}
