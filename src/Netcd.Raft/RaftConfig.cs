@@ -39,6 +39,13 @@ public sealed record RaftConfig
     public bool AsyncStorageWrites { get; init; }
 
     /// <summary>
+    /// Whether to send fewer messages than etcd's library does. A leader then sends one append to each peer for all the
+    /// proposals and commits since the last <see cref="RawNode.Ready"/>. A follower acknowledges those appends once, and
+    /// does not respond to one that only advances the commit index. Peers need not have the same setting.
+    /// </summary>
+    public bool CoalesceMessages { get; init; }
+
+    /// <summary>
     /// The maximum encoded size in bytes of the entries in one <see cref="MessageType.MsgApp"/>. With 0, each message
     /// has one entry.
     /// </summary>

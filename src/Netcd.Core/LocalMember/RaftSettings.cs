@@ -33,6 +33,7 @@ internal static class RaftSettings
         Random = world.Random,
         Applied = files.AppliedIndex,
         AsyncStorageWrites = true,
+        CoalesceMessages = true,
         MaxSizePerMsg = MaxMessageBytes,
         MaxInflightMsgs = MaxInflightMessages,
         MaxCommittedSizePerReady = MaxBatchToApply,

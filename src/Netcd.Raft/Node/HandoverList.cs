@@ -24,6 +24,8 @@ internal sealed class HandoverList<T>
         _filling[Count++] = item;
     }
 
+    public void ReplaceLast(in T item) => _filling[Count - 1] = item;
+
     /// <summary>Gives away what was filled in; it stays valid until the next call.</summary>
     public ReadOnlyMemory<T> HandOver()
     {

@@ -60,10 +60,15 @@ internal sealed partial class RaftNode
             return;
         }
 
+        bool needsResponse = !OnlyAdvancesCommit(message);
         if (Log.MaybeAppend(new EntryId(message.LogTerm, message.Index), message.Entries.Span, message.Commit, out var lastNew))
         {
             // Only what this message covers is known to match; whatever follows in the log may not.
-            Send(new Message { To = message.From, Type = MessageType.MsgAppResp, Index = lastNew });
+            if (needsResponse)
+            {
+                Send(new Message { To = message.From, Type = MessageType.MsgAppResp, Index = lastNew });
+            }
+
             return;
         }
 

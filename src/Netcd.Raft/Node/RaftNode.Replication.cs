@@ -4,6 +4,12 @@ internal sealed partial class RaftNode
 {
     private void BroadcastAppend()
     {
+        if (_config.CoalesceMessages)
+        {
+            IsBroadcastDue = true;
+            return;
+        }
+
         var peers = Progress;
         for (var i = 0; i < peers.Count; i++)
         {

@@ -40,7 +40,11 @@ internal sealed partial class RaftNode
     {
         if (message.Type is MessageType.MsgAppResp or MessageType.MsgVoteResp or MessageType.MsgPreVoteResp)
         {
-            MessagesAfterAppend.Add(message);
+            if (!TryMergeAcknowledgment(message))
+            {
+                MessagesAfterAppend.Add(message);
+            }
+
             return;
         }
 

@@ -14,6 +14,7 @@ public sealed partial class RawNode
     /// <summary>Whether <see cref="Ready"/> would return any work.</summary>
     public bool HasReady =>
         _raft.Messages.Count > 0
+        || _raft.IsBroadcastDue
         || _raft.MessagesAfterAppend.Count > 0
         || _raft.Log.Unstable.HasNextEntries
         || _raft.Log.HasNextCommitted(AllowUnstable)
@@ -46,6 +47,7 @@ public sealed partial class RawNode
             RaftContract.Broken(_config.Logger, "two accepted Ready structs without call to Advance");
         }
 
+        _raft.BroadcastIfDue();
         var hard = _raft.HardState;
         var soft = _raft.SoftState;
         var entries = _raft.Log.Unstable.NextEntries;

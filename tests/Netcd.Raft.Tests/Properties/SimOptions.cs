@@ -3,8 +3,11 @@ namespace Netcd.Raft.Tests.Properties;
 /// <summary>What a run is like; all of it follows from the seed.</summary>
 internal sealed class SimOptions
 {
+    private readonly int _seed;
+
     public SimOptions(int seed)
     {
+        _seed = seed;
         Random = new Random(seed);
         Nodes = Random.Next(3, 8);
         Voters = Random.Next(1, Nodes + 1);
@@ -67,6 +70,7 @@ internal sealed class SimOptions
         Random = new Random(Random.Next()),
         Applied = applied,
         AsyncStorageWrites = AsyncStorageWrites,
+        CoalesceMessages = ((_seed >> (int)id) & 1) != 0,
         MaxSizePerMsg = MaxSizePerMsg,
         MaxCommittedSizePerReady = MaxCommittedSizePerReady,
         MaxInflightMsgs = MaxInflightMsgs,
