@@ -234,7 +234,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             {
                 var connection = new FastHttp1Connection(socket, Application, _options, server.Date);
                 await server.Connections.RunAsync(connection);
-                isPassed = connection.Rest is { } rest && await PassAsync(_kestrelSockets.Create(socket), protocol, rest);
+                isPassed = connection.Rest is { } rest && await PassAsync(NewHttp1Connection(socket), protocol, rest);
             }
             else if (protocol == WireProtocol.Tls)
             {
@@ -280,7 +280,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             }
 
             ConnectionContext connection = _kestrelSockets.Create(socket);
-            transport.ContinueOn(new DuplexPipeStream(connection.Transport));
+            transport.ContinueOn(new DirectOutputStream(connection, socket));
             connection.Features.Set(ssl);
             return isPassed = await PassAsync(connection, WireProtocol.Tls, default);
         }
@@ -291,6 +291,14 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
                 await ssl.DisposeAsync();
             }
         }
+    }
+
+    private ConnectionContext NewHttp1Connection(Socket socket)
+    {
+        ConnectionContext connection = _kestrelSockets.Create(socket);
+        PipeWriter output = PipeWriter.Create(new DirectOutputStream(connection, socket));
+        connection.Transport = new DuplexPipe(connection.Transport.Input, output);
+        return connection;
     }
 
     private async Task<(int Seen, WireProtocol? Protocol)> PeekAsync(Socket socket)

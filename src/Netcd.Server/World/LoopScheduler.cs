@@ -18,6 +18,22 @@ internal static class LoopScheduler
     [ThreadStatic]
     private static CompletionBatch? _completions;
 
+    [ThreadStatic]
+    private static Queue<IThreadPoolWorkItem>? _afterTurn;
+
+    /// <summary>Runs short work on this thread when its current turn ends, or on the pool outside of a turn.</summary>
+    public static void RunAfterTurn(IThreadPoolWorkItem work)
+    {
+        if (_running)
+        {
+            (_afterTurn ??= new()).Enqueue(work);
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+        }
+    }
+
     /// <summary>Makes a loop run soon: next on this thread when this is called from inside a turn, else on another one.</summary>
     public static void Schedule(PoolLoop loop)
     {
@@ -64,16 +80,22 @@ internal static class LoopScheduler
         _running = true;
         try
         {
-            for (PoolLoop? loop = first; loop is not null;)
+            for (PoolLoop? loop = first, previous = null; loop is not null;)
             {
-                if (loop.Blocks && _completions is { Count: > 0 } waiting)
+                // A loop that wakes itself, such as one that reads a long history, may do so many times.
+                if ((loop.Blocks || loop == previous) && _completions is { Count: > 0 } waiting)
                 {
                     _completions = null;
                     Hand(waiting);
                 }
 
                 loop.RunTurn();
-                loop = _next;
+                while (_afterTurn?.TryDequeue(out IThreadPoolWorkItem? work) == true)
+                {
+                    work.Execute();
+                }
+
+                (previous, loop) = (loop, _next);
                 _next = null;
             }
         }

@@ -5,12 +5,13 @@ using Netcd.Network.Peers;
 using Netcd.Raft;
 using Netcd.Rpc.Http;
 using Netcd.Server.Peers.Streams;
+using Netcd.Server.World;
 
 namespace Netcd.Server.Peers.Links;
 
 /// <summary>
-/// One stream that a peer reads from: a queue, and the loop that writes it to the response. The loop runs on the request's task;
-/// the rest is thread-safe. Messages that queued up leave in one write.
+/// One stream that a peer reads from: a queue, and the task that writes it to the response. The messages of a Raft turn
+/// are sent in one write, by that turn's thread (<see cref="TurnSignal"/>). The other members are thread-safe.
 /// </summary>
 internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, LinkContext context)
 {
@@ -19,6 +20,7 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
     private const int KeptBuffer = 4 << 20;
 
     private readonly Channel<Message> _queue = Channel.CreateBounded<Message>(new BoundedChannelOptions(QueueLength) { SingleReader = true });
+    private readonly TurnSignal _queued = new();
     private readonly IMessageEncoder _encoder = kind.NewEncoder();
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -32,7 +34,7 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
 
     /// <summary>Queues a message.</summary>
     public SendResult TrySend(in Message message) =>
-        _queue.Writer.TryWrite(message) ? SendResult.Queued
+        TryQueue(message) ? SendResult.Queued
         : _end.IsCancellationRequested || _queue.Reader.Completion.IsCompleted ? SendResult.Detached
         : SendResult.Full;
 
@@ -44,10 +46,12 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
         {
             await exchange.StartAsync();
             await exchange.FlushAsync();
-            await using ITimer heartbeat = context.Clock.CreateTimer(_ => _queue.Writer.TryWrite(LinkHeartbeat.Message), null, context.Options.LinkHeartbeatInterval, context.Options.LinkHeartbeatInterval);
-            using CancellationTokenRegistration aborted = exchange.Aborted.UnsafeRegister(_ => _queue.Writer.TryComplete(new IOException("connection closed by the remote")), null);
-            while (!_end.IsCancellationRequested && await _queue.Reader.WaitToReadAsync())
+            await using ITimer heartbeat = context.Clock.CreateTimer(_ => TryQueue(LinkHeartbeat.Message), null, context.Options.LinkHeartbeatInterval, context.Options.LinkHeartbeatInterval);
+            using CancellationTokenRegistration aborted = exchange.Aborted.UnsafeRegister(_ => _queued.Set(), null);
+            while (!_end.IsCancellationRequested)
             {
+                await _queued.WaitAsync();
+                ThrowIfClosed(exchange.Aborted.IsCancellationRequested);
                 await WriteQueuedAsync();
             }
 
@@ -70,11 +74,33 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
     {
         _end.Cancel();
         _queue.Writer.TryComplete();
+        _queued.Set();
+    }
+
+    private static void ThrowIfClosed(bool isClosed)
+    {
+        if (isClosed)
+        {
+            throw new IOException("connection closed by the remote");
+        }
+    }
+
+    private bool TryQueue(in Message message)
+    {
+        if (!_queue.Writer.TryWrite(message))
+        {
+            return false;
+        }
+
+        _queued.Set();
+        return true;
     }
 
     private async ValueTask WriteQueuedAsync()
     {
-        while (!_end.IsCancellationRequested && _queue.Reader.TryRead(out Message message))
+        // Messages that arrive from now on set the signal again.
+        int left = _queue.Reader.Count;
+        while (left-- > 0 && !_end.IsCancellationRequested && _queue.Reader.TryRead(out Message message))
         {
             long start = context.Clock.GetTimestamp();
             int before = _buffer.WrittenCount;
@@ -103,11 +129,7 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
         FlushResult result = write.IsCompletedSuccessfully
             ? write.Result
             : await write.AsTask().WaitAsync(context.Options.WriteTimeout, context.Clock, _end.Token);
-        if (result.IsCompleted || exchange.Aborted.IsCancellationRequested)
-        {
-            throw new IOException("connection closed by the remote");
-        }
-
+        ThrowIfClosed(result.IsCompleted || exchange.Aborted.IsCancellationRequested);
         context.SentBytes.Add(_buffer.WrittenCount);
         _buffer.ResetWrittenCount();
         if (_buffer.Capacity > KeptBuffer)
