@@ -69,6 +69,9 @@ public sealed partial class EtcdMember
         MemberOptions options = _environment.Options;
         var bounds = new WatchOptions { ProgressInterval = options.WatchProgressInterval, FragmentBytes = options.MaxRequestBytes + (512 << 10) };
         bounds = bounds with { CancelsOnDamage = () => !Membership.HasOtherVoters };
+
+        // A stream is not read until a whole batch of entries has been applied, which is often more than 128.
+        bounds = bounds with { MaxQueuedResponses = 1024 };
         if (_environment.World.Buggify(BuggifyPoint.SmallWatchBounds))
         {
             bounds = bounds with { MaxQueuedResponses = 2, MaxQueuedAnswers = 1, MaxRevisionsPerScan = 2, MaxBytesPerScan = 100, MaxRecentChanges = 2 };

@@ -1,15 +1,18 @@
 using System.Threading.Tasks.Sources;
+using Netcd.Core.World;
 
 namespace Netcd.Core.Watch;
 
 /// <summary>
-/// Lets one task at a time wait without allocating. All members must be called under the owner's lock. Continuations
-/// run asynchronously on the waiter's scheduler, so they never run under that lock.
+/// Lets one task at a time wait without allocating. <see cref="Wait"/> and <see cref="Set"/> require the owner's
+/// lock. The task continues like the caller of a request (<see cref="IWorld.Deliver"/>), and never under that lock. The
+/// events of a batch of entries therefore leave in the same write as the responses to those entries.
 /// </summary>
-internal sealed class StreamSignal : IValueTaskSource<bool>
+internal sealed class StreamSignal(IWorld world) : IValueTaskSource<bool>, ICompletion
 {
-    private ManualResetValueTaskSourceCore<bool> _core = new() { RunContinuationsAsynchronously = true };
+    private ManualResetValueTaskSourceCore<bool> _core;
     private bool _isAwaited;
+    private bool _result;
 
     /// <summary>Starts a wait.</summary>
     /// <exception cref="InvalidOperationException">Another task is already waiting.</exception>
@@ -30,9 +33,15 @@ internal sealed class StreamSignal : IValueTaskSource<bool>
     {
         if (_isAwaited)
         {
-            _isAwaited = false;
-            _core.SetResult(result);
+            (_isAwaited, _result) = (false, result);
+            world.Deliver(this);
         }
+    }
+
+    void ICompletion.Deliver(bool onThisThread)
+    {
+        _core.RunContinuationsAsynchronously = !onThisThread;
+        _core.SetResult(_result);
     }
 
     bool IValueTaskSource<bool>.GetResult(short token) => _core.GetResult(token);

@@ -18,6 +18,7 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
     // Limits the work done each time the table's lock is held while a closed stream is removed.
     private const int RemovalsPerHold = 256;
 
+    private readonly IWorld _world;
     private readonly IRevisionHistory _history;
     private readonly IWatchHeaderSource _header;
     private readonly WatchOptions _options;
@@ -40,6 +41,7 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
     /// <param name="onFault">Called if the watch loop fails. The member must then stop.</param>
     public WatchHub(IWorld world, IRevisionHistory history, IWatchHeaderSource header, WatchOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault)
     {
+        _world = world;
         _history = history;
         _header = header;
         _options = options;
@@ -69,7 +71,7 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
     /// </summary>
     public WatchStream OpenStream()
     {
-        var stream = new WatchStream(this, _options, Interlocked.Increment(ref _lastStream));
+        var stream = new WatchStream(this, _options, _world, Interlocked.Increment(ref _lastStream));
         lock (_table.Lock)
         {
             if (!_isDisposed)

@@ -7,8 +7,8 @@ public sealed partial class WatchStream
 
     // WaitForRoomAsync bounds the responses to requests, and Offer bounds the events.
     private readonly Queue<WatchMessage> _queue = new();
-    private readonly StreamSignal _readable = new();
-    private readonly StreamSignal _room = new();
+    private readonly StreamSignal _readable;
+    private readonly StreamSignal _room;
     private int _answers;
     private int _responses;
     private int _bytes;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.World;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
@@ -21,8 +22,9 @@ public sealed partial class WatchStream : IDisposable
     private readonly WatchOptions _options;
     private long _nextId;
 
-    internal WatchStream(WatchHub hub, WatchOptions options, long number)
+    internal WatchStream(WatchHub hub, WatchOptions options, IWorld world, long number)
     {
+        (_readable, _room) = (new StreamSignal(world), new StreamSignal(world));
         _hub = hub;
         _options = options;
         Number = number;
