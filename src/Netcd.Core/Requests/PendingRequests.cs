@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.ComponentModel;
 using Netcd.Core.World;
 using Netcd.Protocol.Codec;
@@ -13,7 +12,7 @@ namespace Netcd.Core.Requests;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PendingRequests(IWorld world)
 {
-    private readonly ConcurrentDictionary<ulong, Completion<ApplyResult>> _waiting = new();
+    private readonly RequestSlots<Completion<ApplyResult>> _waiting = new();
     private readonly CompletionPool<ApplyResult> _pool = new(world);
     private volatile bool _stopped;
 
@@ -21,7 +20,7 @@ public sealed class PendingRequests(IWorld world)
     public RequestDurations? Durations { get; init; }
 
     /// <summary>How many callers wait.</summary>
-    public int Count => _waiting.Count;
+    public int Count => _waiting.ToList().Count;
 
     /// <summary>Starts waiting for an id. Register before the entry can possibly be applied.</summary>
     /// <param name="id">The id.</param>
@@ -36,7 +35,7 @@ public sealed class PendingRequests(IWorld world)
         Completion<ApplyResult> request = _pool.Rent();
         request.Tag = (int)kind;
         ValueTask<ApplyResult> task = request.Task;
-        _waiting[id] = request;
+        _waiting.Add(id, request);
         if (_stopped)
         {
             Complete(id, ApplyResult.Failed(EtcdError.Stopped), isApplied: false);
@@ -46,7 +45,7 @@ public sealed class PendingRequests(IWorld world)
     }
 
     /// <summary>Whether somebody here waits for this id.</summary>
-    public bool IsWaiting(ulong id) => _waiting.ContainsKey(id);
+    public bool IsWaiting(ulong id) => _waiting.Contains(id);
 
     /// <summary>Hands a result to the waiting caller, if there is one.</summary>
     public void Complete(ulong id, in ApplyResult result) => Complete(id, result, isApplied: true);
@@ -59,7 +58,7 @@ public sealed class PendingRequests(IWorld world)
     {
         long now = world.Clock.GetTimestamp();
         int expired = 0;
-        foreach (KeyValuePair<ulong, Completion<ApplyResult>> waiting in _waiting)
+        foreach (KeyValuePair<ulong, Completion<ApplyResult>> waiting in _waiting.ToList())
         {
             long startedAt = waiting.Value.StartedAt;
             if (world.Clock.GetElapsedTime(startedAt, now) > limit)
@@ -76,7 +75,8 @@ public sealed class PendingRequests(IWorld world)
     public void Stop()
     {
         _stopped = true;
-        foreach (ulong id in _waiting.Keys)
+        Interlocked.MemoryBarrier();
+        foreach ((ulong id, _) in _waiting.ToList())
         {
             Complete(id, ApplyResult.Failed(EtcdError.Stopped), isApplied: false);
         }
@@ -84,7 +84,7 @@ public sealed class PendingRequests(IWorld world)
 
     private void Complete(ulong id, in ApplyResult result, bool isApplied)
     {
-        if (_waiting.TryRemove(id, out Completion<ApplyResult>? request))
+        if (_waiting.Remove(id) is { } request)
         {
             Durations?.OnProposal((InternalRequestKind)request.Tag, request.StartedAt, isApplied);
             request.Complete(result);
