@@ -58,6 +58,7 @@ public sealed partial class MvccStore
         var lookup = leased.GetAlternateLookup<ReadOnlySpan<byte>>();
         long records = 0;
         var snapshot = _backend.AcquireSnapshot();
+        var readAhead = new ScanReadAhead(_world, snapshot);
         try
         {
             snapshot.ScanRevisions(new Revision(last + 1, 0), long.MaxValue, (revision, isTombstone, pair) =>
@@ -69,6 +70,7 @@ public sealed partial class MvccStore
                 }
 
                 last = revision.Main;
+                readAhead.OnRecord(revision, pair.Length);
                 if (++records % RecordsPerProgressLine == 0)
                 {
                     _log.Info("building key index", [("records", records), ("revision", last)]);
