@@ -1,4 +1,5 @@
 using Netcd.Core.Backend;
+using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -29,6 +30,7 @@ internal sealed class CompactionJob : IBackendJob
     private readonly long _created;
 
     private HistoryHasher? _hasher;
+    private SupersededRevisions? _superseded;
     private byte[]? _indexPosition = [];
     private Revision _next;
     private bool _started;
@@ -99,6 +101,15 @@ internal sealed class CompactionJob : IBackendJob
             // Jobs run one at a time and start after a commit, so the records removed by the previous compaction are
             // gone and do not affect the hash.
             _hasher = new HistoryHasher(_store.Index, _previous, _revision, keepsTombstones: true);
+
+            // A resumed compaction cannot use this, because a saved index may lack what it had trimmed already.
+            (long First, long End) places;
+            lock (_store.Backend.Gate)
+            {
+                places = _store.Index.HistoryPlaces;
+            }
+
+            _superseded = _store.Index.FindSuperseded(places, trimmedThrough: _previous, _revision);
         }
     }
 
@@ -134,8 +145,9 @@ internal sealed class CompactionJob : IBackendJob
             }
 
             seen++;
-            _hasher?.Append(revision, isTombstone, pair);
-            if (!IsKept(revision, isTombstone, pair))
+            bool isKept = IsKept(revision, isTombstone, pair);
+            _hasher?.Append(revision, isTombstone, pair, isKept);
+            if (!isKept)
             {
                 writes.Deletions.Add((revision, isTombstone));
                 removed++;
@@ -156,6 +168,11 @@ internal sealed class CompactionJob : IBackendJob
 
         bool valid = KeyValueView.TryParse(pair, out var view);
         Invariant.That(valid, "a stored key-value pair is malformed");
+        if (view.Version > 0 && _superseded?.Contains(revision) is { } isSuperseded)
+        {
+            return !isSuperseded;
+        }
+
         var key = _store.Index.Find(view.Key, _revision);
         return key.Exists && key.Revision == revision;
     }

@@ -42,10 +42,11 @@ internal sealed class HistoryHasher
 
     public uint Value => _hash;
 
-    public void Append(Revision revision, bool isTombstone, ReadOnlySpan<byte> pair)
+    /// <summary>Adds a record. A compaction, which knows whether it keeps the record, passes that on.</summary>
+    public void Append(Revision revision, bool isTombstone, ReadOnlySpan<byte> pair, bool? isKept = null)
     {
         if (revision.Main > _revision
-            || (revision.Main <= _compacted && _skipsUnkept && !IsKept(revision, isTombstone, pair))
+            || (revision.Main <= _compacted && _skipsUnkept && !(isKept ?? IsKept(revision, isTombstone, pair)))
             || (isTombstone && revision.Main == _compacted))
         {
             return;

@@ -30,4 +30,7 @@ public interface IRevisionHistory
     /// Returns the encoded pair of a key at a revision, or null if the key did not exist or the revision is compacted.
     /// </summary>
     byte[]? GetAt(ReadOnlySpan<byte> key, long revision);
+
+    /// <summary>Does the same without an index lookup, given the key's newest change at that revision.</summary>
+    internal byte[]? GetAt(ReadOnlySpan<byte> key, long revision, Revision change) => GetAt(key, revision);
 }

@@ -16,7 +16,7 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
     // Leaves are stored in their memory layout, so any change to that layout needs a new format number.
     private const int Format = 3;
 
-    // In this format, the leaves have no lease IDs. They are added from the list of leased keys.
+    // The leaves of this format have no lease IDs, so those are added from the list of leased keys.
     private const int FormatWithoutLeases = 2;
 
     private enum Item

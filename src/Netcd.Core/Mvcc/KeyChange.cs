@@ -20,4 +20,8 @@ public readonly record struct KeyChange(
     bool IsDelete,
     bool IsCreate,
     ReadOnlyMemory<byte> Key,
-    ReadOnlyMemory<byte> KeyValue);
+    ReadOnlyMemory<byte> KeyValue)
+{
+    /// <summary>The change that this one superseded, or <c>default</c> if that is not known.</summary>
+    internal Revision Previous { get; init; }
+}

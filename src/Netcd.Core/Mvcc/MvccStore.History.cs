@@ -52,6 +52,19 @@ public sealed partial class MvccStore
         }
     }
 
+    byte[]? IRevisionHistory.GetAt(ReadOnlySpan<byte> key, long revision, Revision change)
+    {
+        MvccView view = AcquireView();
+        try
+        {
+            return view.State.Check(revision) == EtcdError.None ? view.State.Pair(change).ToArray() : null;
+        }
+        finally
+        {
+            view.Release();
+        }
+    }
+
     /// <summary>
     /// Hashes the history up to a revision. 0 means the latest revision, and a negative revision hashes an empty
     /// history. This is thread-safe, but it reads every record, so run it in the background.

@@ -29,7 +29,7 @@ public sealed partial class MvccStore
     internal void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long lease)
     {
         var revision = new Revision(NextRevision, _sub++);
-        var state = _index.Put(key, revision, lease);
+        var state = _index.Put(key, revision, lease, out KeyState old);
         var pair = new KeyValueView
         {
             Key = key,
@@ -43,12 +43,19 @@ public sealed partial class MvccStore
         var encoded = buffer.Allocate(pair.EncodedSize);
         pair.WriteTo(encoded.Span);
         buffer.Append(revision, isTombstone: false, encoded);
-        MoveLease(key, lease);
+        if (lease != 0 || old.Lease != 0)
+        {
+            MoveLease(key, lease);
+        }
+
         _metrics.Put.Add();
         _metrics.PutBytes.Add(key.Length + value.Length);
         if (_observers.Length > 0)
         {
-            _changes.Add(new KeyChange(revision, IsDelete: false, IsCreate: state.Version == 1, KeyOf(encoded, key.Length), encoded));
+            _changes.Add(new KeyChange(revision, IsDelete: false, IsCreate: state.Version == 1, KeyOf(encoded, key.Length), encoded)
+            {
+                Previous = old.Revision,
+            });
         }
     }
 
@@ -100,7 +107,7 @@ public sealed partial class MvccStore
         }
     }
 
-    private void WriteTombstone(ReadOnlySpan<byte> key)
+    private void WriteTombstone(ReadOnlySpan<byte> key, Revision previous)
     {
         // The stored tombstone (only the key) is a prefix of the event's pair (key and revision), so both share one
         // buffer.
@@ -118,7 +125,10 @@ public sealed partial class MvccStore
 
         if (_observers.Length > 0)
         {
-            _changes.Add(new KeyChange(revision, IsDelete: true, IsCreate: false, KeyOf(encoded, key.Length), encoded));
+            _changes.Add(new KeyChange(revision, IsDelete: true, IsCreate: false, KeyOf(encoded, key.Length), encoded)
+            {
+                Previous = previous,
+            });
         }
     }
 
@@ -143,7 +153,7 @@ public sealed partial class MvccStore
                 _previous.Add(state.Revision);
             }
 
-            _store.WriteTombstone(key);
+            _store.WriteTombstone(key, state.Revision);
         }
     }
 }

@@ -1,3 +1,4 @@
+using Netcd.Core.Backend;
 using Netcd.Core.Mvcc;
 using Netcd.Primitives.Protobuf;
 
@@ -14,11 +15,13 @@ internal sealed class SharedEvent(long revision, bool isDelete, bool isCreate, R
     private const int KeyValueField = 2;
     private const int PreviousField = 3;
 
+    private readonly Revision _previousChange;
     private byte[]? _previous;
 
     public SharedEvent(in KeyChange change)
         : this(change.Revision.Main, change.IsDelete, change.IsCreate, change.KeyValue, change.Key)
     {
+        _previousChange = change.Previous;
     }
 
     /// <summary>Main revision of the change.</summary>
@@ -42,8 +45,12 @@ internal sealed class SharedEvent(long revision, bool isDelete, bool isCreate, R
     {
         if (Volatile.Read(ref _previous) is null)
         {
-            byte[] found = isCreate ? [] : history.GetAt(Key.Span, Revision - 1) ?? [];
-            Interlocked.CompareExchange(ref _previous, found, null);
+            // The previous pair is the one before the whole transaction, even if that changed the key twice.
+            byte[]? found = isCreate ? null
+                : _previousChange.Main > 0 && _previousChange.Main < Revision
+                    ? history.GetAt(Key.Span, Revision - 1, _previousChange)
+                    : history.GetAt(Key.Span, Revision - 1);
+            Interlocked.CompareExchange(ref _previous, found ?? [], null);
         }
     }
 

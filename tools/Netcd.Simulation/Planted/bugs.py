@@ -47,7 +47,8 @@ BUGS = [
     ("compaction-drops-tombstone", "a compaction drops a deletion at its revision (#18089)", "watch,single-compact", [
         (CORE + "Mvcc/CompactionJob.cs", "return revision.Main == _revision;", "return revision.Main == _revision && !$BUG;")]),
     ("compaction-removes-newest", "a compaction drops a key that was put at its revision", "single-compact,watch", [
-        (CORE + "Mvcc/CompactionJob.cs", "return key.Exists && key.Revision == revision;", "return key.Exists && key.Revision == revision && !($BUG && revision.Main == _revision);")]),
+        (CORE + "Mvcc/CompactionJob.cs", "return key.Exists && key.Revision == revision;", "return key.Exists && key.Revision == revision && !($BUG && revision.Main == _revision);"),
+        (CORE + "Mvcc/CompactionJob.cs", "return !isSuperseded;", "return !isSuperseded && !($BUG && revision.Main == _revision);")]),
     ("range-more", "a limited range does not report that there are more keys", "calm,kubernetes", [
         (CORE + "Mvcc/RangePairs.cs", "            _more = true;", "            _more = !$BUG;")]),
 

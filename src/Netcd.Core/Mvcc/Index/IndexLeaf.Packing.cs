@@ -15,7 +15,7 @@ internal sealed partial class IndexLeaf
         ReadOnlySpan<byte> body = input.Bytes();
         Count = heads.Length / sizeof(long);
         LiveCount = (int)input.Number();
-        MaxModified = input.Number();
+        MaxCreatedOrDeleted = MaxModified = input.Number();
         int at = (int)input.Number();
         _page = new LeafPage(CapacityFor(at, body.Length - at, Count), isPinned);
         heads.CopyTo(MemoryMarshal.AsBytes(_page.Heads));

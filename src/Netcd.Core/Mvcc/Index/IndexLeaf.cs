@@ -28,6 +28,9 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
     /// <summary>An upper bound on the revisions at which the keys in this leaf were last changed.</summary>
     public long MaxModified { get; private set; }
 
+    /// <summary>An upper bound on the revisions at which keys in this leaf were created or deleted.</summary>
+    public long MaxCreatedOrDeleted { get; private set; }
+
     /// <summary>Whether the leaf must be split before another key is inserted.</summary>
     public bool IsFull => Count == MaxEntries || (Count > 1 && End - PrefixLength >= MaxEntryBytes);
 
@@ -178,7 +181,7 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
             _page = new LeafPage(capacity, isPinned);
         }
 
-        (Count, LiveCount, MaxModified) = (0, 0, 0);
+        (Count, LiveCount, MaxModified, MaxCreatedOrDeleted) = (0, 0, 0, 0);
         _page.Heads.Fill(long.MaxValue);
         _page.Starts[0] = prefix.Length;
         prefix.CopyTo(_page.Body);
@@ -200,5 +203,6 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
     {
         LiveCount += state.IsLive ? 1 : 0;
         MaxModified = Math.Max(MaxModified, state.Modified);
+        MaxCreatedOrDeleted = Math.Max(MaxCreatedOrDeleted, state.IsLive ? state.Created : state.Modified);
     }
 }

@@ -28,12 +28,17 @@ internal sealed partial class KeyIndex
 
     /// <summary>Records a put.</summary>
     /// <returns>The key's new state.</returns>
-    public KeyState Put(ReadOnlySpan<byte> key, Revision revision, long lease = 0)
+    public KeyState Put(ReadOnlySpan<byte> key, Revision revision) => Put(key, revision, lease: 0, out _);
+
+    /// <summary>Records a put. <paramref name="old"/> is not live if the key did not exist.</summary>
+    /// <returns>The key's new state.</returns>
+    public KeyState Put(ReadOnlySpan<byte> key, Revision revision, long lease, out KeyState old)
     {
         var leaf = Descend(key, out _, out _);
         int position = leaf.View.LowerBound(key, out bool found);
         var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = revision.Main, Version = 1, Lease = lease };
-        if (found && leaf[position] is { IsLive: true } old)
+        old = found ? leaf[position] : default;
+        if (old.IsLive)
         {
             state.Created = old.Created;
             state.Version = old.Version + 1;

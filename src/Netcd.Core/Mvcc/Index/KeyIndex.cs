@@ -99,7 +99,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
             // A leaf that is entirely inside the range can be counted from its total. Keys were already counted, so
             // this is not the first leaf, and only a merge could have moved counted keys into it.
             bool isInside = total > 0 && !isLast && merges == Volatile.Read(ref _merges);
-            long count = isInside && found.Count >= limit && leaf.MaxModified <= revision ? leaf.LiveCount : CollectLeaf(leaf.View, start, range, revision, limit, ref found);
+            long count = isInside && found.Count >= limit && leaf.MaxCreatedOrDeleted <= revision ? leaf.LiveCount : CollectLeaf(leaf.View, start, range, revision, limit, ref found);
             if (!leaf.Version.IsUnchanged(version))
             {
                 found.Truncate(mark);
