@@ -28,7 +28,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --list           names the rows and ends
           --failover       instead of rows: how long a cluster of three accepts no writes when its leader goes (use --rounds 15 or more)
           --care           instead of rows: netcd with and without backups, audit log and limits on clients
-          --limits         instead of rows: netcd at its limits; --rows chooses among redis, crowds, growth, restart, join and maintenance
+          --limits         instead of rows: netcd at its limits; --rows chooses among redis, replication, ranges, crowds, growth, restart, join and maintenance
           --keys N         keys of --limits; default 10000000, which needs 45 GB
           --value-bytes N  size of their values; default 1024
 

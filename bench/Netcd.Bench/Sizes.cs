@@ -22,8 +22,10 @@ internal sealed record Sizes
         MostKeys = null,
         GrowthPuts = 5_000,
         Revisions = 50_000,
-        Nodes = 500,
-        Renewals = 6,
+        Nodes = 10_000,
+        Pods = 10_000,
+        RenewalsPerSecond = 1_000,
+        KubernetesTime = TimeSpan.FromSeconds(3),
         Crowd = 20_000,
         LargeKeys = 200_000,
         Settling = TimeSpan.FromSeconds(1),
@@ -69,10 +71,16 @@ internal sealed record Sizes
     public int Revisions { get; private init; } = 1_000_000;
 
     /// <summary>Nodes of the Kubernetes cluster.</summary>
-    public int Nodes { get; private init; } = 5_000;
+    public int Nodes { get; private init; } = 130_000;
 
-    /// <summary>Renewals of each node, two a second.</summary>
-    public int Renewals { get; private init; } = 30;
+    /// <summary>Pods of the Kubernetes cluster.</summary>
+    public int Pods { get; private init; } = 150_000;
+
+    /// <summary>The rate at which all nodes together renew their leases, if each does so every ten seconds.</summary>
+    public int RenewalsPerSecond { get; private init; } = 13_000;
+
+    /// <summary>How long the Kubernetes load is measured.</summary>
+    public TimeSpan KubernetesTime { get; private init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>Watchers, and leases, at the limits.</summary>
     public int Crowd { get; private init; } = 1_000_000;

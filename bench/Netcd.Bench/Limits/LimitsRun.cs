@@ -3,7 +3,7 @@ namespace Netcd.Bench.Limits;
 /// <summary>netcd at its limits: beside Redis, with much data, under maintenance, with crowds of watchers and leases.</summary>
 internal static class LimitsRun
 {
-    private static readonly string[] Parts = ["redis", "crowds", "growth", "restart", "join", "maintenance"];
+    private static readonly string[] Parts = ["redis", "replication", "ranges", "crowds", "growth", "restart", "join", "maintenance"];
 
     /// <summary>Measures the parts that are asked for and prints each line of a Markdown table when it is known.</summary>
     /// <exception cref="ArgumentException">No part has such a name.</exception>
@@ -20,16 +20,40 @@ internal static class LimitsRun
             await RedisComparison.RunAsync(options, table);
         }
 
+        if (options.Selects("replication"))
+        {
+            await CompareReplicationAsync(options, table);
+        }
+
+        if (options.Selects("ranges"))
+        {
+            await RangeStreams.RunAsync(options, table);
+        }
+
         if (options.Selects("crowds"))
         {
             await Crowds.WatchAsync(options, table);
             await Crowds.LeaseAsync(options, table);
         }
 
-        if (Parts[2..].Any(options.Selects))
+        if (Parts[4..].Any(options.Selects))
         {
             await RunLargeAsync(options, table);
         }
+    }
+
+    private static async Task CompareReplicationAsync(BenchOptions options, LimitsTable table)
+    {
+        Dictionary<int, double> three = [], one = [];
+        for (int round = 0; round < options.Rounds; round++)
+        {
+            (three[round], one[round]) = (await CpuAsync(members: 3), await CpuAsync(members: 1));
+        }
+
+        table.Compare("put with three members: CPU µs, beside one", new Spread(three).Median, new Spread(one).Median, 2);
+
+        async Task<double> CpuAsync(int members) =>
+            (await ClusterScenarios.PutAsync(options.Netcd, members, isToAll: false, 6 * options.Sizes.Requests)).Load.CpuMicroseconds;
     }
 
     private static async Task RunLargeAsync(BenchOptions options, LimitsTable table)

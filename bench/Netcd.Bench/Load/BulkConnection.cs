@@ -1,13 +1,17 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
-using System.Text;
+using Google.Protobuf;
+using Netcd.Bench.Load;
 
 namespace Netcd.Bench;
 
 /// <summary>
-/// One HTTP/2 connection with gRPC streams that costs the generator next to nothing per message received: a thread of its own that reads
-/// whatever has arrived, windows that never need an update, response headers that nobody decodes. Writing is for one thread at a time.
+/// One HTTP/2 connection for gRPC that costs the load generator very little. It reads on its own thread, never updates
+/// its receive windows, which hold 2 GB, and does not decode response headers. Only one thread may start calls.
 /// </summary>
 internal sealed class BulkConnection : IDisposable
 {
@@ -19,21 +23,32 @@ internal sealed class BulkConnection : IDisposable
     private const byte Ack = 1;
     private const byte EndHeaders = 4;
 
-    private readonly Socket _socket;
+    private readonly Stream _transport;
     private readonly Lock _writing = new();
-    private readonly List<BulkStream> _streams = [];
-    private readonly string _authority;
+    private readonly ArrayBufferWriter<byte> _unsent = new();
+    private readonly ConcurrentDictionary<int, BulkStream> _streams = new();
+    private readonly RequestHeaders _headers;
+    private int _nextStream = 1;
+    private int _sendWindow = DefaultWindow;
 
-    /// <summary>Connects and says the first words.</summary>
-    public BulkConnection(IPEndPoint server)
+    /// <summary>Connects, with TLS if it has settings for that, and sends the connection preface.</summary>
+    public BulkConnection(IPEndPoint server, SslClientAuthenticationOptions? tls = null)
     {
-        _authority = server.ToString();
-        _socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        _socket.Connect(server);
+        _headers = new RequestHeaders(server.ToString(), isTls: tls is not null);
+        var socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        socket.Connect(server);
+        _transport = new NetworkStream(socket, ownsSocket: true);
+        if (tls is not null)
+        {
+            var secure = new SslStream(_transport);
+            secure.AuthenticateAsClient(tls);
+            _transport = secure;
+        }
+
         Span<byte> window = stackalloc byte[6];
         BinaryPrimitives.WriteUInt16BigEndian(window, 4);
         BinaryPrimitives.WriteInt32BigEndian(window[2..], LargestWindow);
-        Send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
+        _unsent.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
         SendFrame(FrameKind.Settings, 0, 0, window);
         BinaryPrimitives.WriteInt32BigEndian(window, LargestWindow - DefaultWindow);
         SendFrame(FrameKind.WindowUpdate, 0, 0, window[..4]);
@@ -50,35 +65,68 @@ internal sealed class BulkConnection : IDisposable
         WindowUpdate = 8,
     }
 
-    /// <summary>Opens a stream. All streams are opened before <see cref="Start"/>.</summary>
+    /// <summary>Why the connection has ended, or null. A call that fails ends it.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>Whether the server's flow control window has room for another call.</summary>
+    public bool HasRoom => Volatile.Read(ref _sendWindow) >= LargestFrame;
+
+    /// <summary>Opens a stream.</summary>
     /// <param name="path">Path of the method.</param>
-    /// <param name="received">Told of each message on the reading thread.</param>
+    /// <param name="received">Receives each message on the reading thread.</param>
     public BulkStream OpenStream(string path, BulkStream.Receiver received)
     {
-        var stream = new BulkStream(this, (2 * _streams.Count) + 1, received);
-        _streams.Add(stream);
-        var block = new List<byte> { 0x83, 0x86 };
-        AddLiteral(block, [0x04], path);
-        AddLiteral(block, [0x01], _authority);
-        AddLiteral(block, [0x0f, 0x10], "application/grpc");
-        AddLiteral(block, [0x00, 2, .. "te"u8], "trailers");
-        SendFrame(FrameKind.Headers, EndHeaders, stream.Id, block.ToArray());
+        BulkStream stream = Add(received, isUnary: false);
+        SendFrame(FrameKind.Headers, EndHeaders, stream.Id, _headers.Encode(path, hasDeadline: false));
         return stream;
     }
 
-    /// <summary>Begins to read.</summary>
+    /// <summary>Queues a unary call until the next <see cref="Flush"/>. Check <see cref="HasRoom"/> first.</summary>
+    /// <param name="path">Path of the method.</param>
+    /// <param name="request">The request, which must fit into one frame.</param>
+    /// <param name="received">Receives the response on the reading thread.</param>
+    public void Call(string path, IMessage request, BulkStream.Receiver received)
+    {
+        int id = Add(received, isUnary: true).Id;
+        int size = request.CalculateSize();
+        ReadOnlySpan<byte> headers = _headers.Encode(path, hasDeadline: true);
+        lock (_writing)
+        {
+            headers.CopyTo(QueueFrame(FrameKind.Headers, EndHeaders, id, headers.Length));
+            Span<byte> data = QueueFrame(FrameKind.Data, EndStream, id, BulkStream.MessageHeaderSize + size);
+            data[0] = 0;
+            BinaryPrimitives.WriteInt32BigEndian(data[1..], size);
+            request.WriteTo(data[BulkStream.MessageHeaderSize..]);
+        }
+    }
+
+    /// <summary>Sends the queued calls in one write.</summary>
+    public void Flush()
+    {
+        lock (_writing)
+        {
+            if (_unsent.WrittenCount > 0)
+            {
+                _transport.Write(_unsent.WrittenSpan);
+                _unsent.ResetWrittenCount();
+            }
+        }
+    }
+
+    /// <summary>Starts reading.</summary>
     public void Start() => new Thread(ReadAll) { IsBackground = true, Name = "bulk reader" }.Start();
 
     /// <summary>Closes the connection, which ends its streams.</summary>
-    public void Dispose() => _socket.Dispose();
+    public void Dispose() => _transport.Dispose();
 
     internal void SendData(int stream, ReadOnlySpan<byte> data) => SendFrame(FrameKind.Data, 0, stream, data);
 
-    private static void AddLiteral(List<byte> block, ReadOnlySpan<byte> name, string value)
+    private BulkStream Add(BulkStream.Receiver received, bool isUnary)
     {
-        block.AddRange(name);
-        block.Add((byte)value.Length);
-        block.AddRange(Encoding.ASCII.GetBytes(value));
+        var stream = new BulkStream(this, _nextStream, received) { IsUnary = isUnary };
+        _streams[_nextStream] = stream;
+        _nextStream += 2;
+        return stream;
     }
 
     private void ReadAll()
@@ -88,7 +136,7 @@ internal sealed class BulkConnection : IDisposable
         string end = "the server closed the connection";
         try
         {
-            for (int count; (count = _socket.Receive(buffer.AsSpan(length))) > 0;)
+            for (int count; (count = _transport.Read(buffer.AsSpan(length))) > 0;)
             {
                 length += count;
                 int taken = TakeFrames(buffer.AsSpan(0, length));
@@ -96,12 +144,16 @@ internal sealed class BulkConnection : IDisposable
                 length -= taken;
             }
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException or InvalidDataException)
+        catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidDataException)
         {
             end = e.Message;
         }
 
-        _streams.ForEach(stream => stream.Fail(end));
+        Failure = end;
+        foreach (BulkStream stream in _streams.Values)
+        {
+            stream.Fail(end);
+        }
     }
 
     private int TakeFrames(Span<byte> bytes)
@@ -129,7 +181,10 @@ internal sealed class BulkConnection : IDisposable
         switch (kind)
         {
             case FrameKind.Data:
-                _streams[stream / 2].Take(payload);
+                _streams[stream].Take(payload);
+                break;
+            case FrameKind.WindowUpdate when stream == 0:
+                Interlocked.Add(ref _sendWindow, BinaryPrimitives.ReadInt32BigEndian(payload));
                 break;
             case FrameKind.Settings when (flags & Ack) == 0:
                 SendFrame(FrameKind.Settings, Ack, 0, []);
@@ -137,32 +192,34 @@ internal sealed class BulkConnection : IDisposable
             case FrameKind.Ping when (flags & Ack) == 0:
                 SendFrame(FrameKind.Ping, Ack, 0, payload);
                 break;
+            case FrameKind.Headers when (flags & EndStream) != 0 && _streams[stream].IsAnswered:
+                _streams.TryRemove(stream, out _);
+                break;
             case FrameKind.Headers when (flags & EndStream) != 0:
-            case FrameKind.Reset or FrameKind.GoAway:
+            case FrameKind.Reset when _streams.ContainsKey(stream):
+            case FrameKind.GoAway:
                 throw new InvalidDataException($"the server ended stream {stream} ({kind})");
         }
     }
 
     private void SendFrame(FrameKind kind, byte flags, int stream, ReadOnlySpan<byte> payload)
     {
-        byte[] frame = new byte[FrameHeaderSize + payload.Length];
-        frame[1] = (byte)(payload.Length >> 8);
-        frame[2] = (byte)payload.Length;
-        frame[3] = (byte)kind;
-        frame[4] = flags;
-        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(5), stream);
-        payload.CopyTo(frame.AsSpan(FrameHeaderSize));
-        Send(frame);
-    }
-
-    private void Send(ReadOnlySpan<byte> bytes)
-    {
         lock (_writing)
         {
-            while (!bytes.IsEmpty)
-            {
-                bytes = bytes[_socket.Send(bytes)..];
-            }
+            payload.CopyTo(QueueFrame(kind, flags, stream, payload.Length));
+            Flush();
         }
+    }
+
+    /// <returns>The payload, for the caller to fill.</returns>
+    private Span<byte> QueueFrame(FrameKind kind, byte flags, int stream, int length)
+    {
+        Interlocked.Add(ref _sendWindow, kind == FrameKind.Data ? -length : 0);
+        Span<byte> frame = _unsent.GetSpan(FrameHeaderSize + length);
+        BinaryPrimitives.WriteInt32BigEndian(frame, (length << 8) | (byte)kind);
+        frame[4] = flags;
+        BinaryPrimitives.WriteInt32BigEndian(frame[5..], stream);
+        _unsent.Advance(FrameHeaderSize + length);
+        return frame.Slice(FrameHeaderSize, length);
     }
 }

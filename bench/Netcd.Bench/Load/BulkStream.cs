@@ -5,7 +5,7 @@ namespace Netcd.Bench;
 /// <summary>One stream of a <see cref="BulkConnection"/>: gives messages gRPC's prefix, puts those together that frames have cut, and hands them on.</summary>
 internal sealed class BulkStream(BulkConnection connection, int id, BulkStream.Receiver received)
 {
-    private const int MessageHeaderSize = 5;
+    public const int MessageHeaderSize = 5;
 
     private byte[] _partial = [];
     private int _partialLength;
@@ -18,6 +18,12 @@ internal sealed class BulkStream(BulkConnection connection, int id, BulkStream.R
 
     /// <summary>Number of the stream.</summary>
     public int Id => id;
+
+    /// <summary>Whether the call has a single request and a single response.</summary>
+    public bool IsUnary { get; init; }
+
+    /// <summary>Whether the call is unary and has received its response, so the server may end it.</summary>
+    public bool IsAnswered { get; private set; }
 
     /// <summary>Sends a message.</summary>
     public void Send(ReadOnlySpan<byte> message)
@@ -48,6 +54,7 @@ internal sealed class BulkStream(BulkConnection connection, int id, BulkStream.R
             }
 
             received(data[MessageHeaderSize..length]);
+            IsAnswered = IsUnary;
             data = data[length..];
         }
 

@@ -1,122 +1,158 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
-using Google.Protobuf;
+using System.Net;
+using System.Net.Security;
+using Netcd.Processes;
 using Netcd.Protocol.Rpc;
-using Netcd.Rpc.Client;
+using static Netcd.Bench.Load.KubernetesObjects;
 
 namespace Netcd.Bench.Load;
 
 /// <summary>
-/// What three API servers ask of etcd. Each node renews its Lease object twice a second, by a transaction that compares the revision; with every
-/// twentieth renewal a pod changes and an event is created under a shared lease. Everything is watched with previous values, pods are listed in pages
-/// all the time, and a compaction begins with the load. Operations and latencies are those of renewals, the CPU is that of everything.
+/// The load of three Kubernetes API servers. Nodes renew their Lease objects in turn at a fixed rate. With every
+/// twentieth renewal, a pod is read and written and an event is created. Everything is watched with previous values,
+/// pods are listed in pages all the time, and a compaction starts with the load.
+/// <para>
+/// An operation is a renewal, but the CPU time is that of all the work. Latency counts from the moment at which a
+/// renewal was due, so it includes any time for which a slow server has held back the generator.
+/// </para>
 /// </summary>
 internal sealed class KubernetesLoad
 {
     private const int ApiServers = 3;
-    private const int WritesInFlight = 200;
-    private const int PodsPerNode = 30;
     private const int RenewalsPerEvent = 20;
-    private const long EventLease = 1;
+    private const int PutsPerFill = 100;
 
-    private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan PageInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly string[] Resources = ["leases", "pods", "events"];
-    private static readonly ByteString SmallObject = Filler.Value(500);
-    private static readonly ByteString Pod = Filler.Value(3000);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    private readonly RpcChannel[] _channels;
-    private readonly ConcurrentBag<double> _latencies = [];
-    private readonly SemaphoreSlim _seats = new(ApiServers * WritesInFlight);
-    private readonly long _started = Stopwatch.GetTimestamp();
-    private int _writes;
+    private readonly ApiServer[] _servers;
+    private readonly long[] _revisions;
+    private readonly int _pods;
+    private readonly int _rate;
+    private RangeRequest? _nextPage = FirstPage(Pods);
+    private int _renewals;
 
-    private KubernetesLoad(RpcChannel[] channels) => _channels = channels;
+    private KubernetesLoad(ApiServer[] servers, long[] revisions, int pods, int rate) =>
+        (_servers, _revisions, _pods, _rate) = (servers, revisions, pods, rate);
 
-    /// <summary>Creates the pods, then runs until every node has made its renewals and every watcher has had all events.</summary>
-    public static async Task<LoadResult> RunAsync(ServerUnderTest server, int nodes, int renewals)
+    /// <summary>Creates the objects, runs the load, and waits until every watcher has received every event.</summary>
+    /// <param name="cluster">An empty cluster. The API servers are spread over its members.</param>
+    /// <param name="cost">The cost of its members.</param>
+    /// <param name="tls">Provides the TLS settings of a client.</param>
+    /// <param name="sizes">The number of nodes and pods, and the duration.</param>
+    /// <param name="rate">Renewals per second.</param>
+    public static async Task<LoadResult> RunAsync(
+        ProcessCluster cluster, ProcessCost cost, Func<SslClientAuthenticationOptions> tls, Sizes sizes, int rate)
     {
-        await Filler.FillAsync(server, 0, nodes * PodsPerNode, static number => new PutRequest { Key = Key("pods", number), Value = Pod });
-        await H2Load.CallAsync(server, "Lease/LeaseGrant", new LeaseGrantRequest { ID = EventLease, TTL = 3600 });
-        using WatchStreams watches = await WatchStreams.OpenAsync(server, static number => Watch(Resources[number % Resources.Length]), ApiServers, ApiServers, Resources.Length);
-        RpcChannel[] channels = ClosedLoop.Open(server.EndPoint, ApiServers * Resources.Length);
+        ClusterMember leader = await cluster.LeaderAsync();
+        var grant = new LeaseGrantRequest { ID = EventLease, TTL = 3600 };
+        await leader.CallAsync("Lease/LeaseGrant", grant, LeaseGrantResponse.Parser);
+        await FillAsync(leader, Pods, sizes.Pods);
+
+        // The first round of leases is history that the compaction removes.
+        await FillAsync(leader, Leases, sizes.Nodes);
+        long[] revisions = await FillAsync(leader, Leases, sizes.Nodes);
+        foreach (ClusterMember member in cluster.Members)
+        {
+            // A linearizable read makes sure that no watcher receives the events of the fill.
+            await member.CallAsync("KV/Range", new RangeRequest { Key = Key(Pods, 0) }, RangeResponse.Parser, Timeout);
+        }
+
+        ApiServer[] servers = [.. Enumerable.Range(0, ApiServers).Select(number =>
+            new ApiServer(IPEndPoint.Parse(cluster.Members[number % cluster.Members.Count].Process.Endpoint), tls))];
         try
         {
-            // The generator's code is compiled before anything is measured.
-            await ClosedLoop.RunAsync(server, "KV/Txn", ApiServers, WritesInFlight, nodes * 10, static _ => []);
-            TimeSpan cpu = server.Cost.Cpu;
-            StatusResponse status = await channels[0].UnaryAsync("/etcdserverpb.Maintenance/Status", new StatusRequest(), StatusResponse.Parser);
-            await channels[0].UnaryAsync("/etcdserverpb.KV/Compact", new CompactionRequest { Revision = status.Header.Revision }.ToByteArray());
-            var load = new KubernetesLoad(channels);
-            Task writes = Task.WhenAll(Enumerable.Range(0, nodes).Select(node => load.RunNodeAsync(node, (double)node / nodes, renewals)));
-            await Task.WhenAll(writes, load.ListUntilAsync(writes));
-            await watches.ReceiveAsync(load._writes);
-            return LoadResult.Of(load._latencies) with { Seconds = Stopwatch.GetElapsedTime(load._started).TotalSeconds, Cpu = server.Cost.Cpu - cpu };
+            await Task.WhenAll(servers.Select(static server => server.WatchAsync()));
+            var load = new KubernetesLoad(servers, revisions, sizes.Pods, rate);
+            await load.RenewAsync(WarmUp);
+            TimeSpan cpu = cost.Cpu;
+            await leader.CallAsync(
+                "KV/Compact", new CompactionRequest { Revision = revisions.Min() }, CompactionResponse.Parser);
+            return await load.RenewAsync(sizes.KubernetesTime) with { Cpu = cost.Cpu - cpu };
         }
         finally
         {
-            Array.ForEach(channels, static channel => channel.Dispose());
+            Array.ForEach(servers, static server => server.Dispose());
         }
     }
 
-    private static ByteString Key(string resource, int number) => ByteString.CopyFromUtf8($"/registry/{resource}/default/object-{number:d9}");
-
-    private static ByteString End(string resource) => ByteString.CopyFromUtf8($"/registry/{resource}0");
-
-    private static WatchCreateRequest Watch(string resource) => new() { Key = Key(resource, 0), RangeEnd = End(resource), PrevKv = true };
-
-    private async Task RunNodeAsync(int node, double phase, int renewals)
+    /// <returns>The revision of each object.</returns>
+    private static async Task<long[]> FillAsync(ClusterMember member, string resource, int count)
     {
-        RpcChannel channel = _channels[1 + (node % (_channels.Length - 1))];
-        long revision = 0;
-        for (int turn = 0; turn < renewals; turn++)
+        long[] revisions = new long[count];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 8 };
+        await Parallel.ForEachAsync(Enumerable.Range(0, count).Chunk(PutsPerFill), options, async (numbers, _) =>
         {
-            TimeSpan early = ((turn + phase) * RenewalInterval) - Stopwatch.GetElapsedTime(_started);
-            await Task.Delay(early > TimeSpan.Zero ? early : TimeSpan.Zero);
-            long sent = Stopwatch.GetTimestamp();
-            revision = await UpdateAsync(channel, new PutRequest { Key = Key("leases", node), Value = SmallObject }, revision);
-            _latencies.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
-            if ((node + turn) % RenewalsPerEvent == 0)
+            var txn = new TxnRequest();
+            txn.Success.Add(numbers.Select(number => new RequestOp { RequestPut = Put(resource, number) }));
+            TxnResponse response = await member.CallAsync("KV/Txn", txn, TxnResponse.Parser, Timeout);
+            revisions.AsSpan(numbers[0], numbers.Length).Fill(response.Header.Revision);
+        });
+        return revisions;
+    }
+
+    private async Task<LoadResult> RenewAsync(TimeSpan duration)
+    {
+        int first = _renewals;
+        long started = Stopwatch.GetTimestamp();
+        double[] latencies = await Task.Factory.StartNew(() => Renew(duration), TaskCreationOptions.LongRunning);
+        int events = Enumerable.Range(first, latencies.Length).Count(static n => n % RenewalsPerEvent == 0);
+        await Task.WhenAll(_servers.SelectMany(server => (Task[])[
+            server.ReceiveAsync(Leases, latencies.Length),
+            server.ReceiveAsync(Pods, events),
+            server.ReceiveAsync(Events, events)])).WaitAsync(Timeout);
+        double seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
+        return LoadResult.Of(latencies) with { Seconds = seconds };
+    }
+
+    /// <summary>Starts the calls that are due about once per millisecond, and finally waits for them.</summary>
+    private double[] Renew(TimeSpan duration)
+    {
+        double[] latencies = new double[(int)(duration.TotalSeconds * _rate)];
+        var clock = Stopwatch.StartNew();
+        TimeSpan pageDue = TimeSpan.Zero;
+        int sent = 0;
+        for (TimeSpan now = default; now < duration || !_servers.All(static s => s.IsIdle); now = clock.Elapsed)
+        {
+            if (now > duration + Timeout)
             {
-                ByteString pod = Key("pods", (node * PodsPerNode) + (turn % PodsPerNode));
-                RangeResponse stored = await channel.UnaryAsync("/etcdserverpb.KV/Range", new RangeRequest { Key = pod }, RangeResponse.Parser);
-                await UpdateAsync(channel, new PutRequest { Key = pod, Value = Pod }, stored.Kvs[0].ModRevision);
-                await UpdateAsync(channel, new PutRequest { Key = Key("events", (node * renewals) + turn), Value = SmallObject, Lease = EventLease }, 0);
+                throw new TimeoutException($"calls had no response {Timeout} after the load");
             }
+
+            while (now < duration && sent < now.TotalSeconds * _rate && _servers[_renewals % ApiServers].HasRoom)
+            {
+                int number = sent++;
+                StartRenewal(() => latencies[number] = clock.Elapsed.TotalMilliseconds - (1000.0 * number / _rate));
+            }
+
+            if (now < duration && now >= pageDue && Interlocked.Exchange(ref _nextPage, null) is { } page)
+            {
+                pageDue = now + PageInterval;
+                _servers[0].ListPods(page, next => Volatile.Write(ref _nextPage, next));
+            }
+
+            Array.ForEach(_servers, static server => server.Flush());
+            Thread.Sleep(1);
         }
+
+        return latencies[..sent];
     }
 
-    private async Task<long> UpdateAsync(RpcChannel channel, PutRequest put, long revision)
+    private void StartRenewal(Action renewed)
     {
-        var txn = new TxnRequest
+        int number = _renewals++;
+        int node = number % _revisions.Length;
+        ApiServer server = _servers[number % ApiServers];
+        server.Update(Leases, node, _revisions[node], revision =>
         {
-            Compare = { new Compare { Target = Compare.Types.CompareTarget.Mod, Key = put.Key, ModRevision = revision } },
-            Success = { new RequestOp { RequestPut = put } },
-            Failure = { new RequestOp { RequestRange = new RangeRequest { Key = put.Key } } },
-        };
-        await _seats.WaitAsync();
-        try
+            _revisions[node] = revision;
+            renewed();
+        });
+        if (number % RenewalsPerEvent == 0)
         {
-            TxnResponse answer = await channel.UnaryAsync("/etcdserverpb.KV/Txn", txn, TxnResponse.Parser);
-            Interlocked.Increment(ref _writes);
-            return answer.Succeeded ? answer.Header.Revision : throw new InvalidOperationException($"{put.Key.ToStringUtf8()} was not at revision {revision}");
-        }
-        finally
-        {
-            _seats.Release();
-        }
-    }
-
-    private async Task ListUntilAsync(Task end)
-    {
-        var first = new RangeRequest { Key = Key("pods", 0), RangeEnd = End("pods"), Limit = 500 };
-        RangeRequest next = first;
-        while (!end.IsCompleted)
-        {
-            RangeResponse page = await _channels[0].UnaryAsync("/etcdserverpb.KV/Range", next, RangeResponse.Parser);
-            long revision = next.Revision > 0 ? next.Revision : page.Header.Revision;
-            next = page.More ? new RangeRequest(first) { Key = ByteString.CopyFrom([.. page.Kvs[^1].Key, 0]), Revision = revision } : first;
-            await Task.Delay(PageInterval);
+            server.UpdatePod(number / RenewalsPerEvent % _pods);
+            server.Update(Events, number, revision: 0, static _ => { });
         }
     }
 }

@@ -1,4 +1,4 @@
-using Netcd.Bench.Load;
+using Netcd.Bench.Scenarios;
 
 namespace Netcd.Bench;
 
@@ -11,10 +11,7 @@ internal static class AllScenarios
         .. AuthScenarios.Of(sizes),
         ReadScenarios.Of(sizes),
         .. StreamScenarios.Of(sizes),
-        Scenario.OfLoad(
-            $"Kubernetes of {sizes.Nodes:N0} nodes",
-            [new Target(Metric.Cpu, 1.0 / 3), new Target(Metric.P99, 0.5)],
-            server => KubernetesLoad.RunAsync(server, sizes.Nodes, sizes.Renewals)),
+        .. KubernetesScenarios.Of(sizes),
         .. ClusterScenarios.Of(sizes),
         .. V2Scenarios.Of(sizes),
         .. IdleScenarios.Of(sizes),

@@ -17,8 +17,9 @@ internal static class ReadScenarios
         string prefix = $"prefix of {sizes.PrefixKeys / 4_000} MB";
         var page = new Row("range of 1,000 keys of 256 B, 10 clients", Section.Load, Targets);
         var paged = new Row($"{prefix} in pages of 1,000 keys, 1 client", Section.Load, Targets);
-        var whole = new Row($"{prefix} in one answer, 1 client", Section.Load, Targets);
-        return new Scenario([page, paged, whole], async trial =>
+        var whole = new Row($"{prefix} in one response, 1 client", Section.Load, Targets);
+        var keysOnly = new Row($"keys of the {prefix} without values, 1 client", Section.Load, Targets);
+        return new Scenario([page, paged, whole, keysOnly], async trial =>
         {
             await using ServerUnderTest server = await ServerUnderTest.StartAsync(trial.Program);
             await Filler.FillAsync(server, 0, sizes.PrefixKeys, ValueSize);
@@ -37,6 +38,12 @@ internal static class ReadScenarios
             if (trial.Wants(whole))
             {
                 trial.Record(whole, await H2Load.RunAsync(server, "KV/Range", Between(0, sizes.PrefixKeys), 1, 1, WholeReads), server.Cost);
+            }
+
+            if (trial.Wants(keysOnly))
+            {
+                RangeRequest keys = new(Between(0, sizes.PrefixKeys)) { KeysOnly = true };
+                trial.Record(keysOnly, await H2Load.RunAsync(server, "KV/Range", keys, 1, 1, WholeReads), server.Cost);
             }
         })
         { MaxRounds = 3 };

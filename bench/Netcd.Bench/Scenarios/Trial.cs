@@ -13,12 +13,15 @@ internal sealed record Trial(string Program, Contestant Contestant, int Round, S
     public void Record(Row row, Metric metric, double value) => Figures.Add(row.Name, metric, Contestant, Round, value);
 
     /// <summary>Notes what a load measured, and the memory after it.</summary>
-    public void Record(Row row, LoadResult load, ProcessCost after)
+    public void Record(Row row, LoadResult load, ProcessCost after) => Record(row, load, after.ResidentMegabytes);
+
+    /// <summary>Records the result of a load, and the resident megabytes after it.</summary>
+    public void Record(Row row, LoadResult load, double resident)
     {
         Record(row, Metric.PerSecond, load.PerSecond);
         Record(row, Metric.Median, load.Percentile(0.5));
         Record(row, Metric.P99, load.Percentile(0.99));
         Record(row, Metric.Cpu, load.CpuMicroseconds);
-        Record(row, Metric.Resident, after.ResidentMegabytes);
+        Record(row, Metric.Resident, resident);
     }
 }
