@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.Bench.Reporting;
 
 namespace Netcd.Bench;
 
@@ -52,7 +53,14 @@ internal sealed class Comparison
         return _report.IsWhole;
     }
 
-    private Task SaveAsync() => _options.Out is { } path ? File.WriteAllTextAsync(path, _report.ToString()) : Task.CompletedTask;
+    private async Task SaveAsync()
+    {
+        if (_options.Out is { } path)
+        {
+            await File.WriteAllTextAsync(path, _report.ToString());
+            await File.WriteAllTextAsync(Path.ChangeExtension(path, "svg"), Chart.Of(_scenarios.SelectMany(static s => s.Rows), _figures));
+        }
+    }
 
     private async Task MeasureAsync(Scenario scenario)
     {
