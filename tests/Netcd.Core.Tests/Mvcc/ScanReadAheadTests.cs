@@ -1,4 +1,6 @@
+using Netcd.Core.Mvcc;
 using Netcd.Storage;
+using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.MvccTests;
 
@@ -21,12 +23,15 @@ public sealed class ScanReadAheadTests
     [Fact]
     public void Damage_that_is_reached_ahead_of_the_scan_still_fails_the_startup()
     {
-        StoreFixture fixture = Large();
-        fixture.Backend.Stop();
-        int last = fixture.Disk.ReadFile(StoreFixture.Path).AsSpan().IndexOf("value 30"u8);
-        fixture.Disk.Corrupt(StoreFixture.Path, last);
+        using StoreFixture fixture = Large();
+        int value = fixture.Disk.ReadFile(StoreFixture.Path).AsSpan().IndexOf("value 30"u8);
+        fixture.Disk.Corrupt(StoreFixture.Path, value);
+        fixture.Backend.ForgetVerifiedPages();
 
-        Assert.NotNull(Assert.Throws<InvalidDatabaseException>(() => new StoreFixture(fixture.Disk)).DamagedPage);
+        var damage = Assert.Throws<InvalidDatabaseException>(() => MvccStore.Open(
+            fixture.World, fixture.Backend, new MvccOptions(), fixture.Leases, new MetricRegistry(), fixture.Log));
+
+        Assert.NotNull(damage.DamagedPage);
     }
 
     private static StoreFixture Large()
