@@ -66,6 +66,7 @@ internal sealed class MessageRelay(
         // Only a heartbeat response proves to the leader that its own messages arrive.
         if (IsHeartbeat(message) && message.Term == _term && _routes.TryGetValue(message.From, out Route? route))
         {
+            route.RecoveredAt = IsDeaf(route, now) ? now : route.RecoveredAt;
             route.HeardAt = now;
         }
     }
@@ -142,6 +143,11 @@ internal sealed class MessageRelay(
     // The leader starts to probe with the second missed response, before the follower would suspect it.
     private bool IsDeaf(Route route, TimeSpan now) => now - route.HeardAt > 1.9 * options.TickInterval;
 
+    // If the leader's own network is slow, all followers respond in bursts. A detour through one of them is no faster,
+    // and the reordered appends would be rejected and sent again.
+    private bool IsSteady(Route route, TimeSpan now) =>
+        !IsDeaf(route, now) && !(now - route.RecoveredAt < 2 * options.TickInterval);
+
     private bool IsRelayed(Route route, TimeSpan now) => route.Via != RaftId.None
         && now - route.RelayedAt < 3 * options.TickInterval
         && (route.IsOtherEndDeaf || IsDeaf(route, now));
@@ -166,7 +172,7 @@ internal sealed class MessageRelay(
     private ulong NextRelay(ulong member, TimeSpan now)
     {
         ulong[] relays = [.. membership.View.Voters()
-            .Where(id => id != member && _routes.TryGetValue(id, out Route? route) && !IsDeaf(route, now))];
+            .Where(id => id != member && _routes.TryGetValue(id, out Route? route) && IsSteady(route, now))];
         _probes = (_probes + 1) % ushort.MaxValue;
         return relays.Length == 0 ? RaftId.None : relays[_probes % relays.Length];
     }
@@ -174,6 +180,9 @@ internal sealed class MessageRelay(
     private sealed class Route
     {
         public TimeSpan HeardAt { get; set; }
+
+        /// <summary>When the member was last heard after a gap, or null if there has been none.</summary>
+        public TimeSpan? RecoveredAt { get; set; }
 
         public TimeSpan ProbedAt { get; set; }
 
