@@ -93,7 +93,10 @@ internal struct RangePairs : IDisposable
     public (int Count, byte[] LastKey) WritePart(in ReadState state, IBufferWriter<byte> output, int limit)
     {
         WritePairs(state, output, limit);
-        return (_next, _next == 0 ? [] : (_keys is null ? state.Decoded(_revisions.Items[_next - 1]).Key : _keys.LastKey).ToArray());
+        ReadOnlySpan<byte> lastKey = _next == 0 ? []
+            : _keys is null ? state.Decoded(_revisions.Items[_next - 1]).Key
+            : _keys.LastKey;
+        return (_next, lastKey.ToArray());
     }
 
     /// <summary>Writes the <c>more</c> and <c>count</c> fields.</summary>
