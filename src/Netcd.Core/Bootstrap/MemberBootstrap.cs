@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -80,6 +81,7 @@ public sealed class MemberBootstrap
                     _verdictFile.Delete();
                 }
 
+                await AdoptNewDatabaseAsync(member);
                 return member;
             }
             catch (Exception e) when (e is DatabaseLockedException or WalException { Failure: WalFailure.Locked })
@@ -100,6 +102,26 @@ public sealed class MemberBootstrap
                     [("path", aside), ("error", e.Message)]);
             }
         }
+    }
+
+    /// <summary>
+    /// A directory from etcd 2.x has a snapshot but no database. Its new database must record the snapshot's position
+    /// before a v3 request is logged, because after a crash an empty database would then look like a lost one.
+    /// </summary>
+    private static async Task AdoptNewDatabaseAsync(BootstrappedMember member)
+    {
+        if (member.Backend.ConsistentIndex >= member.SnapshotIndex)
+        {
+            return;
+        }
+
+        using (BackendEntry local = member.Backend.BeginLocal())
+        {
+            member.Backend.SetAppliedPosition(member.SnapshotIndex, member.SnapshotTerm);
+            local.Complete();
+        }
+
+        await member.Backend.ForceCommitAsync();
     }
 
     private async Task<BootstrappedMember> StartFirstAsync(

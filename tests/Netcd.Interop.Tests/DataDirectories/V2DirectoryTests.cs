@@ -47,6 +47,9 @@ public sealed class V2DirectoryTests
         // 2.x had none, and logged nothing of v3.
         File.Delete(Path.Combine(folder["data"], "member/snap/db"));
         SetVersion(Path.Combine(folder["data"], "member/snap"), "3.4.0", "2.3.0");
+
+        // The kill comes before the first regular commit of the new database.
+        options = options with { Arguments = [.. options.Arguments, "--backend-batch-interval=1h"] };
         await using EtcdProcess netcd = await EtcdProcess.StartAsync(NetcdServer.Path, options);
         using var asking = new V2Call();
         Assert.Equal(before, await asking.TreeAsync(netcd));
