@@ -30,7 +30,7 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
         && WriteEverywhere()
         && WatchersFinish()
         && wait(AreAtOneIndex, Limit, "equal revisions")
-        && AreEqual()
+        && AreReadableAndEqual()
         && HashesAreEqual();
 
     /// <summary>Waits until `etcdutl verify` would pass on the disk of every member that was damaged.</summary>
@@ -118,6 +118,19 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
     {
         stage.FinalRevision = cluster.Truth.Newest;
         return wait(() => stage.Running == 0, Limit, "watchers at the end of history");
+    }
+
+    private bool AreReadableAndEqual()
+    {
+        try
+        {
+            return AreEqual();
+        }
+        catch (Exception e) when (e is InvalidDataException or Storage.InvalidDatabaseException)
+        {
+            cluster.Violations.Add("sound database", $"a member's data cannot be read at the end: {e.Message}");
+            return false;
+        }
     }
 
     private bool AreEqual()
