@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Netcd.Protocol.Rpc;
@@ -15,36 +16,26 @@ public sealed class TelemetryTests
             parent = call.GetMetadata("traceparent");
             return new ValueTask<PutResponse?>(new PutResponse { Header = FakeMember.Header(2) });
         }));
-        var spans = new List<Activity>();
+
+        // The listeners are global, so other tests add to both collections while this one reads them.
+        var spans = new ConcurrentQueue<Activity>();
+        var methods = new ConcurrentQueue<object?>();
         using var caller = new Activity("caller");
         caller.SetIdFormat(ActivityIdFormat.W3C).Start();
         using var listener = new ActivityListener
         {
             ShouldListenTo = static source => source.Name == "Netcd.Client",
             Sample = static (ref _) => ActivitySamplingResult.AllDataAndRecorded,
-            ActivityStopped = span =>
-            {
-                lock (spans)
-                {
-                    spans.Add(span);
-                }
-            },
+            ActivityStopped = spans.Enqueue,
         };
         ActivitySource.AddActivityListener(listener);
-        var methods = new List<object?>();
         using var meters = new MeterListener { InstrumentPublished = static (instrument, l) => { if (instrument.Meter.Name == "Netcd.Client") { l.EnableMeasurementEvents(instrument); } } };
         meters.SetMeasurementEventCallback<double>((_, _, tags, _) =>
-        {
-            lock (methods)
-            {
-                methods.Add(tags.ToArray().Single(static tag => tag.Key == "rpc.method").Value);
-            }
-        });
+            methods.Enqueue(tags.ToArray().FirstOrDefault(static tag => tag.Key == "rpc.method").Value));
         meters.Start();
         await using var client = new EtcdClient(member.Endpoint);
         await client.PutAsync("a", "1");
 
-        // Other tests make calls at the same time.
         Activity span = Assert.Single(spans, s => s.TraceId == caller.TraceId);
         Assert.Equal("etcdserverpb.KV/Put", span.OperationName);
         Assert.Equal(span.Id, parent);

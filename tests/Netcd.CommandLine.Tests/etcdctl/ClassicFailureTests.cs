@@ -53,7 +53,10 @@ public sealed class ClassicFailureTests : IAsyncLifetime
     {
         var run = new CtlRun();
         run.Environment["ETCDCTL_API"] = "2";
-        await run.RunAsync("--endpoints", endpoint, "--ca-file", known.CaFile, "get", "/k");
+
+        // On a busy machine, a handshake can take longer than the default timeouts.
+        await run.RunAsync(
+            "--timeout=1m", "--total-timeout=1m", "--endpoints", endpoint, "--ca-file", known.CaFile, "get", "/k");
         Assert.NotEqual(0, run.ExitCode);
         return run.Error;
     }

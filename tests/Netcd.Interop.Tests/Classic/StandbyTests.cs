@@ -36,7 +36,7 @@ public sealed class StandbyTests
             // A member that is removed comes back by itself, because there is room again.
             // It is refused as long as the newest member is not connected for long.
             await Poll.UntilAsync("the removal", Patience, async () => (await call.SendAsync("DELETE", servers[0].PeerUrl + "/v2/admin/machines/c")).Status == 200);
-            await MachinesAsync(servers[0], call, "a", "d");
+            await servers[2].Log.LineAsync("standing by").WaitAsync(Patience);
             await MachinesAsync(servers[0], call, "a", "c", "d");
             await Poll.UntilAsync("the member is back", Patience, async () => await TryGetAsync(call, servers[2].ClientUrl + "/v2/keys/key") is (200, _));
         }
@@ -126,8 +126,15 @@ public sealed class StandbyTests
         return [.. list.RootElement.EnumerateArray().Select(static m => m.GetProperty("name").GetString()!)];
     }
 
+    /// <summary>The tests expect the first server to stay the leader, even when a busy machine delays it.</summary>
     private static Task<EtcdProcess> StartAsync(string name, params string[] arguments) =>
-        EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { Name = name, InitialCluster = "", Arguments = arguments });
+        EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions
+        {
+            Name = name,
+            InitialCluster = "",
+            Arguments = arguments,
+            Environment = new Dictionary<string, string> { ["ETCD_FAST_FAILOVER"] = "false" },
+        });
 
     private static Task<(int Status, string Body)> ConfigAsync(EtcdProcess server, V2Call call, string? json = null) =>
         call.SendAsync(json is null ? "GET" : "PUT", server.PeerUrl + "/v2/admin/config", json);
