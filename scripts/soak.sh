@@ -34,7 +34,8 @@ soak_processes() {
 soak_clusters() {
   local -x NETCD_CLUSTER_ROUNDS=3 NETCD_KILL_ROUNDS=100
   local arguments=(tests/Netcd.Interop.Tests --filter 'FullyQualifiedName~.Cluster.|FullyQualifiedName~.Durability.')
-  install_test_tools && publish_programs && dotnet test "${arguments[@]}" && run_extended_tests "${arguments[@]}"
+  install_test_tools && publish_programs && use_built_servers && dotnet test "${arguments[@]}" &&
+    run_extended_tests "${arguments[@]}"
 }
 
 soak_chart() {

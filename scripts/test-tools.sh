@@ -83,33 +83,38 @@ install_test_tools() {
   done
 }
 
-# Process tests run the native programs that are shipped. Their debug symbols would only be stripped off again.
+# publish_programs [OPTION ...]: process tests run the native programs that are shipped, without debug symbols.
 publish_programs() {
-  scripts/publish.sh artifacts/netcd "" -p:NativeDebugSymbols=false || return
-  export NETCD_SERVER=$PWD/artifacts/netcd/etcd
+  scripts/publish.sh artifacts/netcd "" -p:NativeDebugSymbols=false "$@"
 }
 
-# Publishes the programs, and builds a server with failpoints, which is never shipped. The native compiler often uses
-# only one core, so both run together. The analyzers have already checked the sources in the ordinary build.
+# Publishes the programs from the libraries that the ordinary build has compiled and analyzed, and builds a server with
+# failpoints, which is never shipped. Both restore into their own directories, so `dotnet test` can run meanwhile.
 build_servers() {
   local status=0
   dotnet build src/etcd -v quiet -p:Failpoints=true -p:RunAnalyzers=false --artifacts-path artifacts/failpoints &
-  publish_programs || status=1
+  publish_programs -p:BuildProjectReferences=false -p:RunAnalyzers=false -p:RestoreSeparately=true || status=1
   wait $! || status=1
-  export NETCD_FAILPOINT_SERVER=$PWD/artifacts/failpoints/bin/etcd/release/etcd
   return "$status"
+}
+
+# Makes the tests that run from now on use the servers built above instead of the ordinary build output.
+use_built_servers() {
+  export NETCD_SERVER=$PWD/artifacts/netcd/etcd
+  export NETCD_FAILPOINT_SERVER=$PWD/artifacts/failpoints/bin/etcd/release/etcd
 }
 
 # run_extended_tests [PROJECT] [OPTION ...]: the options are those of `dotnet test`. The solution must have been built.
 run_extended_tests() {
   local projects
+  use_built_servers
   if [[ -d ${1:-} ]]; then
     projects=$1
     shift
   else
-    # The project with the most tests starts first, and the others run beside it one after another.
+    # The project with the most tests starts first, and the others run beside it, two at a time.
     projects=$(git grep --untracked -l '\[Extended' -- 'tests/*.Tests/*.cs' | cut -d/ -f1,2 | uniq -c | sort -rn |
       awk '{ print $2 }')
   fi
-  xargs -P 2 -I {} dotnet test {} --no-build --settings tests/extended.runsettings "$@" <<<"$projects"
+  xargs -P 3 -I {} dotnet test {} --no-build --settings tests/extended.runsettings "$@" <<<"$projects"
 }

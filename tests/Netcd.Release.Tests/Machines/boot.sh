@@ -24,6 +24,9 @@ ln -s /proc/self/fd dev/fd
 rm -rf usr/sbin/policy-rc.d etc/systemd/system/* etc/etcd etc/default/etcd var/lib/etcd
 sed -i '/^etcd:/d' etc/passwd etc/shadow etc/group etc/gshadow
 
+# Installing a manual page would otherwise rebuild the index of all of them.
+rm -f var/lib/man-db/auto-update
+
 ip link set lo up
 mkdir run/old
 pivot_root . run/old
