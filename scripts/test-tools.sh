@@ -7,6 +7,9 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # The compiler and the test runner end before profile-guided code would pay for its instrumentation.
 export DOTNET_TieredPGO=0
 
+# Mapping each piece of compiled code twice takes about a tenth of the CPU time of these short-lived processes.
+export DOTNET_EnableWriteXorExecute=0
+
 # Downloads are kept outside of the clone, so that the next clone does not fetch them again.
 readonly test_tools=${NETCD_TEST_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/netcd}
 
@@ -112,9 +115,9 @@ run_extended_tests() {
     projects=$1
     shift
   else
-    # The project with the most tests starts first, and the others run beside it, two at a time.
+    # The project with the most tests starts first, and the others run beside it one after another.
     projects=$(git grep --untracked -l '\[Extended' -- 'tests/*.Tests/*.cs' | cut -d/ -f1,2 | uniq -c | sort -rn |
       awk '{ print $2 }')
   fi
-  xargs -P 3 -I {} dotnet test {} --no-build --settings tests/extended.runsettings "$@" <<<"$projects"
+  xargs -P 2 -I {} dotnet test {} --no-build --settings tests/extended.runsettings "$@" <<<"$projects"
 }

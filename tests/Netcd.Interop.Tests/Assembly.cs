@@ -1,2 +1,2 @@
 // Each test runs a few processes and waits for them much of the time; many at once only make them slow.
-[assembly: CollectionBehavior(MaxParallelThreads = 4)]
+[assembly: CollectionBehavior(MaxParallelThreads = 3)]
