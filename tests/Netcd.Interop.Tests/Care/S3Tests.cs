@@ -46,6 +46,8 @@ public sealed class S3Tests : IDisposable
         await Soon.Async(server.Log.LineAsync("saved a full backup"));
         await client.Kv.PutAsync("k", "w");
         await server.TerminateAsync();
-        Assert.Contains("restored up to revision 3", OwnUtl.Run("backup", "verify", _s3.Bucket + "/etcd").StdoutText);
+        CommandResult verified = OwnUtl.Run("backup", "verify", _s3.Bucket + "/etcd");
+        Assert.True(verified.ExitCode == 0, $"{verified.StderrText}\n{server.Log.Tail()}");
+        Assert.Contains("restored up to revision 3", verified.StdoutText);
     }
 }

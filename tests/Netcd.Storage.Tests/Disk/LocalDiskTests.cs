@@ -11,6 +11,23 @@ public sealed class LocalDiskTests() : RealDiskTests(new LocalDisk())
 {
     private readonly LocalDisk _disk = new();
 
+    /// <summary>A mapping shares the open file in the same way as a child process does between fork and exec.</summary>
+    [LinuxTheory]
+    [InlineData(LockKind.OpenFileDescription)]
+    [InlineData(LockKind.Flock)]
+    public void Closing_a_file_releases_its_lock_even_if_the_open_file_is_shared(LockKind kind)
+    {
+        using var folder = new TempFolder();
+        IDiskFile first = _disk.Open(folder["f"], OpenMode.OpenOrCreate);
+        Assert.True(first.TryLock(kind, exclusive: true));
+        using IFileMapping sharing = first.Map(4096);
+        first.Dispose();
+        first.Dispose();
+
+        using IDiskFile second = _disk.Open(folder["f"], OpenMode.ReadWrite);
+        Assert.True(second.TryLock(kind, exclusive: true));
+    }
+
     [LinuxTheory]
     [InlineData(LockKind.OpenFileDescription, "OFDLCK")]
     [InlineData(LockKind.Flock, "FLOCK")]

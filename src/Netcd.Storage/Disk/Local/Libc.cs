@@ -26,10 +26,12 @@ internal static unsafe partial class Libc
     public const int SetOpenFileDescriptionLock = 37;
     public const short ReadLock = 0;
     public const short WriteLock = 1;
+    public const short NoLock = 2;
 
     public const int FlockShared = 1;
     public const int FlockExclusive = 2;
     public const int FlockNonBlocking = 4;
+    public const int FlockUnlock = 8;
 
     public const int ProtectionRead = 1;
     public const int MapShared = 1;

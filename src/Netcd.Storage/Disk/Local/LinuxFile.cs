@@ -12,6 +12,9 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     private const int DirectBlock = 4096;
     private const int DirectBytes = 1 << 20;
 
+    private bool _hasRangeLock;
+    private bool _hasFlock;
+
     public string Path { get; } = path;
 
     /// <summary>Whether the file was opened with <c>O_DIRECT</c>.</summary>
@@ -124,6 +127,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
             var range = new Libc.LockRange { Kind = exclusive ? Libc.WriteLock : Libc.ReadLock };
             if (Libc.Control(handle, Libc.SetOpenFileDescriptionLock, &range) == 0)
             {
+                _hasRangeLock = true;
                 return true;
             }
 
@@ -149,7 +153,23 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
         return address != -1 ? new LinuxMapping(address, reserve) : throw LinuxError.Last("mmap", Path);
     }
 
-    public void Dispose() => handle.Dispose();
+    // Closing is not enough to unlock. A child process shares every open file until it calls exec, so a host that
+    // starts other programs could find its own database locked just after closing it.
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _hasRangeLock, false))
+        {
+            var range = new Libc.LockRange { Kind = Libc.NoLock };
+            _ = Libc.Control(handle, Libc.SetOpenFileDescriptionLock, &range);
+        }
+
+        if (Interlocked.Exchange(ref _hasFlock, false))
+        {
+            _ = Libc.Flock(handle, Libc.FlockUnlock);
+        }
+
+        handle.Dispose();
+    }
 
     private int ReadDirect(Span<byte> buffer, long offset)
     {
@@ -200,6 +220,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
             RetryOrThrow("flock");
         }
 
+        _hasFlock = true;
         return true;
     }
 
