@@ -25,6 +25,7 @@ public sealed class KnownSeedsTests
     [InlineData("releases", 188, "the storage version followed the log while it was replayed, and stayed at an older one")]
     [InlineData("lost-files", 7, "a log without snapshot marks ended the start without a reason")]
     [InlineData("releases", 1515470161, "without .snap files a crash in a downgrade to 3.5 led back to the beginning of the log")]
+    [InlineData("lost-files", 1011587768, "the simulator took the databases of a majority and expected a repair")]
     [InlineData("lost-files", 440372650, "a young member whose database was lost took itself for one of etcd 2 and began an empty one")]
     [InlineData("wiped", 37, "a member that was wiped twice stopped as removed instead of rejoining")]
     [InlineData("calm", 498, "a slow compaction was taken for a difference")]

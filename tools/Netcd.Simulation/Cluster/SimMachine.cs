@@ -88,6 +88,9 @@ public sealed partial class SimMachine
     /// <summary>What is missing of its files at the next start, which the operator puts back when the member refuses.</summary>
     public LostFiles? Lost { get; set; }
 
+    /// <summary>Whether the member that it started last has to wait for a database from the leader.</summary>
+    public bool StartedForRepair { get; private set; }
+
     /// <summary>A copy of its files of an earlier time; null before the first.</summary>
     public MemoryDisk? EarlierFiles { get; set; }
 
@@ -259,6 +262,7 @@ public sealed partial class SimMachine
 
         Member = member;
         MemberId = member.MemberId;
+        StartedForRepair = member.IsRepairing;
         IsTooOld = false;
         _cluster.Releases.OnStarted(this, member);
         member.Store.Observe(new RevisionTap(Name, _cluster.Truth));

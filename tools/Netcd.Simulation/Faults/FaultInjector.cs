@@ -210,7 +210,11 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
         machine.EarlierFiles = machine.Disk.Clone();
         if (machine.Lost is null && (!isAged || earlier is not null))
         {
-            machine.Lost = LostFiles.Strike(machine, isAged ? earlier : null, applied, random);
+            // If a majority lacks its database, some committed changes may be in no database and no log.
+            int lacking = cluster.Machines.Count(other =>
+                other != machine && (other.StartedForRepair || other.Lost?.IsDatabase == true));
+            bool mayTakeDatabase = lacking == 0 || 2 * (lacking + 1) < cluster.Settings.Members;
+            machine.Lost = LostFiles.Strike(machine, isAged ? earlier : null, applied, mayTakeDatabase, random);
             machine.LostFilesBefore |= machine.Lost is not null;
             cluster.Trace.Line(machine.Name, machine.Lost is null ? "keeps its files" : "lost a part of its files");
         }

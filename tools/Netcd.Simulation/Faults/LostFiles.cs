@@ -29,13 +29,18 @@ public sealed class LostFiles
         _endLeft = endLeft;
     }
 
+    /// <summary>Whether the part is the database, which only another member can replace.</summary>
+    public bool IsDatabase { get; private init; }
+
     /// <summary>Takes something away from the disk of a stopped machine.</summary>
     /// <param name="machine">The machine.</param>
     /// <param name="earlier">A copy of an earlier time; null for files that are gone altogether.</param>
     /// <param name="applied">Index up to which its database holds everything.</param>
+    /// <param name="mayTakeDatabase">Whether the cluster can repair one more database.</param>
     /// <param name="random">The seed's choice.</param>
     /// <returns>Null when nothing was touched: there is nothing to lose, or nobody could know that it is missing.</returns>
-    public static LostFiles? Strike(SimMachine machine, MemoryDisk? earlier, ulong applied, Random random)
+    public static LostFiles? Strike(
+        SimMachine machine, MemoryDisk? earlier, ulong applied, bool mayTakeDatabase, Random random)
     {
         MemoryDisk whole = machine.Disk.Clone();
         string[] names = PickPart(whole, random);
@@ -64,13 +69,14 @@ public sealed class LostFiles
         ulong endLeft = EndOf(machine.Disk) ?? 0;
 
         // What was received but not applied before the stop stands in the log alone: where that is cut, nothing tells of it.
-        if (names.Length == 0 || (endLeft < end && endLeft >= applied))
+        bool isDatabase = names is [Snapshots + "/db"];
+        if (names.Length == 0 || (endLeft < end && endLeft >= applied) || (isDatabase && !mayTakeDatabase))
         {
             machine.Disk.ReplaceWith(whole);
             return null;
         }
 
-        return new LostFiles(whole, machine.Disk.Clone(), end, endLeft);
+        return new LostFiles(whole, machine.Disk.Clone(), end, endLeft) { IsDatabase = isDatabase };
     }
 
     /// <summary>What is wrong with a start on these files, or null.</summary>
