@@ -44,8 +44,25 @@ internal sealed class LargeStore(ServerUnderTest server, Sizes sizes, LimitsTabl
         table.Compare("reads of random keys a second, beside 10 k keys", (await ReadAsync(sizes.GrowthPuts)).PerSecond, (await small.ReadAsync(sizes.GrowthPuts)).PerSecond);
     }
 
-    /// <summary>Kills the server under load. Full speed is four fifths of the puts and reads a second before.</summary>
-    public async Task RestartAsync()
+    /// <summary>Kills the server under load in each round, and reports the median times of the restarts.</summary>
+    public async Task RestartAsync(int rounds)
+    {
+        Dictionary<int, double> healthy = [], fullSpeed = [];
+        for (int round = 0; round < rounds; round++)
+        {
+            (healthy[round], fullSpeed[round]) = await RestartOnceAsync();
+            Console.Error.WriteLine($"healthy after {healthy[round]:0.0} s, full speed after {fullSpeed[round]:0.0} s");
+        }
+
+        table.Add("killed under load: seconds until healthy", new Spread(healthy).Median, 3);
+        table.Add("seconds until a round of load has run at full speed", new Spread(fullSpeed).Median, 10);
+        table.Add("own memory per key after that, bytes", BytesPerKey, 100);
+    }
+
+    private static ByteString Key(int number) => ByteString.CopyFromUtf8($"/registry/{HashCode.Combine(number):x8}{HashCode.Combine(number, 1) >>> 8:x6}{number:x8}");
+
+    /// <summary>Full speed is four fifths of the puts and reads per second before the kill.</summary>
+    private async Task<(double Healthy, double FullSpeed)> RestartOnceAsync()
     {
         double before = await MixedSecondsAsync();
         Task load = PutAsync(100 * sizes.GrowthPuts);
@@ -54,17 +71,13 @@ internal sealed class LargeStore(ServerUnderTest server, Sizes sizes, LimitsTabl
         await load.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         long started = Stopwatch.GetTimestamp();
         await server.RestartAsync();
-        table.Add("killed under load: seconds until healthy", server.StartTime.TotalSeconds, 3);
         while (before / await MixedSecondsAsync() < 0.8 && Stopwatch.GetElapsedTime(started).TotalMinutes < 3)
         {
             Console.Error.WriteLine("not at full speed yet");
         }
 
-        table.Add("seconds until a round of load has run at full speed", Stopwatch.GetElapsedTime(started).TotalSeconds, 10);
-        table.Add("own memory per key after that, bytes", BytesPerKey, 100);
+        return (server.StartTime.TotalSeconds, Stopwatch.GetElapsedTime(started).TotalSeconds);
     }
-
-    private static ByteString Key(int number) => ByteString.CopyFromUtf8($"/registry/{HashCode.Combine(number):x8}{HashCode.Combine(number, 1) >>> 8:x6}{number:x8}");
 
     private async Task FillAsync()
     {

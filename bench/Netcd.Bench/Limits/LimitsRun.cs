@@ -69,7 +69,7 @@ internal static class LimitsRun
 
         if (options.Selects("restart"))
         {
-            await store.RestartAsync();
+            await store.RestartAsync(options.Rounds);
         }
 
         if (options.Selects("join"))
