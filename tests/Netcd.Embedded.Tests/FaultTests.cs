@@ -168,6 +168,41 @@ public sealed class FaultTests
         await client.Kv.PutAsync("k", "v");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_restarts_after_its_disk_failed_while_it_was_stopping(bool hasDatabaseFailed)
+    {
+        await using var etcd = await InMemoryEtcd.StartAsync();
+        await using EtcdClient client = etcd.CreateClient();
+        InMemoryMember member = etcd.Members[0];
+        await client.Kv.PutAsync("k", "v");
+        bool hasFailed = false;
+        member.Disk.Faults = operation =>
+        {
+            bool isDatabase = operation.Path.EndsWith("/db", StringComparison.Ordinal);
+            bool fails = operation.IsSync && (hasDatabaseFailed ? hasFailed |= isDatabase : !isDatabase);
+            return fails ? DiskFault.InputOutput : DiskFault.None;
+        };
+        if (hasDatabaseFailed)
+        {
+            // This gives the database something to commit, unless an earlier commit has already stopped the member.
+            await Record.ExceptionAsync(() => client.Kv.PutAsync("other", "v"));
+            await Soon.TrueAsync(() => !member.IsRunning);
+            await member.StopAsync();
+        }
+        else
+        {
+            await Assert.ThrowsAnyAsync<IOException>(member.StopAsync);
+        }
+
+        member.Disk.Faults = null;
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        await member.RestartAsync(patience.Token);
+        await using EtcdClient later = etcd.CreateClient();
+        Assert.Equal("v", (await later.GetAsync("k"))?.Value.ToString());
+    }
+
     private static async Task WriteAsync(EtcdClient client, string prefix, ConcurrentDictionary<string, bool> acknowledged, CancellationToken stop)
     {
         for (int number = 0; !stop.IsCancellationRequested; number++)

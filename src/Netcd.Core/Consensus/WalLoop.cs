@@ -144,12 +144,18 @@ public sealed class WalLoop
         {
             bool isWhole = !_isBroken && _wal.IsUsable;
             _isBroken = true;
-            while (_wal.IsUsable && _appends.TryDequeue(out Message append))
+            try
             {
-                Write(append);
+                while (_wal.IsUsable && _appends.TryDequeue(out Message append))
+                {
+                    Write(append);
+                }
+            }
+            finally
+            {
+                _wal.Close();
             }
 
-            _wal.Close();
             Volatile.Write(ref _written, isWhole ? long.MaxValue : _written);
         }
     }

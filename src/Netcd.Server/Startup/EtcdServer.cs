@@ -265,7 +265,8 @@ public sealed class EtcdServer : IAsyncDisposable
         }
 
         await (_backup?.StopAsync() ?? Task.CompletedTask);
-        await Task.Run(Member.Stop);
+        Task stopped = Task.Run(Member.Stop);
+        await stopped.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RpcListener[] peers = [.. _listeners.Peers.Listeners.Where(static listener => listener.BoundEndPoint is not null)];
         Array.ForEach(peers, peer => StartupLog.PeerTraffic("stopping serving", peer, _log));
         await _listeners.Peers.StopAsync(TimeSpan.Zero);
@@ -274,6 +275,9 @@ public sealed class EtcdServer : IAsyncDisposable
         await _api.DisposeAsync();
         await _outputs.DisposeAsync();
         _world.Dispose();
+
+        // A disk error is thrown only now, so that it leaves no port or thread behind.
+        await stopped;
     }
 
     /// <summary>Takes part in Raft and sends clients elsewhere until the member asks for a restart.</summary>
