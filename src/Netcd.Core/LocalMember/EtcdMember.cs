@@ -345,67 +345,6 @@ public sealed partial class EtcdMember
         }
     }
 
-    /// <summary>Stops in order: no more proposals, log flushed, database committed. Waiting requests get "server stopped".</summary>
-    /// <exception cref="IOException">The last writes failed. The files are closed nevertheless.</exception>
-    public void Stop()
-    {
-        if (Interlocked.Exchange(ref _stopping, 1) != 0)
-        {
-            return;
-        }
-
-        _stop.Cancel();
-        _selfRemoval.Dispose();
-        _versions.Dispose();
-        Array.ForEach(_compactors, static compactor => compactor.Dispose());
-        _leaseClock.Dispose();
-        _laggingLeader.Dispose();
-        _v2Expiry.Dispose();
-        _corruptionMonitor.Dispose();
-        _purger.Dispose();
-        _watchHub.Dispose();
-        Raft.Stop();
-        _environment.Peers.Stop();
-        _pending.Stop();
-        bool isLogFlushed = false;
-        try
-        {
-            _walLoop.Stop();
-            isLogFlushed = true;
-        }
-        catch (IOException e) when (Faulted.IsCompleted)
-        {
-            // The host reports the first failure, which says more than this one.
-            _environment.Log.Warn("failed to flush the WAL of a member that has failed", [("error", e.Message)]);
-        }
-        finally
-        {
-            // A database that stayed open would keep a restart in this process waiting for its lock.
-            StopDatabase(commits: isLogFlushed);
-        }
-
-        if (_environment.Options.AutoJoin && Removed.IsCompleted)
-        {
-            new RemovedData(_environment.World.Disk, _environment.Options, _environment.Log)
-                .Mark(_environment.Files.Wal.Metadata, Membership.View.Members);
-        }
-    }
-
-    private void StopDatabase(bool commits)
-    {
-        _applyLoop.Stop();
-        _outgoing.Stop();
-        if (commits && !Faulted.IsCompleted)
-        {
-            bool isAlone = _environment.Options.RepairsDatabase && !Membership.HasOtherVoters;
-            Backend.Stop(isAlone ? Store.LastCheckpoint() : null);
-        }
-        else
-        {
-            Backend.Discard();
-        }
-    }
-
     private void Fault(Exception reason) => _faults.Report(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
 
     private InvariantViolationException ExplainLoss(Exception reason)
