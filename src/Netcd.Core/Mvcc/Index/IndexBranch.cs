@@ -28,6 +28,9 @@ internal sealed class IndexBranch : IndexNode
 
     public IndexNode Child(int position) => _children[position]!;
 
+    /// <summary>The smallest key that belongs to the next child. It may be wrong or null during a change.</summary>
+    public byte[]? SeparatorAfter(int position) => _separators[position];
+
     /// <summary>
     /// Finds the child that a key belongs to. This is safe during a concurrent change, but the result may then be wrong
     /// or null.

@@ -90,10 +90,15 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
         long total = 0;
         var start = range.Key;
         int merges = Volatile.Read(ref _merges);
+        LeafParent parent = default;
         while (true)
         {
             int mark = found.Count;
-            var leaf = Descend(start, out int version, out byte[]? upper);
+            if (!parent.TryStep(out IndexLeaf? leaf, out int version, out byte[]? upper))
+            {
+                leaf = Descend(start, out version, out upper, out parent);
+            }
+
             bool isLast = upper is null || !range.IsBeforeEnd(upper);
 
             // A leaf that is entirely inside the range can be counted from its total. Keys were already counted, so
@@ -103,6 +108,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
             if (!leaf.Version.IsUnchanged(version))
             {
                 found.Truncate(mark);
+                parent = default;
                 continue;
             }
 
@@ -238,16 +244,20 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
         return false;
     }
 
+    private IndexLeaf Descend(ReadOnlySpan<byte> key, out int version, out byte[]? upper) =>
+        Descend(key, out version, out upper, out _);
+
     /// <summary>
     /// Finds the leaf that a key belongs to, its version, and the smallest key of the next leaf (null for the last
     /// leaf). Each step validates the parent after reading the child's version, which proves that the leaf was the
     /// right one when its version was read.
     /// </summary>
-    private IndexLeaf Descend(ReadOnlySpan<byte> key, out int version, out byte[]? upper)
+    private IndexLeaf Descend(ReadOnlySpan<byte> key, out int version, out byte[]? upper, out LeafParent parent)
     {
         while (true)
         {
             upper = null;
+            parent = default;
             var node = Volatile.Read(ref _root);
             version = node.Version.Read();
             if (Volatile.Read(ref _root) != node)
@@ -257,13 +267,14 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
 
             while (node is IndexBranch branch)
             {
-                var child = branch.Find(key, out _, ref upper);
+                var child = branch.Find(key, out int position, ref upper);
                 int childVersion = child is null ? 0 : child.Version.Read();
                 if (child is null || !branch.Version.IsUnchanged(version))
                 {
                     break;
                 }
 
+                parent = new LeafParent(branch, version, position);
                 (node, version) = (child, childVersion);
             }
 
