@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.ComponentModel;
+using System.Runtime.ExceptionServices;
 using Netcd.Protocol.Codec;
+using Netcd.Storage;
 
 namespace Netcd.Core.Mvcc;
 
@@ -17,6 +19,7 @@ public sealed class RangeRest : IDisposable
     private readonly Queue<PooledBuffer> _copies = new();
     private MvccView? _view;
     private RangePairs _pairs;
+    private ExceptionDispatchInfo? _damage;
 
     internal RangeRest(MvccView view, in RangePairs pairs)
     {
@@ -34,10 +37,12 @@ public sealed class RangeRest : IDisposable
     /// The maximum number of bytes to write, unless a single field or a block copied by <see cref="Release"/> is
     /// larger.
     /// </param>
+    /// <exception cref="InvalidDatabaseException">A page was damaged after the range began.</exception>
     public void WriteNext(IBufferWriter<byte> output, int limit)
     {
         lock (_lock)
         {
+            _damage?.Throw();
             if (_view is not null)
             {
                 if (_pairs.WriteNext(_view.State, output, limit))
@@ -55,16 +60,24 @@ public sealed class RangeRest : IDisposable
 
     /// <summary>
     /// Copies the unwritten fields into memory and releases the state, so that a slow client does not hold pages.
+    /// A timer calls this, so a damaged page is reported by the next <see cref="WriteNext"/> instead.
     /// </summary>
     public void Release()
     {
         lock (_lock)
         {
-            for (bool isLast = _view is null; !isLast;)
+            try
             {
-                var copy = new PooledBuffer(CopyBytes);
-                isLast = _pairs.WriteNext(_view!.State, copy, CopyBytes);
-                _copies.Enqueue(copy);
+                for (bool isLast = _view is null; !isLast;)
+                {
+                    var copy = new PooledBuffer(CopyBytes);
+                    _copies.Enqueue(copy);
+                    isLast = _pairs.WriteNext(_view!.State, copy, CopyBytes);
+                }
+            }
+            catch (InvalidDatabaseException damage)
+            {
+                _damage = ExceptionDispatchInfo.Capture(damage);
             }
 
             LetGo();

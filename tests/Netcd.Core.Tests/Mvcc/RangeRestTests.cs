@@ -4,6 +4,7 @@ using Netcd.Core.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.Storage;
 
 namespace Netcd.Core.MvccTests;
 
@@ -94,6 +95,31 @@ public sealed class RangeRestTests
         }
 
         double OpenReads() => Convert.ToDouble(((Telemetry.Metrics.Gauge)fixture.Metrics.Families.Single(static f => f.Name == "etcd_mvcc_db_open_read_transactions").Series()[0].Value).Value);
+    }
+
+    [Fact]
+    public void Damage_that_appears_before_the_release_fails_the_response_and_not_the_timer()
+    {
+        using var fixture = new StoreFixture();
+        for (int i = 0; i < 10; i++)
+        {
+            fixture.Put($"k{i}", $"value {i}".PadRight(5_000)).Dispose();
+        }
+
+        fixture.Commit();
+        var request = new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l") };
+        var output = new ArrayBufferWriter<byte>();
+        Begin(fixture, request, 100, output, out RangeRest? rest);
+        using (rest)
+        {
+            int value = fixture.Disk.ReadFile(StoreFixture.Path).AsSpan().IndexOf("value 8"u8);
+            fixture.Disk.Corrupt(StoreFixture.Path, value);
+            fixture.Backend.ForgetVerifiedPages();
+
+            rest!.Release();
+
+            Assert.Throws<InvalidDatabaseException>(() => rest.WriteNext(output, int.MaxValue));
+        }
     }
 
     /// <summary>Some keys in committed pages, some in a buffer, of all sizes.</summary>
