@@ -39,16 +39,6 @@ internal sealed class KeysOnlyReader
     /// <summary>The key of the last pair that was written.</summary>
     public ReadOnlySpan<byte> LastKey => _lastKey.AsSpan(0, _lastKeyLength);
 
-    /// <summary>Writes a pair as an element of <c>RangeResponse.kvs</c>.</summary>
-    public static void WriteField(in KeyValueView pair, IBufferWriter<byte> output)
-    {
-        int size = pair.EncodedSize;
-        Span<byte> target = output.GetSpan(ProtoSize.Message(PairsField, size));
-        var writer = new ProtoWriter(target);
-        writer.MessageStart(PairsField, size);
-        output.Advance(writer.Written + pair.WriteTo(target[writer.Written..]));
-    }
-
     /// <summary>Writes the next pairs that fit into a limit, but at least one.</summary>
     /// <returns>The number of bytes written.</returns>
     public int Write(
@@ -86,6 +76,15 @@ internal sealed class KeysOnlyReader
         }
 
         return size;
+    }
+
+    private static void WriteField(in KeyValueView pair, IBufferWriter<byte> output)
+    {
+        int size = pair.EncodedSize;
+        Span<byte> target = output.GetSpan(ProtoSize.Message(PairsField, size));
+        var writer = new ProtoWriter(target);
+        writer.MessageStart(PairsField, size);
+        output.Advance(writer.Written + pair.WriteTo(target[writer.Written..]));
     }
 
     private KeyValueView Peek(in ReadState state, Revision wanted, out bool isIndexed)

@@ -19,6 +19,7 @@ internal struct RangePairs : IDisposable
     private const int MaxTail = 16;
     private const int MaxGuess = 16 << 20;
     private const int AnnouncedAtOnce = 64;
+    private const int PrefetchDistance = 16;
 
     private RevisionList _revisions;
     private StoredValue[]? _stored;
@@ -117,13 +118,13 @@ internal struct RangePairs : IDisposable
         }
 
         LeafPosition position = default;
+        ProtoWriter writer = default;
+        int room = 0;
         int written = 0;
         for (int first = _next; _next < _revisions.Count; _next++)
         {
             Announce(state, _next, ref position);
-            ReadOnlySpan<byte> pair = _stored is not null && _stored[_next].Offset != 0
-                ? state.Snapshot.ValueAt(_stored[_next])
-                : state.Pair(_revisions.Items[_next], ref position);
+            ReadOnlySpan<byte> pair = NextPair(state, ref position);
             int size = FieldSize(pair);
             if (written > 0 && size > limit - written)
             {
@@ -136,11 +137,36 @@ internal struct RangePairs : IDisposable
                 output.GetSpan((int)Math.Min((long)size * (_revisions.Count - first), Math.Min(limit, MaxGuess)));
             }
 
-            WriteField(pair, output);
+            if (size > room - writer.Written)
+            {
+                output.Advance(writer.Written);
+                Span<byte> span = output.GetSpan(size);
+                writer = new ProtoWriter(span);
+                room = span.Length;
+            }
+
+            WriteField(pair, ref writer);
             written += size;
         }
 
+        if (written > 0)
+        {
+            output.Advance(writer.Written);
+        }
+
         return written;
+    }
+
+    private readonly ReadOnlySpan<byte> NextPair(in ReadState state, scoped ref LeafPosition position)
+    {
+        if (_stored is null || _stored[_next].Offset == 0)
+        {
+            return state.Pair(_revisions.Items[_next], ref position);
+        }
+
+        ReadBucket keys = state.Snapshot.Pages.Keys;
+        keys.Prefetch(_stored[Math.Min(_next + PrefetchDistance, _revisions.Count - 1)]);
+        return keys.Value(_stored[_next]);
     }
 
     /// <summary>
@@ -202,15 +228,17 @@ internal struct RangePairs : IDisposable
 
     private readonly int FieldSize(ReadOnlySpan<byte> pair) => ProtoSize.Message(PairsField, _keysOnly ? WithoutValue(pair).EncodedSize : pair.Length);
 
-    private readonly void WriteField(ReadOnlySpan<byte> pair, IBufferWriter<byte> output)
+    private readonly void WriteField(scoped ReadOnlySpan<byte> pair, ref ProtoWriter writer)
     {
-        if (!_keysOnly)
+        if (_keysOnly)
         {
-            WritePair(PairsField, pair, output);
-            return;
+            KeyValueView key = WithoutValue(pair);
+            key.WriteTo(writer.Reserve(PairsField, key.EncodedSize));
         }
-
-        KeysOnlyReader.WriteField(WithoutValue(pair), output);
+        else
+        {
+            pair.CopyTo(writer.Reserve(PairsField, pair.Length));
+        }
     }
 
     private static KeyValueView WithoutValue(ReadOnlySpan<byte> pair)

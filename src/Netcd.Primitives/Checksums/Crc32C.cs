@@ -10,7 +10,8 @@ namespace Netcd.Primitives.Checksums;
 public static class Crc32C
 {
     /// <summary>Bytes of each of the three streams that are computed at once: one instruction has a latency of three cycles.</summary>
-    private const int Stripe = 512;
+    /// <remarks>Twelve stripes cover all but 64 bytes of a database page.</remarks>
+    private const int Stripe = 336;
 
     /// <summary>For each byte of a register, its contribution after <see cref="Stripe"/> zero bytes more.</summary>
     private static readonly uint[] Shift = BuildShift();

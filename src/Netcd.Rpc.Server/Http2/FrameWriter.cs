@@ -66,6 +66,10 @@ internal sealed class FrameWriter
         Encoding.Latin1.GetBytes(reason, payload[8..]);
     }
 
+    /// <summary>Makes room for a body of several frames, so that the output is not copied each time it grows.</summary>
+    public void ReserveData(int size) =>
+        _output.GetSpan(size + (((size / FrameReader.MaxFrame) + 1) * FrameHeader.Size));
+
     /// <summary>A part of a body, at most <see cref="FrameReader.MaxFrame"/> bytes.</summary>
     public void WriteData(int streamId, ReadOnlySpan<byte> data) => data.CopyTo(_output.AppendFrame(FrameType.Data, 0, streamId, data.Length));
 

@@ -123,6 +123,12 @@ internal sealed class ResponseSender(FrameWriter frames, StreamTable streams, Pi
 
     private int WriteData(Http2Stream stream, ReadOnlySpan<byte> data)
     {
+        long allowed = Math.Min(Math.Min(data.Length, MaxOutput - frames.Length), Math.Min(stream.SendWindow, _window));
+        if (allowed > FrameReader.MaxFrame)
+        {
+            frames.ReserveData((int)allowed);
+        }
+
         int sent = 0;
         while (sent < data.Length)
         {

@@ -48,7 +48,8 @@ internal sealed class LargeRange : IMessagePieces, IDisposable
 
         _hasStarted = true;
         output.Write(_header.Span);
-        output.Write(_start.Written);
+        _start.Written.CopyTo(output.GetSpan(_start.Length));
+        output.Advance(_start.Length);
         _start.Dispose();
     }
 

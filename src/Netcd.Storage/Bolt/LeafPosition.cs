@@ -11,13 +11,15 @@ namespace Netcd.Storage.Bolt;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct LeafPosition
 {
-    // Without prefetching, lookups that do not read the values would wait for memory at every key.
-    private const int Ahead = 4;
-
     private PageView _leaf;
     private int _next;
     private PageView _branch;
     private int _child;
+
+    // Verifying a page reads all of it, which would mostly wait for memory. Once a series has turned a page, each step
+    // therefore prefetches its share of the following leaf.
+    private long _ahead;
+    private int _share;
 
     /// <summary>The depth of the leaves below the root, or 0 until it is known.</summary>
     internal int LeafLevel { get; set; }
@@ -32,6 +34,7 @@ public ref struct LeafPosition
         _next = index + 1;
         _branch = branch;
         _child = child;
+        _share = 0;
     }
 
     /// <summary>Steps forward if the next entry has the wanted key.</summary>
@@ -42,7 +45,7 @@ public ref struct LeafPosition
             return TryTurnPage(snapshot, key, out entry);
         }
 
-        _leaf.PrefetchKey(_next + Ahead);
+        snapshot.Prefetch(_ahead + ((long)_next * _share), _share);
         bool found = _leaf.Key(_next).SequenceEqual(key);
         entry = found ? _leaf.Entry(_next++) : default;
         return found;
@@ -63,6 +66,13 @@ public ref struct LeafPosition
         }
 
         Set(leaf, 0, _branch, _child + 1);
+        if (_child + 1 < _branch.Count)
+        {
+            _ahead = (long)_branch.Child(_child + 1) * snapshot.PageSize;
+            _share = snapshot.PageSize / leaf.Count;
+            snapshot.Prefetch(_ahead, _share);
+        }
+
         entry = leaf.Entry(0);
         return true;
     }

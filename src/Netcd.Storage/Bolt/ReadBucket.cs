@@ -9,6 +9,9 @@ namespace Netcd.Storage.Bolt;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct ReadBucket
 {
+    private const int CacheLine = 64;
+    private const int MaxPrefetch = 1024;
+
     private readonly ReadTransaction _transaction;
     private readonly BucketRoot _root;
 
@@ -105,6 +108,10 @@ public readonly struct ReadBucket
 
     /// <summary>Returns a value that <see cref="TryLocate"/> found. It is valid until the transaction ends.</summary>
     public ReadOnlySpan<byte> Value(StoredValue stored) => _transaction.Snapshot.Bytes(stored.Offset, stored.Length);
+
+    /// <summary>Starts to load the beginning of a value that will be read soon into the processor's cache.</summary>
+    public void Prefetch(StoredValue stored) =>
+        _transaction.Snapshot.Prefetch(stored.Offset, Math.Min(stored.Length + CacheLine, MaxPrefetch));
 
     /// <summary>Finds a nested bucket.</summary>
     public bool TryGetBucket(scoped ReadOnlySpan<byte> name, out ReadBucket bucket)

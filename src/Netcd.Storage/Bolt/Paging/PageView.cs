@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics.X86;
 
 namespace Netcd.Storage.Bolt.Paging;
 
@@ -76,16 +75,6 @@ internal readonly ref struct PageView
         return start + size <= (uint)_bytes.Length
             ? MemoryMarshal.CreateReadOnlySpan(ref Unsafe.Add(ref MemoryMarshal.GetReference(_bytes), (nint)start), (int)size)
             : throw BadElement(index);
-    }
-
-    /// <summary>Prefetches the start of an element's key, if there is such an element.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public unsafe void PrefetchKey(int index)
-    {
-        if (Sse.IsSupported && index < Count)
-        {
-            Sse.Prefetch0(Unsafe.AsPointer(ref MemoryMarshal.GetReference(Key(index))));
-        }
     }
 
     /// <summary>

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics.X86;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Storage.Bolt.Paging;
@@ -10,6 +12,8 @@ namespace Netcd.Storage.Bolt.Paging;
 /// </summary>
 internal sealed unsafe class Snapshot
 {
+    private const int CacheLine = 64;
+
     private readonly RefCounted<IDiskFile> _file;
     private readonly RefCounted<IFileMapping> _sharedMapping;
     private readonly IFileMapping _mapping;
@@ -97,6 +101,21 @@ internal sealed unsafe class Snapshot
         }
 
         return _address != null ? new ReadOnlySpan<byte>(_address + offset, length) : _mapping.Slice(offset, length);
+    }
+
+    /// <summary>
+    /// Starts to load bytes into the processor's cache. This never reads the disk and never faults, whatever the range.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Prefetch(long offset, int length)
+    {
+        if (Sse.IsSupported && _address != null)
+        {
+            for (byte* at = _address + offset, end = at + length; at < end; at += CacheLine)
+            {
+                Sse.Prefetch0(at);
+            }
+        }
     }
 
     /// <summary>A leaf or branch page with its overflow pages.</summary>
