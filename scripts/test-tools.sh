@@ -10,6 +10,9 @@ export DOTNET_TieredPGO=0
 # Mapping each piece of compiled code twice takes about a tenth of the CPU time of these short-lived processes.
 export DOTNET_EnableWriteXorExecute=0
 
+# For the same reason, a method is optimized after 1,024 calls instead of 30. The value is hexadecimal.
+export DOTNET_TC_CallCountThreshold=400
+
 # Downloads are kept outside of the clone, so that the next clone does not fetch them again.
 readonly test_tools=${NETCD_TEST_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/netcd}
 
@@ -88,7 +91,9 @@ install_test_tools() {
 
 # publish_programs [OPTION ...]: process tests run the native programs that are shipped, without debug symbols.
 publish_programs() {
-  scripts/publish.sh artifacts/netcd "" -p:NativeDebugSymbols=false "$@"
+  # The native compiler keeps most of what it allocates, so frequent or background collections free little.
+  DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 \
+    scripts/publish.sh artifacts/netcd "" -p:NativeDebugSymbols=false "$@"
 }
 
 # Publishes the programs from the libraries that the ordinary build has compiled and analyzed, and builds a server with

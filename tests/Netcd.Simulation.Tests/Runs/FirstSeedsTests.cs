@@ -1,4 +1,5 @@
 using Netcd.Simulation.Runs;
+using Netcd.TestSupport;
 using Xunit.Abstractions;
 
 namespace Netcd.Simulation.Tests.Runs;
@@ -9,11 +10,20 @@ namespace Netcd.Simulation.Tests.Runs;
 /// </summary>
 public sealed class FirstSeedsTests(ITestOutputHelper output)
 {
-    [Fact]
-    public void Every_promise_holds_in_the_first_seeds()
+    [Theory]
+    [InlineData("1..2")]
+    [InlineData("3..4")]
+    public void Every_promise_holds_in_the_first_seeds(string seeds) => Simulate(seeds);
+
+    [ExtendedTheory]
+    [InlineData("5..7")]
+    [InlineData("8..10")]
+    public void Every_promise_holds_in_the_next_seeds(string seeds) => Simulate(seeds);
+
+    private void Simulate(string seeds)
     {
         var report = new StringWriter();
-        int exitCode = CommandLine.Run(["--seeds", "1..10", "--jobs", "2"], report);
+        int exitCode = CommandLine.Run(["--seeds", seeds, "--jobs", "2"], report);
         output.WriteLine(report.ToString());
         Assert.True(exitCode == 0, report.ToString());
     }
