@@ -8,8 +8,10 @@ namespace Netcd.Interop.Tests.Cluster.Load;
 /// <summary>Records what clients asked and were answered. Thread-safe.</summary>
 internal sealed class History
 {
-    // A slow machine explains these, though etcd gives them the code Unknown.
-    private static readonly string[] Explained = ["raft proposal dropped", "etcdserver: too many requests"];
+    // A slow machine explains these, though etcd gives them the code Unknown. Upstream etcd answers with the last one
+    // if it notices the client's deadline before the client does.
+    private static readonly string[] Explained =
+        ["raft proposal dropped", "etcdserver: too many requests", "etcdserver: request cancelled"];
 
     private readonly Lock _lock = new();
     private readonly List<Operation<KvRequest, KvAnswer>> _calls = [];
