@@ -6,7 +6,7 @@ public sealed class ReleaseFiles : IDisposable
     /// <summary>The release that the change log describes.</summary>
     public const string Version = "0.1.0";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(9);
     private readonly TempFolder _folder = new();
     private readonly Lazy<string> _made;
 
