@@ -54,8 +54,14 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
     private async Task<FormedCluster> JoinAsync(CancellationToken cancellation)
     {
         ImmutableArray<Member> listed = Listed(out Member self);
-        PeerMembers running = await AskAsync(OtherUrls(listed, self.Id), JoiningTimeout, cancellation)
+        Member? expected = options.JoinsCurrentMembers ? self : null;
+        PeerMembers running = await AskAsync(OtherUrls(listed, self.Id), JoiningTimeout, cancellation, expected)
             ?? throw new BootstrapException("cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
+        if (options.JoinsCurrentMembers)
+        {
+            listed = [.. running.Members.Select(member => HasSameUrls(member, self) ? self : AsListed(member))];
+        }
+
         if (!JoinedCluster.TryAssignIds(listed, running.Members, options.PeerUrlComparer, out ImmutableArray<Member> members, out string error))
         {
             string existing = string.Join(' ', running.Members.Select(m => MemberIds.ToText(m.Id)));
@@ -132,14 +138,32 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
     private static string[] OtherUrls(ImmutableArray<Member> members, ulong self) =>
         [.. members.Where(m => m.Id != self).SelectMany(m => m.PeerUrls).Order(StringComparer.Ordinal)];
 
-    private async Task<PeerMembers?> AskAsync(string[] urls, TimeSpan timeout, CancellationToken cancellation)
+    // A member that has not started yet has no name. The log brings the real one.
+    private static Member AsListed(Member member) => new()
+    {
+        Id = member.Id,
+        PeerUrls = member.PeerUrls,
+        Name = member.IsStarted ? member.Name : MemberIds.ToText(member.Id),
+    };
+
+    private bool HasSameUrls(Member a, Member b) => options.PeerUrlComparer.AreSame(a.PeerUrls, b.PeerUrls);
+
+    /// <summary>Returns the first member list that a peer reports, skipping lists without an expected member.</summary>
+    private async Task<PeerMembers?> AskAsync(
+        string[] urls, TimeSpan timeout, CancellationToken cancellation, Member? expected = null)
     {
         foreach (string url in urls)
         {
             PeerResult<PeerMembers> answer = await calls.GetMembersAsync(url, timeout, cancellation);
             if (answer.Succeeded && answer.Value is { Members.Length: > 0, Standing: not PeerStanding.Replaying })
             {
-                return answer.Value;
+                if (expected is null || answer.Value.Members.Any(member => HasSameUrls(member, expected)))
+                {
+                    return answer.Value;
+                }
+
+                log.Warn("a peer does not list this member yet", [("address", url + "/members")]);
+                continue;
             }
 
             log.Warn("failed to get cluster response", [("address", url + "/members"), ("error", answer.Reason)]);

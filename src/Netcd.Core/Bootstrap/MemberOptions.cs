@@ -41,6 +41,12 @@ public sealed record MemberOptions
     public bool IsNewCluster { get; init; } = true;
 
     /// <summary>
+    /// Whether a joining member accepts members that were added or removed after <see cref="InitialCluster"/> was
+    /// written. The cluster must still list this member. This is set for <c>-peers</c>, where servers add themselves.
+    /// </summary>
+    public bool JoinsCurrentMembers { get; init; }
+
+    /// <summary>
     /// The service that finds the other initial members, or null. With one, <see cref="InitialCluster"/> lists only
     /// this member.
     /// </summary>

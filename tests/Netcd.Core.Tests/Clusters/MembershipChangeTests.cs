@@ -63,6 +63,40 @@ public sealed class MembershipChangeTests
         Assert.Equal("of both", only.Local("k"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_with_an_outdated_list_joins_only_if_it_takes_the_current_members(bool takesCurrentMembers)
+    {
+        TestCluster cluster = new TestCluster(13, 3).Start();
+        cluster.RunFor(PeerConnections.HealthyAfter);
+        Assert.Equal(EtcdError.None, Add(cluster, 0, "http://n3:2380", isLearner: false));
+        TestMember joining = cluster.Add("n3", o => o with
+        {
+            IsNewCluster = false,
+            JoinsCurrentMembers = takesCurrentMembers,
+            InitialCluster = "n0=http://n0:2380,n1=http://n1:2380,n3=http://n3:2380",
+        });
+        joining.Start();
+        cluster.Run(() => joining.StartError is not null || joining.IsAnnounced);
+        Assert.Equal(takesCurrentMembers, joining.StartError is null);
+    }
+
+    [Fact]
+    public void A_member_that_takes_the_current_members_must_still_be_one_of_them()
+    {
+        TestCluster cluster = new TestCluster(14, 1).Start();
+        TestMember joining = cluster.Add("n9", o => o with
+        {
+            IsNewCluster = false,
+            JoinsCurrentMembers = true,
+            InitialCluster = cluster.InitialCluster + ",n9=http://n9:2380",
+        });
+        joining.Start();
+        cluster.Run(() => joining.StartError is not null);
+        Assert.Contains("cannot fetch cluster info", joining.StartError!.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_member_does_not_join_a_cluster_that_does_not_expect_it()
     {

@@ -20,6 +20,7 @@ internal static class MemberOptionsCheck
         new("WalDirectory", static m => m.WalDirectory, "WalDir"),
         new("InitialCluster", static m => m.InitialCluster, "Cluster.InitialCluster"),
         new("IsNewCluster", static m => m.IsNewCluster, "Cluster.IsNew"),
+        new("JoinsCurrentMembers", static m => m.JoinsCurrentMembers, "Classic.Peers"),
         new("ForceNewCluster", static m => m.ForceNewCluster, "ForceNewCluster"),
         new("StrictReconfigurationCheck", static m => m.StrictReconfigurationCheck, "Cluster.StrictReconfigCheck"),
         new("MaxLearners", static m => m.MaxLearners, "Cluster.MaxLearners"),

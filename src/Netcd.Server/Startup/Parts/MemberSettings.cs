@@ -25,6 +25,7 @@ internal static class MemberSettings
         WalDirectory = options.WalDir.Length > 0 ? options.WalDir : null,
         InitialCluster = options.Cluster.InitialCluster,
         IsNewCluster = options.Cluster.IsNew,
+        JoinsCurrentMembers = options.Classic.Peers.Count > 0,
         SoleBootstrapDelay = SoleBootstrapDelay(options),
         PeerUrlComparer = new ResolvedUrls(),
         ForceNewCluster = options.ForceNewCluster,
