@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace Netcd.Primitives.Checksums;
 
@@ -17,12 +18,16 @@ public static class Crc32C
     private static readonly uint[] Shift = BuildShift();
 
     /// <summary>The checksum of <paramref name="data"/> appended to data whose checksum is <paramref name="crc"/> (0 for none).</summary>
-    public static uint Append(uint crc, ReadOnlySpan<byte> data)
+    public static uint Append(uint crc, ReadOnlySpan<byte> data) =>
+        Sse42.X64.IsSupported ? Append<X64Step>(crc, data) : Append<PortableStep>(crc, data);
+
+    private static uint Append<TStep>(uint crc, ReadOnlySpan<byte> data)
+        where TStep : struct, IStep
     {
         uint register = ~crc;
         while (data.Length >= 3 * Stripe)
         {
-            register = ThreeStripes(register, ref MemoryMarshal.GetReference(data));
+            register = ThreeStripes<TStep>(register, ref MemoryMarshal.GetReference(data));
             data = data[(3 * Stripe)..];
         }
 
@@ -30,7 +35,7 @@ public static class Crc32C
         int words = data.Length & ~7;
         for (int i = 0; i < words; i += 8)
         {
-            register = BitOperations.Crc32C(register, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, i)));
+            register = (uint)TStep.Add(register, WordAt(ref at, i));
         }
 
         for (int i = words; i < data.Length; i++)
@@ -41,19 +46,23 @@ public static class Crc32C
         return ~register;
     }
 
-    private static uint ThreeStripes(uint first, ref byte at)
+    private static uint ThreeStripes<TStep>(ulong first, ref byte at)
+        where TStep : struct, IStep
     {
-        uint second = 0;
-        uint third = 0;
-        for (int i = 0; i < Stripe; i += 8)
+        ulong second = 0;
+        ulong third = 0;
+        for (nint i = 0; i < Stripe; i += 8)
         {
-            first = BitOperations.Crc32C(first, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, i)));
-            second = BitOperations.Crc32C(second, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, i + Stripe)));
-            third = BitOperations.Crc32C(third, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, i + (2 * Stripe))));
+            first = TStep.Add(first, WordAt(ref at, i));
+            second = TStep.Add(second, WordAt(ref at, i + Stripe));
+            third = TStep.Add(third, WordAt(ref at, i + (2 * Stripe)));
         }
 
-        return AfterZeros(AfterZeros(first) ^ second) ^ third;
+        return AfterZeros(AfterZeros((uint)first) ^ (uint)second) ^ (uint)third;
     }
+
+    private static ulong WordAt(ref byte at, nint offset) =>
+        Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, offset));
 
     private static uint AfterZeros(uint register) =>
         Shift[register & 0xFF] ^ Shift[256 + ((register >> 8) & 0xFF)] ^ Shift[512 + ((register >> 16) & 0xFF)] ^ Shift[768 + (register >> 24)];
@@ -73,5 +82,22 @@ public static class Crc32C
         }
 
         return table;
+    }
+
+    private interface IStep
+    {
+        static abstract ulong Add(ulong register, ulong word);
+    }
+
+    // In a native build for x64, BitOperations checks the processor's features on every call, which costs more
+    // than the instruction itself.
+    private readonly struct X64Step : IStep
+    {
+        public static ulong Add(ulong register, ulong word) => Sse42.X64.Crc32(register, word);
+    }
+
+    private readonly struct PortableStep : IStep
+    {
+        public static ulong Add(ulong register, ulong word) => BitOperations.Crc32C((uint)register, word);
     }
 }
