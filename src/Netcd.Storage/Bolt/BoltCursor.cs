@@ -20,6 +20,9 @@ public sealed class BoltCursor
     private Position _position = Position.BeforeFirst;
     private long _version;
 
+    // The distance in bytes from the current leaf to the next one during a forward scan, and otherwise 0.
+    private long _toNextLeaf;
+
     internal BoltCursor(ReadTransaction transaction, BucketRoot root)
     {
         _transaction = transaction;
@@ -130,10 +133,24 @@ public sealed class BoltCursor
         if (++leaf.Index < leaf.Count)
         {
             Arrive();
-            return true;
+        }
+        else if (SettleForward())
+        {
+            FindNextLeaf();
+        }
+        else
+        {
+            return false;
         }
 
-        return SettleForward();
+        // Verifying the next leaf reads all of it. Each entry loads its share, so that the scan does not wait then.
+        if (_toNextLeaf != 0)
+        {
+            Snapshot snapshot = _transaction.Snapshot;
+            snapshot.Prefetch(_entry.At + _toNextLeaf, Math.Min(_entry.KeySize + _entry.ValueSize, snapshot.PageSize));
+        }
+
+        return true;
     }
 
     /// <summary>
@@ -184,6 +201,19 @@ public sealed class BoltCursor
         return true;
     }
 
+    private void FindNextLeaf()
+    {
+        _toNextLeaf = 0;
+        if (_bucket is null && _depth > 1 && _path[_depth - 2] is var parent && parent.Index + 1 < parent.Count)
+        {
+            Snapshot snapshot = _transaction.Snapshot;
+            long next = (long)View(parent).Child(parent.Index + 1) * snapshot.PageSize;
+            ref Frame leaf = ref _path[_depth - 1];
+            _toNextLeaf = next - leaf.Offset;
+            snapshot.Prefetch(next, PageLayout.HeaderSize + (leaf.Count * PageLayout.ElementSize));
+        }
+    }
+
     private bool SettleBackward()
     {
         while (_path[_depth - 1].Index < 0)
@@ -225,6 +255,7 @@ public sealed class BoltCursor
     private void PushRoot()
     {
         _depth = 0;
+        _toNextLeaf = 0;
         if (_bucket is null)
         {
             Push(_root.Open(_transaction.Snapshot));

@@ -45,11 +45,16 @@ public sealed class OnlineCopy(BoltDatabase target, byte[] bucket)
         bool hasMore = cursor.Seek(_next);
         for (; hasMore && bytes > 0; hasMore = cursor.Next())
         {
+            ReadOnlySpan<byte> key = cursor.Key;
+            ReadOnlySpan<byte> value = cursor.IsBucket
+                ? throw new InvalidDatabaseException("a bucket of plain keys holds a nested bucket")
+                : cursor.Value;
+
             // This also ends a copy that damaged keys would lead in a circle.
-            CompactingCopy.CheckKey(previous, cursor.Key);
-            previous = cursor.Key;
-            to.Put(cursor.Key, cursor.IsBucket ? throw new InvalidDatabaseException("a bucket of plain keys holds a nested bucket") : cursor.Value);
-            bytes -= cursor.Value.Length;
+            CompactingCopy.CheckKey(previous, key);
+            previous = key;
+            to.Put(key, value);
+            bytes -= value.Length;
         }
 
         write.Commit();

@@ -9,7 +9,6 @@ namespace Netcd.Storage.Bolt;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct ReadBucket
 {
-    private const int CacheLine = 64;
     private const int MaxPrefetch = 1024;
 
     private readonly ReadTransaction _transaction;
@@ -111,7 +110,7 @@ public readonly struct ReadBucket
 
     /// <summary>Starts to load the beginning of a value that will be read soon into the processor's cache.</summary>
     public void Prefetch(StoredValue stored) =>
-        _transaction.Snapshot.Prefetch(stored.Offset, Math.Min(stored.Length + CacheLine, MaxPrefetch));
+        _transaction.Snapshot.Prefetch(stored.Offset, Math.Min(stored.Length + Snapshot.CacheLine, MaxPrefetch));
 
     /// <summary>Finds a nested bucket.</summary>
     public bool TryGetBucket(scoped ReadOnlySpan<byte> name, out ReadBucket bucket)

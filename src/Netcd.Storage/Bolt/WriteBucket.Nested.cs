@@ -96,7 +96,7 @@ public sealed partial class WriteBucket
 
         bucket._deleted = true;
         Opened.Remove(bucket._name);
-        Remove(name);
+        TryRemove(ChangeableLeaf(name), name, isBucket: true);
         return true;
     }
 

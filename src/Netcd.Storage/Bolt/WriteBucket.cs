@@ -13,6 +13,7 @@ public sealed partial class WriteBucket
     private readonly byte[] _name;
     private readonly int _level;
     private Node? _lastLeaf;
+    private Node? _leafOfLastRemoval;
     private bool _deleted;
 
     internal WriteBucket(WriteTransaction transaction, WriteBucket? parent, byte[] name, BucketRoot root, double fillPercent)
@@ -89,6 +90,14 @@ public sealed partial class WriteBucket
     public bool Delete(ReadOnlySpan<byte> key)
     {
         CheckHoldsKeys();
+        CheckUsable();
+
+        // A compaction deletes keys in order, so most of them are found without descending the tree.
+        if (_leafOfLastRemoval is { } leaf && TryRemove(leaf, key, isBucket: false))
+        {
+            return true;
+        }
+
         if (!TryFind(key, out Entry entry))
         {
             return false;
@@ -99,8 +108,8 @@ public sealed partial class WriteBucket
             throw new InvalidOperationException("the key refers to a bucket; use DeleteBucket");
         }
 
-        Remove(key);
-        return true;
+        _leafOfLastRemoval = ChangeableLeaf(key);
+        return TryRemove(_leafOfLastRemoval, key, isBucket: false);
     }
 
     /// <summary>Opens a cursor positioned before the first entry.</summary>
@@ -170,15 +179,17 @@ public sealed partial class WriteBucket
         Version++;
     }
 
-    private void Remove(ReadOnlySpan<byte> key)
+    private bool TryRemove(Node leaf, ReadOnlySpan<byte> key, bool isBucket)
     {
-        Node leaf = ChangeableLeaf(key);
         int index = leaf.LowerBound(key, out bool exact);
-        if (exact)
+        if (!exact || leaf[index].IsBucket != isBucket)
         {
-            leaf.Remove(index);
-            Version++;
+            return false;
         }
+
+        leaf.Remove(index);
+        Version++;
+        return true;
     }
 
     /// <summary>

@@ -83,6 +83,27 @@ public sealed class BoltDatabaseTests
     }
 
     [Fact]
+    public void A_series_of_deletions_sees_every_change_of_its_leaf()
+    {
+        using BoltDatabase database = BoltTest.Open(BoltTest.NewDisk());
+        using WriteTransaction write = database.BeginWrite();
+        WriteBucket bucket = write.GetOrCreateBucket("b"u8);
+        bucket.Put("a"u8, "1"u8);
+        bucket.Put("b"u8, "2"u8);
+        bucket.CreateBucket("c"u8);
+
+        Assert.True(bucket.Delete("a"u8));
+        Assert.False(bucket.Delete("a"u8));
+        Assert.Throws<InvalidOperationException>(() => bucket.Delete("c"u8));
+        bucket.Put("a"u8, "3"u8);
+        Assert.True(bucket.Delete("a"u8));
+        write.Commit();
+
+        Assert.ThrowsAny<InvalidOperationException>(() => bucket.Delete("b"u8));
+        Assert.Empty(database.Check());
+    }
+
+    [Fact]
     public void A_cursor_notices_that_its_bucket_changed()
     {
         using BoltDatabase database = BoltTest.Open(BoltTest.NewDisk());

@@ -12,7 +12,7 @@ namespace Netcd.Storage.Bolt.Paging;
 /// </summary>
 internal sealed unsafe class Snapshot
 {
-    private const int CacheLine = 64;
+    public const int CacheLine = 64;
 
     private readonly RefCounted<IDiskFile> _file;
     private readonly RefCounted<IFileMapping> _sharedMapping;

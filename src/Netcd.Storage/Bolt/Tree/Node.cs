@@ -102,7 +102,11 @@ internal sealed class Node(DirtyPages dirty, bool isLeaf, int capacity)
     public void Insert(int index, in Entry entry)
     {
         EnsureRoom(1);
-        _table.AsSpan(index, Count - index).CopyTo(_table.AsSpan(index + 1));
+        if (index < Count)
+        {
+            _table.AsSpan(index, Count - index).CopyTo(_table.AsSpan(index + 1));
+        }
+
         _table[index] = entry;
         Count++;
     }
