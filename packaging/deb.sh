@@ -66,5 +66,6 @@ echo /etc/etcd/etcd.conf.yml >"$work/DEBIAN/conffiles"
 chmod 755 "$work"/DEBIAN/{postinst,prerm}
 (cd "$work" && find . -path ./DEBIAN -prune -o -type f -printf '%P\0' | sort -z | xargs -0 md5sum) >"$work/DEBIAN/md5sums"
 chmod -R u=rwX,go=rX "$work"
-dpkg-deb --root-owner-group -Zxz "-z${LEVEL:-9}" --build "$work" "$out/netcd_${version}_$arch.deb" >/dev/null
+[ "${LEVEL:-9}" = 0 ] && compression=(-Znone) || compression=(-Zxz "-z${LEVEL:-9}")
+dpkg-deb --root-owner-group "${compression[@]}" --build "$work" "$out/netcd_${version}_$arch.deb" >/dev/null
 echo "netcd_${version}_$arch.deb"

@@ -41,8 +41,9 @@ $(sed 's/%/%%/g' "$scripts/takeover.sh" "$scripts/installed.sh")
 [ "\$1" = 0 ] || exit 0
 $(cat "$scripts/removed.sh")
 SPEC
+[ "${LEVEL:-9}" = 0 ] && payload=w0.gzdio || payload=w${LEVEL:-9}.xzdio
 rpmbuild --quiet -bb --target "$arch" "$work/netcd.spec" \
   --define "_topdir $work" --define "_rpmdir $out" --define "_build_name_fmt %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm" \
   --define "_buildhost netcd" --define "use_source_date_epoch_as_buildtime 1" --define "clamp_mtime_to_source_date_epoch 1" \
-  --define "_binary_payload w${LEVEL:-9}.xzdio" --define "debug_package %{nil}" --define "__os_install_post %{nil}" --define "_build_id_links none" >/dev/null
+  --define "_binary_payload $payload" --define "debug_package %{nil}" --define "__os_install_post %{nil}" --define "_build_id_links none" >/dev/null
 echo "netcd-$version-1.$arch.rpm"

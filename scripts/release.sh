@@ -8,7 +8,7 @@
 #   IMAGE_PACKAGES  Keeps the image's Debian packages in a directory. The same commit and packages give the same bytes.
 #   MAINTAINER      The contact in the deb, as "NAME <ADDRESS>". The default is the author of the last commit.
 #   PROGRAMS        A directory from scripts/publish.sh, which is packed instead of building the programs.
-#   LEVEL           The compression level, from 1 (fastest) to 9 (the default).
+#   LEVEL           The compression level, from 1 to 9 (the default). Level 0 leaves the deb and rpm uncompressed.
 set -euo pipefail
 fail() { echo "release.sh: $*" >&2; exit 1; }
 [[ $# == [12] && $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]] || { sed -n '2,11s/^# \?//p' "$0" >&2; exit 2; }

@@ -11,6 +11,32 @@ public sealed class ArchiveTests(ReleaseFiles release)
         File.ReadAllText(Path.Join(release.Folder, "SHA256SUMS")),
         File.ReadAllText(Path.Join(release.Make("again", umask: "002"), "SHA256SUMS")));
 
+    /// <summary>The other tests use uncompressed packages, because compressing the programs takes minutes.</summary>
+    [ExtendedFact]
+    public void Compressed_packages_are_reproducible_and_readable()
+    {
+        const string script = """
+            set -e
+            export SOURCE_DATE_EPOCH=1700000000
+            mkdir -p "$2" && cd "$2" && mkdir small first second
+            for program in etcd etcdctl etcdutl; do echo $program >small/$program; done
+            "$0/stage.sh" "$PWD/small" "$1" 1.0.0 "$PWD/root"
+            for out in first second; do
+              for kind in deb rpm; do "$0/$kind.sh" "$PWD/root" amd64 1.0.0 3.7.1 "$PWD/$out" >/dev/null; done
+            done
+            diff -r first second
+            grep -ao 'data\.tar\.xz' first/*.deb
+            rpm -qp --queryformat '%{PAYLOADCOMPRESSOR}\n' first/*.rpm
+            dpkg-deb --fsys-tarfile first/*.deb | tar -xO ./usr/bin/etcdctl
+            cat first/*.rpm | rpm2archive - | tar -xzO ./usr/bin/etcdutl
+            """;
+        string packaging = Path.Join(RepositoryPaths.Root, "packaging");
+        string programs = Path.GetDirectoryName(NetcdServer.Path)!;
+        Assert.Equal(
+            "data.tar.xz\nxz\netcdctl\netcdutl\n",
+            ReleaseFiles.Run("bash", "-c", script, packaging, programs, release["compressed"]));
+    }
+
     [ExtendedFact]
     public void The_archive_has_programs_manual_and_licences_in_a_folder_of_its_name()
     {

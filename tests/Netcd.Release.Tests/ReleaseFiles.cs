@@ -23,7 +23,7 @@ public sealed class ReleaseFiles : IDisposable
     {
         Run(
             "sh", "-c", "umask $0 && exec env \"$@\"", umask, $"PROGRAMS={Path.GetDirectoryName(NetcdServer.Path)}",
-            "LEVEL=1", Path.Join(RepositoryPaths.Root, "scripts/release.sh"), Version, _folder[name]);
+            "LEVEL=0", Path.Join(RepositoryPaths.Root, "scripts/release.sh"), Version, _folder[name]);
         return _folder[name];
     }
 
