@@ -11,17 +11,24 @@ public sealed class Chromium : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
-    /// <summary>The program; null: there is none on the path.</summary>
-    public static string? Program { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "")
-        .Split(Path.PathSeparator)
-        .SelectMany(static folder => new[] { "chromium", "chromium-browser", "google-chrome" }.Select(name => Path.Combine(folder, name)))
+    /// <summary>
+    /// The browser on the PATH, or null if there is none. The headless shell is preferred, because it has the same
+    /// engine but does not draw a browser window around each page.
+    /// </summary>
+    public static string? Program { get; } =
+        ((string[])["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"])
+        .SelectMany(static name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+            .Select(folder => Path.Combine(folder, name)))
         .FirstOrDefault(File.Exists);
 
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
         _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Program, Args = ["--no-sandbox"] }); // as root there is no sandbox
+
+        // Root cannot use the sandbox, and emulating a GPU is slower than drawing without one.
+        string[] arguments = ["--no-sandbox", "--disable-gpu"];
+        _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Program, Args = arguments });
         Assertions.SetDefaultExpectTimeout(Patience);
     }
 

@@ -8,7 +8,8 @@ public sealed class Ctl(string program, string? endpoint)
     /// <summary>Nothing a test runs takes longer, short of a hang.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<string, string> _environment = [];
+    // The tests start upstream's etcdctl thousands of times, and it starts faster with one thread and no collections.
+    private readonly Dictionary<string, string> _environment = new() { ["GOMAXPROCS"] = "1", ["GOGC"] = "off" };
 
     /// <summary>Adds a variable to the environment of later commands, e.g. <c>ETCDCTL_API</c>.</summary>
     public Ctl With(string name, string value)
