@@ -13,17 +13,18 @@ public sealed class FirstSeedsTests(ITestOutputHelper output)
     [Theory]
     [InlineData("1..2")]
     [InlineData("3..4")]
-    public void Every_promise_holds_in_the_first_seeds(string seeds) => Simulate(seeds);
+    public void Every_promise_holds_in_the_first_seeds(string seeds) => Simulate(seeds, jobs: "2");
 
+    // These run beside the native compiler or other tests, which get the second core.
     [ExtendedTheory]
     [InlineData("5..7")]
     [InlineData("8..10")]
-    public void Every_promise_holds_in_the_next_seeds(string seeds) => Simulate(seeds);
+    public void Every_promise_holds_in_the_next_seeds(string seeds) => Simulate(seeds, jobs: "1");
 
-    private void Simulate(string seeds)
+    private void Simulate(string seeds, string jobs)
     {
         var report = new StringWriter();
-        int exitCode = CommandLine.Run(["--seeds", seeds, "--jobs", "2"], report);
+        int exitCode = CommandLine.Run(["--seeds", seeds, "--jobs", jobs], report);
         output.WriteLine(report.ToString());
         Assert.True(exitCode == 0, report.ToString());
     }
