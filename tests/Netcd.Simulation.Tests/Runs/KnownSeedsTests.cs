@@ -36,6 +36,7 @@ public sealed class KnownSeedsTests
     [InlineData("members", 1111541869, "the simulator reported a false failure")]
     [InlineData("wiped", 783473876, "the simulator reported a false failure")]
     [InlineData("lease", 783473932, "the simulator reported a false failure")]
+    [InlineData("backup", 1537891700, "after a clock jump, a checker took an old copy for the repair of a lost file")]
     [InlineData("alone", 1846060949, "a cluster of two stopped for good after its leader removed itself")]
     [InlineData("damage", 8, "the leader took the proposals that make it trim its log for duplicates")]
     [InlineData("damage", 383, "a database that was compacted at its last revision was never confirmed")]

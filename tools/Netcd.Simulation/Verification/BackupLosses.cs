@@ -88,9 +88,11 @@ internal sealed class BackupLosses(SimCluster cluster, Random random, string loc
         {
             cluster.Schedule.TryRun(static () => false, Second);
 
-            // A copy that was being taken at that moment repairs the timeline too.
+            // A copy that was being taken at that moment repairs the timeline too. The time alone does not identify it,
+            // because the clock may have been set back to the time of the copy that the lost file belongs to.
             bool isRepaired = Chain.AllIn(store).Any(chain => chain.Timeline.MemberId == machine.MemberId
-                && (chain.Timeline.Number > running.Timeline.Number || (chain.Copy.Time - lostAt).Duration() < Second));
+                && (chain.Timeline.Number > running.Timeline.Number
+                    || (chain.Copy != running.Copy && (chain.Copy.Time - lostAt).Duration() < Second)));
             if (isRepaired && isUpToDate())
             {
                 RestoreNewest(cluster.BackupDisk, mayRefuse: false);
