@@ -79,7 +79,42 @@ public sealed class MembershipChangeTests
         });
         joining.Start();
         cluster.Run(() => joining.StartError is not null || joining.IsAnnounced);
-        Assert.Equal(takesCurrentMembers, joining.StartError is null);
+        if (takesCurrentMembers)
+        {
+            Assert.Null(joining.StartError);
+            Assert.Equal(4, joining.Member!.Membership.View.Members.Length);
+        }
+        else
+        {
+            Assert.Contains("member count is unequal", joining.StartError?.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_member_that_takes_the_current_members_skips_a_peer_that_does_not_list_it_yet()
+    {
+        TestCluster cluster = new TestCluster(21, 3, o => o with { StrictReconfigurationCheck = false }).Start();
+        TestMember lagging = cluster.Members[0];
+        TestMember[] majority = [cluster.Members[1], cluster.Members[2]];
+        cluster.Network.Isolate(lagging.Url, majority.Select(m => m.Url));
+        cluster.Run(() => majority.Any(m => m.Member!.Raft.View.IsLeader));
+        Assert.Equal(EtcdError.None, Add(cluster, 1, "http://n3:2380", isLearner: true));
+        TestMember joining = cluster.Add("n3", o => o with
+        {
+            IsNewCluster = false,
+            JoinsCurrentMembers = true,
+            InitialCluster = cluster.InitialCluster + ",n3=http://n3:2380",
+        });
+        joining.Start();
+
+        string warning = $"a peer does not list this member yet address={lagging.Url}/members";
+        cluster.Run(() => joining.StartError is not null || joining.Log.Has(warning));
+        cluster.Network.HealAll();
+        cluster.Run(() => joining.StartError is not null || joining.IsAnnounced);
+
+        Assert.Null(joining.StartError);
+        cluster.Agree();
+        Assert.Contains(lagging.Member!.Membership.View.Members, m => m.Id == joining.Id);
     }
 
     [Fact]
