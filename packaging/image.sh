@@ -24,7 +24,7 @@ blob() {
 "$here/image/root.sh" "$programs" "$arch" "$work/root"
 "$here/tar.sh" "$work/root" . >"$work/layer"
 files=$(sha256sum "$work/layer" | cut -d ' ' -f 1)
-layer=$(gzip -n "-$((${LEVEL:-9} > 0 ? ${LEVEL:-9} : 1))" <"$work/layer" | blob layer.v1.tar+gzip)
+layer=$("$here/gzip.sh" <"$work/layer" | blob layer.v1.tar+gzip)
 images=()
 for user in 1001 root; do
   tag=$version$([ $user = root ] && echo -root || true)

@@ -21,5 +21,5 @@ find "$folder" -name '*.md' -print0 | while IFS= read -r -d '' page; do
   done
 done
 chmod -R u=rwX,go=rX "$folder"
-"$here/tar.sh" "$work" "$name" | gzip -n "-$((${LEVEL:-9} > 0 ? ${LEVEL:-9} : 1))" >"$out/$name.tar.gz"
+"$here/tar.sh" "$work" "$name" | "$here/gzip.sh" >"$out/$name.tar.gz"
 echo "$name.tar.gz"

@@ -9,5 +9,5 @@ trap 'rm -rf "$work"' EXIT
 cp -rL "$here/netcd" "$work"
 sed -i -E "s/^(version|appVersion): .*/\1: $version/" "$work/netcd/Chart.yaml"
 chmod -R u=rwX,go=rX "$work/netcd"
-"$here/../tar.sh" "$work" netcd | gzip -n "-$((${LEVEL:-9} > 0 ? ${LEVEL:-9} : 1))" >"$out/netcd-$version-chart.tgz"
+"$here/../tar.sh" "$work" netcd | "$here/../gzip.sh" >"$out/netcd-$version-chart.tgz"
 echo "netcd-$version-chart.tgz"
