@@ -24,7 +24,10 @@ public sealed partial class ProcessCluster
     /// <param name="isLearner">Whether it has no vote.</param>
     public Task<MemberAddResponse> AnnounceAsync(string url, bool isLearner) => ReconfigureAsync(
         $"adding {url}",
-        member => member.CallAsync("Cluster/MemberAdd", new MemberAddRequest { PeerURLs = { url }, IsLearner = isLearner }, MemberAddResponse.Parser));
+        member => member.CallAsync("Cluster/MemberAdd", new MemberAddRequest { PeerURLs = { url }, IsLearner = isLearner }, MemberAddResponse.Parser),
+        list => list.Members.FirstOrDefault(m => m.PeerURLs.Contains(url)) is { } added
+            ? new MemberAddResponse { Header = list.Header, Member = added, Members = { list.Members } }
+            : null);
 
     /// <summary>Removes a member through another one. Its process is left to end by itself.</summary>
     public Task RemoveAsync(ClusterMember member) => RemoveAsync(member.Id, member);
@@ -33,6 +36,7 @@ public sealed partial class ProcessCluster
     public Task RemoveAsync(ulong id, ClusterMember? except = null) => ReconfigureAsync(
         $"removing {id:x}",
         other => other.CallAsync("Cluster/MemberRemove", new MemberRemoveRequest { ID = id }, MemberRemoveResponse.Parser),
+        list => list.Members.Any(m => m.ID == id) ? null : new MemberRemoveResponse(),
         except);
 
     /// <summary>Ends a member's process and forgets it with its directory.</summary>
@@ -53,24 +57,42 @@ public sealed partial class ProcessCluster
         await ReconfigureAsync(
             $"promoting {learner.Name}",
             other => other.CallAsync("Cluster/MemberPromote", new MemberPromoteRequest { ID = learner.Id }, MemberPromoteResponse.Parser),
+            list => list.Members.Any(m => m.ID == learner.Id && !m.IsLearner) ? new MemberPromoteResponse() : null,
             learner);
     }
 
     // A cluster that has just elected or just changed answers "unhealthy cluster" for a few seconds, a learner "not in sync" for a moment.
-    private async Task<T> ReconfigureAsync<T>(string what, Func<ClusterMember, Task<T>> change, ClusterMember? except = null)
+    // A change that timed out can still take effect, and repeating it then fails forever. The member list shows whether
+    // it did: findResult returns null until it has.
+    private async Task<T> ReconfigureAsync<T>(
+        string what,
+        Func<ClusterMember, Task<T>> change,
+        Func<MemberListResponse, T?> findResult,
+        ClusterMember? except = null)
         where T : class
     {
+        bool mayHaveTakenEffect = false;
         return await Poll.UntilAsync<T>(what, Patience, async () =>
         {
             ClusterMember through = Running.First(m => m != except);
+            if (mayHaveTakenEffect && findResult(await ListAsync(through)) is { } result)
+            {
+                return result;
+            }
+
             try
             {
                 return await change(through);
             }
-            catch (RpcException e) when (e.Code is RpcStatusCode.Unavailable or RpcStatusCode.FailedPrecondition)
+            catch (RpcException e) when (e.Code is RpcStatusCode.Unavailable or RpcStatusCode.DeadlineExceeded)
             {
-                return null;
+                // Poll retries the call, and it reports the last error if time runs out.
+                mayHaveTakenEffect = true;
+                throw;
             }
         });
+
+        static Task<MemberListResponse> ListAsync(ClusterMember member) =>
+            member.CallAsync("Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser);
     }
 }
