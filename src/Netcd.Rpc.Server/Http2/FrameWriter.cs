@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Text;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http2.Frames;
@@ -86,11 +87,7 @@ internal sealed class FrameWriter
             _headers.ContentType(contentType);
         }
 
-        foreach ((string name, string value) in head.Headers)
-        {
-            _headers.Field(name, value);
-        }
-
+        AddFields(head.Headers);
         if (trailers is not null)
         {
             AddTrailers(trailers);
@@ -102,7 +99,7 @@ internal sealed class FrameWriter
     /// <summary>Ends a response whose head and body are written.</summary>
     public void WriteEnd(int streamId, ResponseTrailers trailers)
     {
-        if (trailers.Status is null && trailers.Fields.Count == 0)
+        if (trailers.Status is null && trailers.Fields is null)
         {
             _output.AppendFrame(FrameType.Data, FrameHeader.EndStream, streamId, 0);
             return;
@@ -146,7 +143,12 @@ internal sealed class FrameWriter
             }
         }
 
-        foreach ((string name, string value) in trailers.Fields)
+        AddFields(trailers.Fields);
+    }
+
+    private void AddFields(List<KeyValuePair<string, string>>? fields)
+    {
+        foreach ((string name, string value) in CollectionsMarshal.AsSpan(fields))
         {
             _headers.Field(name, value);
         }

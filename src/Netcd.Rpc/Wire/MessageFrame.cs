@@ -24,10 +24,10 @@ internal static class MessageFrame
         }
 
         byte flag;
-        if (buffer.FirstSpan.Length >= PrefixSize)
+        if (buffer.FirstSpan is { Length: >= PrefixSize } first)
         {
-            flag = buffer.FirstSpan[0];
-            length = BinaryPrimitives.ReadUInt32BigEndian(buffer.FirstSpan[1..]);
+            flag = first[0];
+            length = BinaryPrimitives.ReadUInt32BigEndian(first[1..]);
         }
         else
         {
