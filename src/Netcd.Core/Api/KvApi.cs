@@ -31,6 +31,10 @@ public sealed partial class KvApi : KvRequests
     // A range with a limit up to this size takes a fraction of a millisecond, so it can run on the connection's thread.
     private const int MaxShortRange = 256;
 
+    // Most single keys fit without growing the buffer. Their response then also needs an array of another size, which
+    // matters because the shared pool gives a thread only one array of each size without taking a lock.
+    private const int UsualBody = 8 << 10;
+
     // A larger response is streamed to the client instead of being buffered whole.
     private const int LargeBody = 256 << 10;
 
@@ -290,7 +294,7 @@ public sealed partial class KvApi : KvRequests
             return ApplyResult.Failed(error, read.Revision);
         }
 
-        var body = new PooledBuffer();
+        var body = new PooledBuffer(UsualBody);
         bool isWhole = read.WriteNext(body, LargeBody);
         return new(EtcdError.None, read.Revision, body, isWhole ? null : read.DetachRest());
     }

@@ -131,7 +131,7 @@ internal struct RangePairs : IDisposable
                 break;
             }
 
-            if (_next == first)
+            if (_next == first && first + 1 < _revisions.Count)
             {
                 // Pairs often have similar sizes, so reserving room for all of them avoids copying as the output grows.
                 output.GetSpan((int)Math.Min((long)size * (_revisions.Count - first), Math.Min(limit, MaxGuess)));
