@@ -13,6 +13,9 @@ internal static class SnapshotStream
 {
     private const int ChunkBytes = 32 << 10;
 
+    // Each flush wakes a thread and makes a system call. Three chunks fit in a connection's output buffer.
+    private const int ChunksPerFlush = 3;
+
     /// <param name="call">The call.</param>
     /// <param name="image">The database.</param>
     /// <param name="version">The release that it is for, told in each message; empty for none.</param>
@@ -22,18 +25,23 @@ internal static class SnapshotStream
         LogField[] size = [("total-bytes", image.Size), ("size", ByteSize.ToText(image.Size))];
         log.Info("sending database snapshot to client", size);
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var chunk = new byte[ChunkBytes];
+        var batch = new byte[ChunksPerFlush * ChunkBytes];
         for (long sent = 0; sent < image.Size;)
         {
-            int length = image.ReadAt(sent, chunk);
-            sent += length;
-            sha256.AppendData(chunk, 0, length);
-            call.Write(new SnapshotResponse
+            int length = image.ReadAt(sent, batch);
+            sha256.AppendData(batch, 0, length);
+            for (int at = 0; at < length; at += ChunkBytes)
             {
-                RemainingBytes = (ulong)(image.Size - sent),
-                Blob = UnsafeByteOperations.UnsafeWrap(chunk.AsMemory(0, length)),
-                Version = version,
-            });
+                Memory<byte> chunk = batch.AsMemory(at, Math.Min(ChunkBytes, length - at));
+                sent += chunk.Length;
+                call.Write(new SnapshotResponse
+                {
+                    RemainingBytes = (ulong)(image.Size - sent),
+                    Blob = UnsafeByteOperations.UnsafeWrap(chunk),
+                    Version = version,
+                });
+            }
+
             await call.FlushAsync();
         }
 
