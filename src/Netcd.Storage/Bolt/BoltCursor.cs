@@ -168,6 +168,14 @@ public sealed class BoltCursor
         return SettleBackward();
     }
 
+    /// <summary>Returns the current key followed by its value, as they are stored.</summary>
+    internal ReadOnlySpan<byte> KeyAndValue(out Entry entry)
+    {
+        CheckAtEntry();
+        entry = _entry;
+        return Bytes(entry.At, entry.KeySize + entry.ValueSize);
+    }
+
     internal void ForEach(BoltVisitor visit)
     {
         bool more = First();

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Storage.Bolt.Paging;
 
 namespace Netcd.Storage.Bolt;
 
@@ -45,16 +46,18 @@ public sealed class OnlineCopy(BoltDatabase target, byte[] bucket)
         bool hasMore = cursor.Seek(_next);
         for (; hasMore && bytes > 0; hasMore = cursor.Next())
         {
-            ReadOnlySpan<byte> key = cursor.Key;
-            ReadOnlySpan<byte> value = cursor.IsBucket
-                ? throw new InvalidDatabaseException("a bucket of plain keys holds a nested bucket")
-                : cursor.Value;
+            ReadOnlySpan<byte> keyAndValue = cursor.KeyAndValue(out Entry entry);
+            if (entry.IsBucket)
+            {
+                throw new InvalidDatabaseException("a bucket of plain keys holds a nested bucket");
+            }
 
             // This also ends a copy that damaged keys would lead in a circle.
+            ReadOnlySpan<byte> key = keyAndValue[..entry.KeySize];
             CompactingCopy.CheckKey(previous, key);
             previous = key;
-            to.Put(key, value);
-            bytes -= value.Length;
+            to.Append(keyAndValue, entry.KeySize);
+            bytes -= entry.ValueSize;
         }
 
         write.Commit();

@@ -122,6 +122,17 @@ public sealed partial class WriteBucket
     /// <summary>Visits every entry in key order. The visitor must not change the bucket.</summary>
     public void ForEach(BoltVisitor visit) => OpenCursor().ForEach(visit);
 
+    /// <summary>Adds an entry whose key the caller has checked to be valid and greater than all other keys.</summary>
+    /// <param name="keyAndValue">The key followed by its value. They are copied.</param>
+    /// <param name="keySize">The length of the key.</param>
+    internal void Append(ReadOnlySpan<byte> keyAndValue, int keySize)
+    {
+        Node leaf = _lastLeaf ?? ChangeableLeaf(keyAndValue[..keySize]);
+        keyAndValue.CopyTo(DirtyPages.Arena.Reserve(keyAndValue.Length, out long at));
+        leaf.Add(new Entry { At = at, KeySize = keySize, ValueSize = keyAndValue.Length - keySize });
+        Version++;
+    }
+
     private bool TryFind(ReadOnlySpan<byte> key, out Entry entry)
     {
         CheckUsable();
