@@ -37,7 +37,8 @@ public sealed partial class ProcessCluster
         $"removing {id:x}",
         other => other.CallAsync("Cluster/MemberRemove", new MemberRemoveRequest { ID = id }, MemberRemoveResponse.Parser),
         list => list.Members.Any(m => m.ID == id) ? null : new MemberRemoveResponse(),
-        except);
+        except,
+        needsCurrentList: true);
 
     /// <summary>Ends a member's process and forgets it with its directory.</summary>
     public async Task DiscardAsync(ClusterMember member)
@@ -61,14 +62,16 @@ public sealed partial class ProcessCluster
             learner);
     }
 
-    // A cluster that has just elected or just changed answers "unhealthy cluster" for a few seconds, a learner "not in sync" for a moment.
+    // Poll retries the refusals that pass by themselves, such as "unhealthy cluster" and a learner's "not in sync".
     // A change that timed out can still take effect, and repeating it then fails forever. The member list shows whether
-    // it did: findResult returns null until it has.
+    // it did: findResult returns null until it has. A lagging member's own list can lack a member that was never
+    // removed, so a removal needs a linearizable list. An addition cannot use one, because it may have cost the quorum.
     private async Task<T> ReconfigureAsync<T>(
         string what,
         Func<ClusterMember, Task<T>> change,
         Func<MemberListResponse, T?> findResult,
-        ClusterMember? except = null)
+        ClusterMember? except = null,
+        bool needsCurrentList = false)
         where T : class
     {
         bool mayHaveTakenEffect = false;
@@ -92,7 +95,9 @@ public sealed partial class ProcessCluster
             }
         });
 
-        static Task<MemberListResponse> ListAsync(ClusterMember member) =>
-            member.CallAsync("Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser);
+        Task<MemberListResponse> ListAsync(ClusterMember member) => member.CallAsync(
+            "Cluster/MemberList",
+            new MemberListRequest { Linearizable = needsCurrentList },
+            MemberListResponse.Parser);
     }
 }
