@@ -10,7 +10,6 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
 {
     private static readonly TimeSpan FoundingTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan JoiningPause = TimeSpan.FromMilliseconds(200);
 
     private readonly ReleaseChoice _releases = new(options);
 
@@ -51,66 +50,6 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
         return new ClusterFormation(options with { InitialCluster = founders }, calls, clock, log).Describe();
     }
 
-    private async Task<FormedCluster> JoinAsync(CancellationToken cancellation)
-    {
-        ImmutableArray<Member> listed = Listed(out Member self);
-        Member? expected = options.JoinsCurrentMembers ? self : null;
-        PeerMembers running = await AskAsync(OtherUrls(listed, self.Id), JoiningTimeout, cancellation, expected)
-            ?? throw new BootstrapException("cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
-        if (options.JoinsCurrentMembers)
-        {
-            listed = [.. running.Members.Select(member => HasSameUrls(member, self) ? self : AsListed(member))];
-        }
-
-        if (!JoinedCluster.TryAssignIds(listed, running.Members, options.PeerUrlComparer, out ImmutableArray<Member> members, out string error))
-        {
-            string existing = string.Join(' ', running.Members.Select(m => MemberIds.ToText(m.Id)));
-            throw new BootstrapException($"error validating peerURLs {{ClusterID:{MemberIds.ToText(running.ClusterId)} Members:[{existing}] RemovedMemberIDs:[]}}: {error}");
-        }
-
-        ulong selfId = members.First(m => m.Name == options.Name).Id;
-        ImmutableArray<Member> others = running.Members.RemoveAll(m => m.Id == selfId);
-        Task<EtcdRelease> release = ChooseReleaseAsync(others, cancellation);
-        if (!await IsFirstStartAsync(running, selfId, cancellation))
-        {
-            throw new BootstrapException(
-                $"member {MemberIds.ToText(selfId)} has run before, but {options.DataDirectory} holds none of its "
-                + $"data: {RecoveryAdvice.AfterLoss(selfId)}");
-        }
-
-        return new FormedCluster(selfId, running.ClusterId, members, running.Members, await release);
-    }
-
-    /// <summary>Asks the other members until their responses decide whether a joining member has run before.</summary>
-    /// <exception cref="BootstrapException">Too few of them respond.</exception>
-    private async Task<bool> IsFirstStartAsync(PeerMembers running, ulong selfId, CancellationToken cancellation)
-    {
-        var rule = new FirstStartRule(running.ClusterId, selfId, running.Members);
-        var survey = new PeerSurvey(calls, log);
-        long began = clock.GetTimestamp();
-        for (PeerMembers?[] responses = [running]; !responses.Any(rule.ProvesEarlierStart);)
-        {
-            responses = await survey.MembersAsync(rule.Others, JoiningTimeout, cancellation);
-            if (rule.Permits(responses))
-            {
-                return true;
-            }
-
-            if (clock.GetElapsedTime(began) > RejoinPatience)
-            {
-                string silent = string.Join(',', rule.Silent(responses).SelectMany(static member => member.PeerUrls));
-                throw new BootstrapException(
-                    $"cannot tell whether member {MemberIds.ToText(selfId)} has run before and lost its data, because "
-                    + $"the members at {silent} did not confirm that it is new. Start them; if they are permanently "
-                    + "lost, see `etcdutl recover`");
-            }
-
-            await Task.Delay(JoiningPause, clock, cancellation);
-        }
-
-        return false;
-    }
-
     /// <summary>
     /// For a member that joined and stopped before it got anything from the leader: what it stands for is asked again. Without an answer it is the newest,
     /// which runs in every cluster.
@@ -138,32 +77,15 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
     private static string[] OtherUrls(ImmutableArray<Member> members, ulong self) =>
         [.. members.Where(m => m.Id != self).SelectMany(m => m.PeerUrls).Order(StringComparer.Ordinal)];
 
-    // A member that has not started yet has no name. The log brings the real one.
-    private static Member AsListed(Member member) => new()
-    {
-        Id = member.Id,
-        PeerUrls = member.PeerUrls,
-        Name = member.IsStarted ? member.Name : MemberIds.ToText(member.Id),
-    };
-
-    private bool HasSameUrls(Member a, Member b) => options.PeerUrlComparer.AreSame(a.PeerUrls, b.PeerUrls);
-
-    /// <summary>Returns the first member list that a peer reports, skipping lists without an expected member.</summary>
-    private async Task<PeerMembers?> AskAsync(
-        string[] urls, TimeSpan timeout, CancellationToken cancellation, Member? expected = null)
+    /// <summary>Returns the first member list that a peer reports, or null if no peer reports one.</summary>
+    private async Task<PeerMembers?> AskAsync(string[] urls, TimeSpan timeout, CancellationToken cancellation)
     {
         foreach (string url in urls)
         {
             PeerResult<PeerMembers> answer = await calls.GetMembersAsync(url, timeout, cancellation);
             if (answer.Succeeded && answer.Value is { Members.Length: > 0, Standing: not PeerStanding.Replaying })
             {
-                if (expected is null || answer.Value.Members.Any(member => HasSameUrls(member, expected)))
-                {
-                    return answer.Value;
-                }
-
-                log.Warn("a peer does not list this member yet", [("address", url + "/members")]);
-                continue;
+                return answer.Value;
             }
 
             log.Warn("failed to get cluster response", [("address", url + "/members"), ("error", answer.Reason)]);
