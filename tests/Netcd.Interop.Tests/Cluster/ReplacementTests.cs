@@ -28,7 +28,7 @@ public sealed class ReplacementTests
 
             await lost.Process.KillAsync();
             Task<CommandResult> replacing = Task.Run(() => ctl.Run("member", "replace", lost.Name));
-            await using EtcdProcess next = await JoinAsync(leader, lost.Kind, lost.Name, lost.Process);
+            await using EtcdProcess next = await JoinAsync(cluster, leader, lost.Kind, lost.Name, lost.Process);
             CommandResult replaced = await replacing;
             Assert.True(replaced.ExitCode == 0, replaced.StderrText);
             Assert.Contains($"ETCD_NAME=\"{lost.Name}\"", replaced.StdoutText, StringComparison.Ordinal);
@@ -54,7 +54,10 @@ public sealed class ReplacementTests
             Assert.Equal("ETCD_NAME=\"new\"", begun[2]);
 
             Task<CommandResult> replacing = Task.Run(() => ctl.Run(command));
-            await using EtcdProcess next = await JoinAsync(other, leader.Kind, "new", EtcdProcess.Prepare(leader.Kind.Etcd, new EtcdOptions { Host = leader.Process.Endpoint.Split(':')[0], Ports = (ports[0], ports[1]) }));
+            string host = leader.Process.Endpoint.Split(':')[0];
+            var address = new EtcdOptions { Host = host, Ports = (ports[0], ports[1]) };
+            await using EtcdProcess next =
+                await JoinAsync(cluster, other, leader.Kind, "new", EtcdProcess.Prepare(leader.Kind.Etcd, address));
             CommandResult replaced = await replacing;
             Assert.True(replaced.ExitCode == 0, replaced.StderrText);
             Assert.Equal(0, await leader.Process.ExitAsync());
@@ -75,10 +78,12 @@ public sealed class ReplacementTests
         [.. (await member.CallAsync("Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser)).Members];
 
     /// <summary>Starts the new member with an empty directory as soon as the cluster knows of it, at the address of a process that does not run.</summary>
-    private static async Task<EtcdProcess> JoinAsync(ClusterMember through, Toolset kind, string name, EtcdProcess address)
+    private static async Task<EtcdProcess> JoinAsync(
+        ProcessCluster cluster, ClusterMember through, Toolset kind, string name, EtcdProcess address)
     {
         Member[] members = await Poll.UntilAsync<Member[]>("a learner", Patience, async () =>
             await MembersAsync(through) is var all && all.Any(m => m.IsLearner && m.PeerURLs.Contains(address.PeerUrl)) ? all : null);
+        await cluster.ReadyToJoinAsync(kind, members.Single(static m => m.IsLearner).ID, members);
         string initial = string.Join(',', members.Select(m => $"{(m.Name.Length > 0 ? m.Name : name)}={m.PeerURLs[0]}"));
         return await EtcdProcess.StartAsync(kind.Etcd, new EtcdOptions
         {

@@ -15,6 +15,7 @@ public sealed partial class ProcessCluster
         int[] ports = FreePorts.Take(2, _host);
         PeerRelay? relay = _options.HasRelays ? Network.Add(name) : null;
         MemberAddResponse added = await AnnounceAsync(relay?.Url ?? $"{PeerScheme}://{_host}:{ports[1]}", isLearner);
+        await ReadyToJoinAsync(kind, added.Member.ID, added.Members);
         string initial = string.Join(',', added.Members.SelectMany(m => m.PeerURLs.Select(u => $"{(m.ID == added.Member.ID ? name : m.Name)}={u}")));
         return await LaunchAsync(kind, relay, new EtcdOptions { Name = name, Ports = (ports[0], ports[1]), InitialCluster = initial, IsJoining = true });
     }
@@ -28,6 +29,20 @@ public sealed partial class ProcessCluster
         list => list.Members.FirstOrDefault(m => m.PeerURLs.Contains(url)) is { } added
             ? new MemberAddResponse { Header = list.Header, Member = added, Members = { list.Members } }
             : null);
+
+    /// <summary>
+    /// Waits until a member that was added can be started. Upstream etcd exits if the first peer that it asks does not
+    /// list it yet, so it must wait for all running voters. netcd asks the other peers too, so it does not wait.
+    /// </summary>
+    /// <param name="kind">What will be started.</param>
+    /// <param name="id">The ID of the new member.</param>
+    /// <param name="members">The current members. Learners are not asked, because upstream's reject the call.</param>
+    public Task ReadyToJoinAsync(Toolset kind, ulong id, IEnumerable<Member> members) => kind.Etcd == NetcdServer.Path
+        ? Task.CompletedTask
+        : Task.WhenAll(Running.Where(peer => members.Any(m => m.Name == peer.Name && !m.IsLearner)).Select(peer =>
+            Poll.UntilAsync($"{peer} listing member {id:x}", Patience, async () =>
+                (await peer.CallAsync("Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser))
+                .Members.Any(m => m.ID == id))));
 
     /// <summary>Removes a member through another one. Its process is left to end by itself.</summary>
     public Task RemoveAsync(ClusterMember member) => RemoveAsync(member.Id, member);
