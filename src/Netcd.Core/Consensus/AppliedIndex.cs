@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Primitives;
 
 namespace Netcd.Core.Consensus;
 
@@ -42,6 +43,7 @@ public sealed class AppliedIndex
     {
         lock (_gate)
         {
+            Invariant.That(index >= _value, "the applied index has decreased");
             Volatile.Write(ref _value, index);
         }
 

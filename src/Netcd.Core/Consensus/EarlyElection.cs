@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Core.Membership;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -12,6 +13,11 @@ namespace Netcd.Core.Consensus;
 /// A follower that suspects its leader forgets it, which lets it grant votes, and asks for pre-votes. Members that
 /// still hear the leader ignore the request, so nothing changes unless a majority suspects it. This class starts at
 /// most one real election. If that one fails, or none starts in time, Raft's own timers take over as in etcd.
+/// <para>
+/// Invariants: an early campaign always begins with a pre-vote, so one member's suspicion never raises the term. A
+/// member campaigns early only if it will use the longer lease extension, and until the election timeout has passed it
+/// hears no candidate that has not promised the same.
+/// </para>
 /// </remarks>
 internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftMetrics metrics, ILog log)
 {
@@ -90,7 +96,9 @@ internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftM
             _retryDelay = 2 * _retryDelay < options.TickInterval ? 2 * _retryDelay : options.TickInterval;
             if (mayLead)
             {
+                Invariant.That(options.FastFailover, "an early election began without the longer lease extension");
                 node.Campaign();
+                Invariant.That(node.Term == _suspicionTerm, "an early election raised the term without a pre-vote");
             }
         }
 
@@ -106,6 +114,7 @@ internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftM
             return;
         }
 
+        Invariant.That(node.BasicStatus.SoftState.Role == RaftRole.Follower, "a member suspected its own leadership");
         metrics.LeaderSuspicions.Add();
         log.Warn(
             "suspecting that the leader has failed; asking the other members for pre-votes",

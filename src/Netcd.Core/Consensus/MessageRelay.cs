@@ -1,5 +1,6 @@
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -12,8 +13,12 @@ namespace Netcd.Core.Consensus;
 /// <remarks>
 /// When a follower stops responding to heartbeats, the leader also sends them in envelopes through the other voters.
 /// Whoever receives an envelope responds the same way, for as long as either end does not hear the other directly.
-/// Heartbeats and their responses keep testing the direct link. Raft tolerates the duplicates. Snapshots and votes are
-/// never relayed.
+/// Heartbeats and their responses keep testing the direct link. Raft tolerates the duplicates.
+/// <para>
+/// Invariants: a message takes at most one detour, because an envelope never contains another one and only the member
+/// that got it from its origin passes it on. One end is always the leader that the relaying member knows. Snapshots and
+/// votes are never relayed, so a relay cannot change the outcome of an election.
+/// </para>
 /// </remarks>
 internal sealed class MessageRelay(
     RaftLoopOptions options, IPeerTransport peers, ClusterMembership membership, RaftMetrics metrics, ILog log)
@@ -24,9 +29,11 @@ internal sealed class MessageRelay(
     private readonly Dictionary<ulong, Route> _routes = [];
     private ulong _term;
     private int _probes;
+    private TimeSpan? _forwardedAt;
+    private volatile bool _relaysForOthers;
 
-    /// <summary>When this member last passed on an envelope, or null if it never did.</summary>
-    public TimeSpan? ForwardedAt { get; private set; }
+    /// <summary>Whether this member passes on messages between the leader and another member. Thread-safe.</summary>
+    public bool RelaysForOthers => _relaysForOthers;
 
     /// <summary>Returns the member through which another one is reached, or 0 if the direct link is used.</summary>
     public ulong ViaOf(ulong member, TimeSpan now) =>
@@ -56,6 +63,8 @@ internal sealed class MessageRelay(
             : RaftId.None;
         if (via != RaftId.None)
         {
+            Invariant.That(MayBeRelayed(message.Type), "a snapshot or a vote was about to be relayed");
+            Invariant.That(!MessageHints.IsEnvelope(message), "a message was about to take a second detour");
             peers.Send(MessageHints.Envelope(message, via, term, isDeaf));
         }
     }
@@ -87,7 +96,7 @@ internal sealed class MessageRelay(
             ulong leader = envelope.Term == status.HardState.Term ? status.SoftState.Lead : RaftId.None;
             if (origin == envelope.From && (origin == leader || destination == leader) && IsConnected(destination))
             {
-                ForwardedAt = now;
+                _forwardedAt = now;
                 peers.Send(envelope with { From = options.MemberId, To = destination });
             }
 
@@ -110,6 +119,7 @@ internal sealed class MessageRelay(
     /// <summary>Reports routes that have lasted or ended.</summary>
     public void OnTick(TimeSpan now)
     {
+        _relaysForOthers = now - _forwardedAt < options.ElectionTimeout;
         int relayed = 0;
         foreach ((ulong member, Route route) in _routes)
         {

@@ -1,3 +1,5 @@
+using Netcd.Primitives;
+
 namespace Netcd.Core.Consensus;
 
 /// <summary>
@@ -49,6 +51,7 @@ internal sealed class ProposalDeduplicator
 
         public void Add(ulong sequence)
         {
+            Invariant.That(IsNew(sequence), "the second copy of a proposal was appended");
             for (ulong gap = 1; sequence > _highest && gap <= Math.Min(sequence - _highest, WindowBits); gap++)
             {
                 _seen[Slot(_highest + gap)] = false;

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.ComponentModel;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -6,67 +5,57 @@ using Netcd.Core.Requests;
 using Netcd.Core.World;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
-using Netcd.Telemetry.Failpoints;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Consensus;
 
 /// <summary>
-/// Owns the raft state machine. Everything that happens to it (ticks, peer messages, proposals, reads, storage answers)
-/// goes through the inboxes below and is handled in turns; what raft wants done leaves through the WAL loop, the apply loop
-/// and the peer transport. Inbox methods are thread-safe; the rest runs on the raft loop.
+/// Owns the Raft state machine. Ticks, peer messages, proposals, reads and storage responses are queued and then
+/// handled in turns. Raft's output goes to the WAL loop, the apply loop and the peer transport. All members are
+/// thread-safe, unless they say otherwise.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class RaftLoop : ILogObserver
 {
+    private const long MaxWalBacklog = 64 << 20;
+    private const int StallHeartbeats = 3;
+
     private readonly RawNode _node;
     private readonly MemoryStorage _log;
     private readonly RaftLoopOptions _options;
     private readonly IWorld _world;
     private readonly PendingRequests _pending;
     private readonly RaftMetrics _metrics;
-    private readonly ILoop _loop;
-    private readonly ITimer _tickTimer;
-    private readonly LateHeartbeatDetector _heartbeats;
-    private readonly LeaderLog _leaders;
     private readonly ILog _diagnostics;
+    private readonly ILoop _loop;
+    private readonly TurnClock _clock;
+    private readonly RaftInbox _inbox = new();
+    private readonly RaftViewPublisher _views;
+    private readonly EarlyElection _election;
+    private readonly SlowDiskHandover _handover;
+    private readonly WalBacklog _backlog;
+    private readonly RepairSnapshots _repairs;
+    private readonly StallDetector _stalls;
 
-    // Given to Start: the applier knows the raft loop too. No turn runs before.
-    private IApplier _applier = null!;
-    private MessageRelay _relay = null!;
+    // Start creates these parts, because they need the applier, which in turn needs this loop. No turn runs before.
+    private PeerOutbox _outgoing = null!;
+    private PeerInbox _incoming = null!;
+    private ProposalRouter _proposals = null!;
+    private StorageExchange _storage = null!;
 
-    // Messages of peers that wait; more are dropped, and raft repeats what matters.
-    private const int MaxWaitingMessages = 4096;
-    private const long MaxWalBacklog = 64 << 20;
-
-    private readonly ProposalQueue _proposals = new();
-    private readonly ConcurrentQueue<Message> _messages = new();
-    private readonly ConcurrentQueue<Message> _persisted = new();
-    private readonly ConcurrentQueue<Message> _applied = new();
-    private readonly ConcurrentQueue<Action<RawNode>> _commands = new();
-    private (ulong Index, ulong Term) _stable;
-    private ulong _durableTerm;
-    private ulong _ownCommit;
-    private int _waitingMessages;
-    private int _ticks;
     private volatile bool _isRunning;
+    private volatile bool _isHeld;
+    private bool _campaignsOnRelease;
 
-    // The time of the current turn, counted from the start of the loop.
-    private long _startedAt;
-    private TimeSpan _now;
-
-    private RaftView _view = new(0, 0, RaftRole.Follower, 0);
-    private ulong _commitIndex;
-
-    /// <summary>Creates the loop; it does nothing before <see cref="Start"/>.</summary>
+    /// <summary>Creates the loop. It does nothing before <see cref="Start"/>.</summary>
     /// <param name="node">The state machine, in asynchronous-storage mode, over <paramref name="log"/>.</param>
-    /// <param name="log">The stable part of the log in memory.</param>
-    /// <param name="options">Timing and hand-over targets.</param>
-    /// <param name="world">Clock and loops.</param>
-    /// <param name="pending">Callers that wait for proposals, so that nobody's proposal is dropped silently.</param>
-    /// <param name="applied">How far the log is applied, for linearizable reads.</param>
-    /// <param name="metrics">Takes leader and proposal figures.</param>
-    /// <param name="diagnostics">Takes lines on changes of the leader and on heartbeats that leave late.</param>
+    /// <param name="log">The in-memory copy of the durable log.</param>
+    /// <param name="options">This member's ID and timing.</param>
+    /// <param name="world">The clock and the loops.</param>
+    /// <param name="pending">The callers that wait for proposals, so that no proposal is dropped silently.</param>
+    /// <param name="applied">The applied index, for which linearizable reads wait.</param>
+    /// <param name="metrics">Receives the metrics of leadership and proposals.</param>
+    /// <param name="diagnostics">Receives log lines, for example about leader changes.</param>
     /// <param name="onFault">Stops the member when a turn fails.</param>
     public RaftLoop(
         RawNode node,
@@ -86,63 +75,95 @@ public sealed partial class RaftLoop : ILogObserver
         _pending = pending;
         _metrics = metrics;
         _diagnostics = diagnostics;
-        _senderId = (ulong)world.Random.NextInt64();
-        _sent = new SentProposals(pending);
+        _loop = world.CreateLoop("raft", Turn, onFault);
+        _clock = new TurnClock(world.Clock, options.TickInterval, _loop.Wake);
+        _views = new RaftViewPublisher(node, options, world.Clock, metrics, diagnostics);
         _election = new EarlyElection(node, options, metrics, diagnostics);
         _handover = new SlowDiskHandover(node, options, diagnostics);
         _backlog = new WalBacklog(world.ShareOfMemory(16, MaxWalBacklog));
-        _alarm = world.Clock.CreateTimer(_ => OnAlarm(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        Disk = new DiskStallMonitor(metrics, diagnostics);
-        _leaders = new LeaderLog(options.MemberId, diagnostics);
-        _heartbeats = new LateHeartbeatDetector(world.Clock, options.TickInterval, metrics, diagnostics);
+        _repairs = new RepairSnapshots(node, options, world.Random, _clock);
         _stalls = new StallDetector(world.Clock, StallHeartbeats * options.TickInterval);
-        _loop = world.CreateLoop("raft", Turn, onFault);
+        Disk = new DiskStallMonitor(metrics, diagnostics);
         Reads = new ReadIndexQueue(_loop, world, applied, options, metrics, diagnostics);
-        _tickTimer = world.Clock.CreateTimer(static state => ((RaftLoop)state!).OnTick(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Linearizable reads that go through this loop.</summary>
+    /// <summary>Raised on the Raft loop whenever the leader, role or term has changed.</summary>
+    public event Action<RaftView>? ViewChanged
+    {
+        add => _views.Changed += value;
+        remove => _views.Changed -= value;
+    }
+
+    /// <summary>The linearizable reads that go through this loop.</summary>
     public ReadIndexQueue Reads { get; }
 
-    /// <summary>The raft state as of the last turn.</summary>
-    public RaftView View => Volatile.Read(ref _view);
+    /// <summary>Reports whether this member's disk has stalled.</summary>
+    public DiskStallMonitor Disk { get; }
 
-    /// <summary>Highest committed index this member knows.</summary>
-    public ulong CommitIndex => Volatile.Read(ref _commitIndex);
+    /// <summary>The Raft state as of the last turn.</summary>
+    public RaftView View => _views.View;
 
-    /// <summary>Raised on the raft loop whenever leader, role or term changed.</summary>
-    public event Action<RaftView>? ViewChanged;
+    /// <summary>The highest committed index that this member knows.</summary>
+    public ulong CommitIndex => _views.CommitIndex;
 
     /// <summary>Makes entries, votes and received snapshots durable.</summary>
     public required WalLoop Wal { get; init; }
 
-    /// <summary>Takes messages to other members.</summary>
+    /// <summary>Carries messages to the other members.</summary>
     public required IPeerTransport Peers { get; init; }
 
-    /// <summary>Knows which members left: nothing is sent to them.</summary>
+    /// <summary>The members of the cluster. Nothing is sent to those that were removed.</summary>
     public required ClusterMembership Membership { get; init; }
 
-    /// <summary>Which connections hold.</summary>
+    /// <summary>The state of the connections to the other members.</summary>
     public required PeerConnections Connections { get; init; }
 
-    /// <summary>Begins to tick and to handle what the inboxes hold.</summary>
-    /// <param name="applier">Takes what raft has decided.</param>
+    /// <summary>Returns how long the current database commit has taken.</summary>
+    internal Func<TimeSpan> DatabaseCommitTime { get; init; } = static () => TimeSpan.Zero;
+
+    /// <inheritdoc cref="RepairSnapshots.IsDatabaseDamaged"/>
+    internal Func<bool> IsDatabaseDamaged
+    {
+        init => _repairs.IsDatabaseDamaged = value;
+    }
+
+    /// <inheritdoc cref="RepairSnapshots.Request"/>
+    internal SnapshotRequest? Repair
+    {
+        get => _repairs.Request;
+        set => _repairs.Request = value;
+    }
+
+    /// <summary>Whether another member leads and could send this one its database.</summary>
+    internal bool HasIntactLeader => _repairs.HasIntactLeader(View);
+
+    /// <inheritdoc cref="RaftViewPublisher.IsBetweenLeaders"/>
+    internal bool IsBetweenLeaders => _views.IsBetweenLeaders;
+
+    /// <inheritdoc cref="ProposalRouter.LeaderRelay"/>
+    internal ulong LeaderRelay => _isRunning ? _proposals.LeaderRelay : RaftId.None;
+
+    /// <inheritdoc cref="MessageRelay.RelaysForOthers"/>
+    internal bool RelaysForOthers => _isRunning && _outgoing.Relay.RelaysForOthers;
+
+    /// <summary>Whether the member only replays its log. It then neither campaigns, votes nor appends.</summary>
+    internal bool IsHeld => _isHeld;
+
+    /// <summary>Starts to tick and to handle the queued work.</summary>
+    /// <param name="applier">Receives committed entries and snapshots.</param>
     public void Start(IApplier applier)
     {
-        _applier = applier;
-        _relay = new MessageRelay(_options, Peers, Membership, _metrics, _diagnostics);
-        _startedAt = _world.Clock.GetTimestamp();
+        CreateParts(applier);
+        _clock.Start();
         _isRunning = true;
-        _tickTimer.Change(_options.TickInterval, _options.TickInterval);
         _loop.Wake();
     }
 
-    /// <summary>Ends the loop. Reads that wait get "server stopped".</summary>
+    /// <summary>Ends the loop. Waiting reads fail with "server stopped".</summary>
     public void Stop()
     {
-        _tickTimer.Dispose();
         _loop.Stop();
-        _alarm.Dispose();
+        _clock.Dispose();
         _isRunning = false;
         Reads.Stop();
     }
@@ -150,11 +171,43 @@ public sealed partial class RaftLoop : ILogObserver
     /// <summary>Proposes an encoded entry. Its result goes to the waiter of <paramref name="requestId"/>.</summary>
     public void Propose(ulong requestId, ReadOnlyMemory<byte> data) => Add(new Proposal(requestId, data));
 
-    /// <summary>Proposes a change of the configuration, whose id is that of the waiting request.</summary>
+    /// <summary>Proposes a configuration change, whose ID is that of the waiting request.</summary>
     public void Propose(ConfChange change) => Add(new Proposal(change.Id, default, change));
 
-    /// <summary>Takes a message of a peer.</summary>
-    /// <returns>False when too many wait; the message is dropped.</returns>
+    /// <summary>
+    /// Proposes an encoded entry that only the leader of a term may propose. It is never forwarded. Its waiter gets
+    /// "not leader" if this member no longer leads that term.
+    /// </summary>
+    public void ProposeAsLeader(ulong requestId, ReadOnlyMemory<byte> data, ulong term) =>
+        Add(new Proposal(requestId, data, LeaderTerm: term));
+
+    /// <summary>
+    /// Returns whether this member leads. After a pause of the process it first asks a quorum, because a paused leader
+    /// does not know that it was replaced.
+    /// </summary>
+    public async ValueTask<bool> EnsureLeadershipAsync()
+    {
+        if (!View.IsLeader)
+        {
+            return false;
+        }
+
+        if (_stalls.IsSettled(out int stall))
+        {
+            return true;
+        }
+
+        if (await Reads.WaitAsync() != EtcdError.None || !View.IsLeader)
+        {
+            return false;
+        }
+
+        _stalls.Settle(stall);
+        return true;
+    }
+
+    /// <summary>Queues a message from a peer.</summary>
+    /// <returns>False if the message was dropped because too many wait.</returns>
     public bool Receive(in Message message)
     {
         if (_isHeld)
@@ -163,208 +216,135 @@ public sealed partial class RaftLoop : ILogObserver
             return true;
         }
 
-        if (Interlocked.Increment(ref _waitingMessages) > MaxWaitingMessages || _world.Buggify(BuggifyPoint.PeerQueueFull))
+        if (_world.Buggify(BuggifyPoint.PeerQueueFull) || !_inbox.TryAddMessage(message))
         {
-            Interlocked.Decrement(ref _waitingMessages);
             return false;
         }
 
-        _messages.Enqueue(message);
         _loop.Wake();
         return true;
     }
 
-    /// <summary>Makes as many ticks pass at once.</summary>
-    public void AdvanceTicks(int ticks)
-    {
-        Interlocked.Add(ref _ticks, ticks);
-        _loop.Wake();
-    }
+    /// <summary>Makes the given number of ticks pass immediately.</summary>
+    public void AdvanceTicks(int ticks) => _clock.AddTicks(ticks);
 
-    /// <summary>Runs something on the raft loop before its next turn handles proposals: conf changes, transfers, reports.</summary>
+    /// <summary>Runs an action on the Raft loop, before its next turn handles proposals.</summary>
     public void Run(Action<RawNode> command)
     {
-        _commands.Enqueue(command);
+        _inbox.Commands.Enqueue(command);
         _loop.Wake();
     }
 
     /// <inheritdoc/>
     public void OnPersisted(in Message append)
     {
-        _persisted.Enqueue(append);
+        _inbox.Persisted.Enqueue(append);
         _loop.Wake();
     }
 
-    /// <summary>The apply loop applied the entries of a storage-apply message.</summary>
+    /// <summary>Reports that the apply loop has applied the entries of a storage-apply message.</summary>
     internal void OnApplied(in Message apply)
     {
-        _applied.Enqueue(apply);
+        _inbox.Applied.Enqueue(apply);
         _loop.Wake();
     }
+
+    /// <summary>Keeps the member out of Raft until it is known that the member may use its ID.</summary>
+    internal void Hold() => _isHeld = true;
+
+    /// <summary>Lets the member take part in Raft.</summary>
+    internal void Release()
+    {
+        _isHeld = false;
+        Run(node =>
+        {
+            if (_campaignsOnRelease)
+            {
+                node.Campaign();
+            }
+        });
+    }
+
+    /// <summary>Starts an election as soon as the member is not held.</summary>
+    internal void Campaign() => Run(node =>
+    {
+        _campaignsOnRelease = _isHeld;
+        if (!_campaignsOnRelease)
+        {
+            node.Campaign();
+        }
+    });
+
+    /// <summary>Reports that a member closed its stream and refused a new connection.</summary>
+    internal void OnConnectionRefused(ulong member) =>
+        Run(_ => _election.Detector.OnConnectionRefused(member, _clock.Now));
+
+    /// <summary>Reports that a message to a member was dropped.</summary>
+    internal void ReportUnreachable(ulong member) => Run(node =>
+    {
+        // While a relay is in use, only the probes of the direct link are dropped.
+        if (_outgoing.Relay.ViaOf(member, _clock.Now) == RaftId.None)
+        {
+            node.ReportUnreachable(member);
+        }
+    });
+
+    /// <summary>Reports how the transfer of a snapshot ended.</summary>
+    internal void ReportSnapshot(ulong member, bool succeeded) => Run(node =>
+    {
+        node.ReportSnapshot(member, !succeeded);
+        _repairs.OnTransferEnded(member, succeeded);
+    });
+
+    /// <inheritdoc cref="RepairSnapshots.HandOverToBetterDatabase"/>
+    internal void HandOverToBetterDatabase() => Run(_ => _repairs.HandOverToBetterDatabase(Membership.View));
+
+    /// <summary>Returns the applied index that a follower last reported, or null. Raft loop only.</summary>
+    internal ulong? AppliedIndexOf(ulong member) => _incoming.Followers.AppliedIndexOf(member);
 
     private void Add(in Proposal proposal)
     {
-        if (_proposals.Add(proposal))
+        if (_inbox.Proposals.Add(proposal))
         {
             _loop.Wake();
         }
     }
 
-    private void OnTick()
+    private void CreateParts(IApplier applier)
     {
-        Interlocked.Increment(ref _ticks);
-        _loop.Wake();
-    }
-
-    private void Turn()
-    {
-        if (!_isRunning)
+        _outgoing = new PeerOutbox(_node, _options, _world, _clock)
         {
-            return;
-        }
-
-        _now = _world.Clock.GetElapsedTime(_startedAt);
-        TakePersisted();
-        TakeApplied();
-        TakeTicks();
-        _node.AppliesUnstableEntries = _backlog.WorksAhead(_now);
-        TakeMessages();
-        TakeCommands();
-        WatchLeader();
-        TakeProposals();
-        Reads.OnRaftChanged(_node);
-        if (Reads.HasWaiting && Leader != RaftId.None)
+            Membership = Membership,
+            Relay = new MessageRelay(_options, Peers, Membership, _metrics, _diagnostics),
+            Applier = applier,
+            Repairs = _repairs,
+            Heartbeats = new LateHeartbeatDetector(_world.Clock, _options.TickInterval, _metrics, _diagnostics),
+        };
+        _storage = new StorageExchange(_node, _log, _options.MemberId, _clock)
         {
-            Reads.StartRound(_node);
-        }
-
-        while (_node.HasReady)
+            Wal = Wal,
+            Backlog = _backlog,
+            Applier = applier,
+            Outbox = _outgoing,
+        };
+        _proposals = new ProposalRouter(_node, _options, _world, _clock, _pending, _metrics)
         {
-            Handle(_node.Ready());
-            Failpoint.Reach("raftBeforeAdvance");
-        }
-
-        SendReceipt();
-        WatchWal();
-        PublishView();
-
-        // Other members are sent entries while they are synced here; without any, what is proposed meanwhile can as well wait for the sync.
-        _proposals.EndTurn(nextIsSure: !_backlog.IsEmpty && _node.IsAlone);
-    }
-
-    private void TakeTicks()
-    {
-        int ticks = Interlocked.Exchange(ref _ticks, 0);
-        for (int i = 0; i < ticks && !_isHeld; i++)
+            Queue = _inbox.Proposals,
+            Sent = new SentProposals(_pending),
+            Outbox = _outgoing,
+            Peers = Peers,
+            OnNewPath = () => Reads.RepeatRounds(_node),
+        };
+        _incoming = new PeerInbox(_node, _clock)
         {
-            _node.Tick();
-        }
-
-        if (ticks > 0)
-        {
-            _stalls.OnTick();
-            TickFailover();
-            TickRepair();
-            Reads.OnTick(_node);
-            TimeSpan limit = _world.Buggify(BuggifyPoint.RequestsTimeOut) ? TimeSpan.Zero : _options.RequestTimeLimit;
-            int expired = _pending.Expire(limit, TimeoutErrorOf);
-            _metrics.ProposalsFailed.Add(expired);
-            _metrics.ProposalsPending.Set(_pending.Count);
-        }
-    }
-
-    private EtcdError TimeoutErrorOf(long startedAt)
-    {
-        RaftView view = _view;
-        bool duringElection = view.LeaderSince > startedAt
-            && _world.Clock.GetElapsedTime(startedAt, view.LeaderSince) < 2 * _options.ElectionTimeout;
-        return duringElection ? EtcdError.TimeoutLeaderFailure
-            : IsConnectedSince(startedAt, view) ? EtcdError.Timeout
-            : EtcdError.TimeoutConnectionLost;
-    }
-
-    /// <summary>Whether the connections that a proposal needs have held since it began: of a leader to a quorum, of others to the leader.</summary>
-    private bool IsConnectedSince(long startedAt, RaftView view)
-    {
-        DateTimeOffset started = _world.Clock.GetUtcNow() - _world.Clock.GetElapsedTime(startedAt);
-        return view.Leader == RaftId.None
-            || (view.IsLeader ? Connections.IsConnectedToQuorumSince(started) : Connections.IsConnectedSince(started, view.Leader));
-    }
-
-    private void TakePersisted()
-    {
-        while (_persisted.TryDequeue(out Message append))
-        {
-            if (append.Snapshot is { } snapshot)
-            {
-                _log.ApplySnapshot(snapshot);
-                _sent.OnSnapshot();
-                _applier.Install(snapshot);
-            }
-
-            _log.Append(append.Entries);
-            _backlog.OnPersisted(append, _now);
-            if (!append.HardState.IsEmpty)
-            {
-                _log.SetHardState(append.HardState);
-                _durableTerm = append.Term;
-            }
-
-            Deliver(append.Responses.Span);
-        }
-    }
-
-    private void TakeApplied()
-    {
-        while (_applied.TryDequeue(out Message apply))
-        {
-            Deliver(apply.Responses.Span);
-            _sent.OnApplied(apply.Entries.Span[^1].Term, _proposals);
-        }
-    }
-
-    private void Deliver(ReadOnlySpan<Message> responses)
-    {
-        foreach (ref readonly Message response in responses)
-        {
-            if (response.To == _options.MemberId)
-            {
-                _node.Step(WithoutKnownPosition(response));
-            }
-            else
-            {
-                SendToPeer(response);
-            }
-        }
-    }
-
-    /// <summary>
-    /// An append message that only moves the commit index repeats the log position of the one before it, which raft would log as odd each time.
-    /// </summary>
-    private Message WithoutKnownPosition(in Message response)
-    {
-        if (response.Type != MessageType.MsgStorageAppendResp || response.Index == 0)
-        {
-            return response;
-        }
-
-        var position = (response.Index, response.LogTerm);
-        if (position == _stable)
-        {
-            return response with { Index = 0, LogTerm = 0 };
-        }
-
-        _stable = position;
-        return response;
-    }
-
-    private void TakeCommands()
-    {
-        while (_commands.TryDequeue(out Action<RawNode>? command))
-        {
-            // A command that waited for the WAL expects Raft to know what has become durable.
-            TakePersisted();
-            command(_node);
-        }
+            Relay = _outgoing.Relay,
+            Election = _election,
+            Votes = new VoteGate(_node, _storage),
+            Proposals = _proposals,
+            Receipts = new Receipts(_node, _options.MemberId, _backlog, _outgoing),
+            Repairs = _repairs,
+            Followers = new FollowerReports(Membership),
+            Outbox = _outgoing,
+        };
     }
 }

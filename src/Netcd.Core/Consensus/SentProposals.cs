@@ -1,4 +1,5 @@
 using Netcd.Core.Requests;
+using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Consensus;
@@ -22,6 +23,7 @@ internal sealed class SentProposals(PendingRequests pending)
     /// <summary>Records a proposal. The sequence number is 0 unless it was forwarded.</summary>
     public void Add(in Proposal proposal, ulong term, ulong sequence)
     {
+        Invariant.That(term >= _appliedTerm, "a proposal was sent in a term that has already ended");
         if (proposal.RequestId != 0)
         {
             _sent.Add(new Sent(proposal, term, sequence, IsHidden: false));
@@ -60,6 +62,7 @@ internal sealed class SentProposals(PendingRequests pending)
             else if (sent.Term < term)
             {
                 // The queue skips proposals whose callers have a result.
+                Invariant.That(!sent.IsHidden, "a proposal that a snapshot may contain was about to be repeated");
                 queue.Add(sent.Proposal);
             }
         }

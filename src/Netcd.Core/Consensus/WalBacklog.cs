@@ -1,3 +1,4 @@
+using Netcd.Primitives;
 using Netcd.Raft;
 
 namespace Netcd.Core.Consensus;
@@ -43,6 +44,7 @@ internal sealed class WalBacklog(long maxBytes)
         {
             (TimeSpan at, long bytes) = _waiting.Dequeue();
             (_bytes, _lastLatency, _lastProgress) = (_bytes - bytes, now - at, now);
+            Invariant.That(IsEmpty == (_bytes == 0), "the size of the WAL backlog does not match its entries");
         }
     }
 

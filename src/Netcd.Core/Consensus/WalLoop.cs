@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
@@ -9,9 +10,13 @@ using Netcd.Telemetry.Failpoints;
 namespace Netcd.Core.Consensus;
 
 /// <summary>
-/// Owns the write-ahead log. Writes everything that waits as one group with one fdatasync, then reports to the raft loop.
-/// Inbox methods are thread-safe.
+/// Owns the write-ahead log. It writes everything that waits as one group with one fdatasync, and then reports to the
+/// Raft loop. The methods that queue work are thread-safe.
 /// </summary>
+/// <remarks>
+/// Invariants: messages are reported in order, and only when their entries, term and vote are synced. Nothing is
+/// reported after a failed write. Every applied entry is written before the database commits its effects.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalLoop
 {
@@ -39,6 +44,10 @@ public sealed class WalLoop
     private long _queued;
     private long _written;
     private long _needed;
+
+    // Log indexes: the last entry that was applied before it was durable, and the last one that was written.
+    private ulong _appliedEarly;
+    private ulong _lastIndex;
 
     /// <summary>Creates the loop.</summary>
     /// <param name="wal">The log, open for appending.</param>
@@ -108,7 +117,12 @@ public sealed class WalLoop
     }
 
     /// <summary>Notes that entries which are still queued here are about to be applied. Raft loop only.</summary>
-    internal void OnAppliedEarly() => Volatile.Write(ref _needed, _queued);
+    /// <param name="index">The index of the last of those entries.</param>
+    internal void OnAppliedEarly(ulong index)
+    {
+        Volatile.Write(ref _needed, _queued);
+        Volatile.Write(ref _appliedEarly, index);
+    }
 
     /// <summary>
     /// Blocks until every applied entry is durable in the WAL. The database must call this before each commit, because
@@ -117,6 +131,8 @@ public sealed class WalLoop
     /// <exception cref="IOException">The WAL cannot be written.</exception>
     internal void EnsureAppliedIsDurable()
     {
+        // The index is read first, so that the count covers it.
+        ulong applied = Volatile.Read(ref _appliedEarly);
         long needed = Volatile.Read(ref _needed);
         while (Volatile.Read(ref _written) < needed)
         {
@@ -125,6 +141,8 @@ public sealed class WalLoop
                 WriteGroup();
             }
         }
+
+        Invariant.That(applied <= Volatile.Read(ref _lastIndex), "the database was about to get ahead of the WAL");
     }
 
     /// <summary>Starts the background work that keeps the next segment ready. Called before the first <see cref="Append"/>.</summary>
@@ -221,6 +239,7 @@ public sealed class WalLoop
                 _wal.Flush(sync: true);
             }
 
+            Invariant.That(!_wal.NeedsSync, "entries or a vote were about to be reported as durable without a sync");
             Failpoint.Reach("raftAfterSave");
 
             if (received > 0)
@@ -247,11 +266,17 @@ public sealed class WalLoop
         if (append.Snapshot is { } snapshot)
         {
             SaveReceived(snapshot);
+            Volatile.Write(ref _lastIndex, snapshot.Metadata.Index);
         }
 
         foreach (ref readonly Entry entry in append.Entries.Span)
         {
             _wal.Append((int)entry.Type, entry.Term, entry.Index, entry.Data.Span);
+        }
+
+        if (!append.Entries.IsEmpty)
+        {
+            Volatile.Write(ref _lastIndex, append.Entries.Span[^1].Index);
         }
 
         HardState state = append.HardState;

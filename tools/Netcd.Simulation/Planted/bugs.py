@@ -38,8 +38,8 @@ BUGS = [
     ("txn-half-applied", "a transaction fails on one member and succeeds on the others (#18667)", "crash,everything", [
         (CORE + "Mvcc/KvExecutor.Txn.cs", "        if (error == EtcdError.None)\n        {\n            position = 0;", "        if (error == EtcdError.None && (wantBody || !$BUG))\n        {\n            position = 0;")]),
     ("proposal-doubled", "a proposal sometimes enters the log twice", "crash,calm", [
-        (CORE + "Consensus/RaftLoop.Proposals.cs", ": _node.Propose(proposal.Data);",
-         ": $BUG && proposal.RequestId % 64 == 0 ? _node.Propose([proposal.Data, proposal.Data]) : _node.Propose(proposal.Data);")]),
+        (CORE + "Consensus/ProposalRouter.cs", ": node.Propose(proposal.Data);",
+         ": $BUG && proposal.RequestId % 64 == 0 ? node.Propose([proposal.Data, proposal.Data]) : node.Propose(proposal.Data);")]),
     ("stale-view", "some writes are acknowledged before readers can see them", "calm,crash", [
         (CORE + "Apply/ApplyLoop.cs", "        _store.Publish();", "        if (!$BUG || _index % 8 != 0)\n        {\n            _store.Publish();\n        }")]),
 
@@ -92,7 +92,7 @@ BUGS = [
     ("lease-not-extended", "a renewal is confirmed but the deadline is not extended", "lease,calm", [
         (CORE + "Leases/Lessor.Queries.cs", "lease.TryMoveDeadline(seen, DeadlineAfter(now, lease.Ttl))", "lease.TryMoveDeadline(seen, $BUG ? seen : DeadlineAfter(now, lease.Ttl))")]),
     ("lease-revoked-by-deposed-leader", "a deposed leader keeps revoking leases (#15247)", "lease", [
-        (CORE + "Consensus/RaftLoop.Proposals.cs", "if (proposal.LeaderTerm != 0 && !Leads(proposal.LeaderTerm))", "if (proposal.LeaderTerm != 0 && !Leads(proposal.LeaderTerm) && !$BUG)")]),
+        (CORE + "Consensus/ProposalRouter.cs", "&& !node.Leads(proposal.LeaderTerm))", "&& !node.Leads(proposal.LeaderTerm) && !$BUG)")]),
     ("lease-immortal", "a new leader never expires existing leases", "lease,crash", [
         (CORE + "Leases/Lessor.Expiry.cs", "                lease.ForceDeadline(deadline);\n                _expiries.Enqueue(lease, deadline);\n                ScheduleCheckpoint", "                lease.ForceDeadline(deadline);\n                if (!$BUG)\n                {\n                    _expiries.Enqueue(lease, deadline);\n                }\n\n                ScheduleCheckpoint")]),
     ("lease-leaves-keys", "the keys of an expired lease are not deleted", "lease,calm", [
@@ -196,10 +196,9 @@ BUGS = [
         (CORE + "LocalMember/LeaderDuties.cs", "LeaseExtension => timing.FastFailover",
          "LeaseExtension => !$BUG && timing.FastFailover")]),
     ("failover-proposal-without-term", "a forwarded proposal can be appended in a later term, after it was repeated", "failover,network", [
-        (CORE + "Consensus/RaftLoop.Proposals.cs", "Term = _node.BasicStatus.HardState.Term,",
-         "Term = $BUG ? 0 : _node.BasicStatus.HardState.Term,"),
-        (CORE + "Consensus/RaftLoop.Peers.cs", "MessageHints.IsMarked(message) ? message.Term",
-         "MessageHints.IsMarked(message) && !$BUG ? message.Term")]),
+        (CORE + "Consensus/ProposalRouter.cs", "Term = node.Term,", "Term = $BUG ? 0 : node.Term,"),
+        (CORE + "Consensus/ProposalRouter.cs", "MessageHints.IsMarked(heartbeat) ? heartbeat.Term",
+         "MessageHints.IsMarked(heartbeat) && !$BUG ? heartbeat.Term")]),
     ("failover-repeats-behind-snapshot", "a proposal that a received snapshot may contain is repeated", "snapshot,failover", [
         (CORE + "Consensus/SentProposals.cs", "with { IsHidden = true }",
          "with { IsHidden = !$BUG }")]),
@@ -222,8 +221,7 @@ BUGS = [
         (RAFT + "Tracker/Progress.cs", "_received = index;",
          "(_received, Match) = (index, $BUG ? index : Match);")]),
     ("failover-no-receipts", "a follower with a hung disk gets no more entries", "availability", [
-        (CORE + "Consensus/RaftLoop.Peers.cs", "if (!_backlog.IsEmpty)",
-         "if (!_backlog.IsEmpty && !$BUG)")]),
+        (CORE + "Consensus/Receipts.cs", "if (!backlog.IsEmpty)", "if (!backlog.IsEmpty && !$BUG)")]),
     ("failover-sick-leader-stays", "a leader with a slow disk keeps leadership", "availability", [
         (CORE + "Consensus/SlowDiskHandover.cs", "if ((isHung || isSlow) &&",
          "if (!$BUG && (isHung || isSlow) &&")]),

@@ -35,6 +35,10 @@ internal static class PlantedBug
     private static readonly string? Active = System.Environment.GetEnvironmentVariable("NETCD_PLANTED_BUG");
 
     public static bool Is(string name) => Active == name;
+
+    public static void Ignore(bool condition, string message)
+    {
+    }
 }
 """
 
@@ -47,6 +51,9 @@ def plant(copy: pathlib.Path) -> None:
             if text.count(find) != 1:
                 sys.exit(f"{name}: {file} holds {text.count(find)} times: {find}")
             path.write_text(text.replace(find, replacement.replace("$BUG", f'global::Netcd.PlantedBug.Is("{name}")')))
+    # The assertions of consensus would stop many bugs early, which would leave the simulator's own checks untested.
+    for path in (copy / "src/Netcd.Core/Consensus").glob("*.cs"):
+        path.write_text(path.read_text().replace("Invariant.That(", "global::Netcd.PlantedBug.Ignore("))
     for project in PROJECTS:
         (copy / "src" / project / "PlantedBug.cs").write_text(SWITCH)
 

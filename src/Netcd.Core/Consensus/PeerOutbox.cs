@@ -1,0 +1,62 @@
+using Netcd.Core.Membership;
+using Netcd.Core.World;
+using Netcd.Raft;
+
+namespace Netcd.Core.Consensus;
+
+/// <summary>
+/// Sends Raft's messages to the other members, and adds the <see cref="MessageHints"/> to them. Raft loop only.
+/// </summary>
+internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld world, TurnClock clock)
+{
+    /// <summary>Knows the removed members, to which nothing is sent.</summary>
+    public required ClusterMembership Membership { get; init; }
+
+    /// <summary>Chooses the path to each member.</summary>
+    public required MessageRelay Relay { get; init; }
+
+    /// <summary>Sends snapshots.</summary>
+    public required IApplier Applier { get; init; }
+
+    /// <summary>Knows the state of this member's database.</summary>
+    public required RepairSnapshots Repairs { get; init; }
+
+    /// <summary>Warns about heartbeats that leave late.</summary>
+    public required LateHeartbeatDetector Heartbeats { get; init; }
+
+    /// <summary>Sends a message, which may be lost without notice.</summary>
+    public void Send(in Message message)
+    {
+        if (Membership.View.IsRemoved(message.To))
+        {
+            return;
+        }
+
+        switch (message.Type)
+        {
+            case MessageType.MsgSnap:
+                if (world.Buggify(BuggifyPoint.SnapshotRefused) || !Applier.TrySendSnapshot(message))
+                {
+                    node.ReportSnapshot(message.To, failed: true);
+                }
+
+                break;
+            case MessageType.MsgHeartbeat:
+                Heartbeats.OnSend(message.To);
+                Transmit(MessageHints.WithDatabaseState(MessageHints.Marked(message), Repairs.OwnDatabase));
+                break;
+            case MessageType.MsgHeartbeatResp:
+                Message response = MessageHints.WithAppliedIndex(message, node.BasicStatus.Applied);
+                Transmit(MessageHints.WithDatabaseState(response, Repairs.OwnDatabase));
+                break;
+            case MessageType.MsgPreVote or MessageType.MsgVote when options.FastFailover:
+                Transmit(MessageHints.Marked(message));
+                break;
+            default:
+                Transmit(message);
+                break;
+        }
+    }
+
+    private void Transmit(in Message message) => Relay.Send(message, node.Term, clock.Now);
+}
