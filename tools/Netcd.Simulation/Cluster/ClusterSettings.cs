@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Simulation.Network;
 
 namespace Netcd.Simulation.Cluster;
 
@@ -73,6 +74,9 @@ public sealed record ClusterSettings
 
     /// <summary>Usual one-way time of a message.</summary>
     public TimeSpan NetworkDelay { get; init; } = TimeSpan.FromMilliseconds(0.5);
+
+    /// <summary>The network between distant members, or null if they are on one local network.</summary>
+    public Geography? Geography { get; init; }
 
     /// <summary>Which releases of etcd the founders stand for.</summary>
     public ReleaseMix Releases { get; init; } = ReleaseMix.Own;

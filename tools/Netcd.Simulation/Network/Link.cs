@@ -21,6 +21,15 @@ public sealed class Link
     /// <summary>Simulated time up to which messages queue up instead of arriving.</summary>
     public long CloggedUntil { get; set; }
 
+    /// <summary>The time that each message waits in a queue, in addition to the usual delay.</summary>
+    public TimeSpan Congestion { get; set; }
+
+    /// <summary>The delay that the <see cref="Geography"/> adds, once it has stopped growing.</summary>
+    internal TimeSpan Distance { get; init; }
+
+    /// <summary>The simulated time until which a narrow link is busy with earlier messages.</summary>
+    internal long BusyUntil { get; set; }
+
     /// <summary>Arrival of the newest message, so that order is kept.</summary>
     internal long LastArrival { get; set; }
 
@@ -35,5 +44,6 @@ public sealed class Link
         Slowness = 1;
         Reorders = false;
         CloggedUntil = 0;
+        Congestion = TimeSpan.Zero;
     }
 }

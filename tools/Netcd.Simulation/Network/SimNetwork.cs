@@ -11,6 +11,9 @@ namespace Netcd.Simulation.Network;
 public sealed class SimNetwork
 {
     private const int SnapshotPart = 4 << 10;
+    private const int PacketHeaders = 52;
+
+    private static readonly TimeSpan ShortestRetransmission = TimeSpan.FromMilliseconds(200);
 
     private readonly SimCluster _cluster;
     private readonly Random _random;
@@ -26,6 +29,9 @@ public sealed class SimNetwork
     /// <summary>Messages that arrived.</summary>
     public long Delivered { get; private set; }
 
+    /// <summary>How far the delays of the <see cref="Geography"/> have grown, from 0 to 1.</summary>
+    public double Grown { get; set; }
+
     /// <summary>The link of one direction.</summary>
     public Link this[SimMachine from, SimMachine to]
     {
@@ -33,7 +39,8 @@ public sealed class SimNetwork
         {
             if (!_links.TryGetValue((from.Index, to.Index), out Link? link))
             {
-                _links.Add((from.Index, to.Index), link = new Link());
+                TimeSpan distance = _cluster.Settings.Geography?.DistanceOf(from.Index, to.Index) ?? TimeSpan.Zero;
+                _links.Add((from.Index, to.Index), link = new Link { Distance = distance });
             }
 
             return link;
@@ -86,7 +93,13 @@ public sealed class SimNetwork
     }
 
     /// <summary>One way, with all faults of the link.</summary>
-    internal TimeSpan Delay(Link link) => _cluster.Settings.NetworkDelay * (link.Slowness * (0.5 + _random.NextDouble()));
+    internal TimeSpan Delay(Link link) =>
+        (_cluster.Settings.NetworkDelay * (link.Slowness * (0.5 + _random.NextDouble())))
+        + DistanceNow(link) + link.Congestion;
+
+    /// <summary>Returns the part of a link's delay that is due to its length.</summary>
+    internal TimeSpan DistanceNow(Link link) =>
+        link.Distance * (1 - ((_cluster.Settings.Geography?.Growth ?? 0) * (1 - Grown)));
 
     /// <summary>Sends an encoded message.</summary>
     internal void Send(SimMachine from, SimMachine to, MessageType type, ReadOnlyMemory<byte> bytes)
@@ -101,7 +114,7 @@ public sealed class SimNetwork
         for (int i = 0; i < copies; i++)
         {
             int connection = link.Connection;
-            _cluster.Schedule.Add(ArrivalDelay(link), () => Arrive(from, to, link, connection, type, bytes));
+            _cluster.Schedule.Add(ArrivalDelay(link, bytes.Length), () => Arrive(from, to, link, connection, type, bytes));
         }
     }
 
@@ -111,10 +124,30 @@ public sealed class SimNetwork
 
     internal SimPeers? Running(SimMachine machine) => _running.GetValueOrDefault(machine.Index);
 
-    private TimeSpan ArrivalDelay(Link link)
+    /// <summary>Returns when a message has left the queue of a narrow link, and was sent again if need be.</summary>
+    private long DepartureOf(Link link, int bytes)
+    {
+        long departure = _cluster.Schedule.Now;
+        if (_cluster.Settings.Geography is not { } geography)
+        {
+            return departure;
+        }
+
+        if (geography.BytesPerSecond > 0)
+        {
+            TimeSpan sending = TimeSpan.FromSeconds((double)(bytes + PacketHeaders) / geography.BytesPerSecond);
+            departure = link.BusyUntil = Math.Max(departure, link.BusyUntil) + sending.Ticks;
+        }
+
+        // TCP loses no message. It sends the packet again after a timeout, and the later messages wait behind it.
+        bool isLost = _random.NextDouble() < geography.PacketLoss;
+        return departure + (isLost ? ((2 * DistanceNow(link)) + ShortestRetransmission).Ticks : 0);
+    }
+
+    private TimeSpan ArrivalDelay(Link link, int bytes)
     {
         long now = _cluster.Schedule.Now;
-        long arrival = Math.Max(now + Delay(link).Ticks, link.CloggedUntil);
+        long arrival = Math.Max(DepartureOf(link, bytes) + Delay(link).Ticks, link.CloggedUntil);
         if (!link.Reorders)
         {
             arrival = Math.Max(arrival, link.LastArrival);

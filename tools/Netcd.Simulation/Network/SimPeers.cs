@@ -17,6 +17,7 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
     private readonly Dictionary<ulong, string> _peers = [];
     private readonly Dictionary<ulong, string> _remotes = [];
     private readonly Dictionary<ulong, (int Incarnation, DateTimeOffset Since)> _active = [];
+    private readonly HashSet<SimPeers> _connected = [];
     private bool _stopped;
 
     public SimPeers(SimCluster cluster, SimMachine machine, SimWorld process)
@@ -241,7 +242,8 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
         if (_cluster.Network.Reach(Machine, url) is { } other)
         {
             Link there = _cluster.Network[Machine, other.Machine];
-            other.Process.After(_cluster.Network.Delay(there), () => _ = AnswerAsync(other, answer, done));
+            TimeSpan delay = Handshakes(other) + _cluster.Network.Delay(there);
+            other.Process.After(delay, () => _ = AnswerAsync(other, answer, done));
         }
         else
         {
@@ -257,7 +259,22 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
         Link back = _cluster.Network[other.Machine, Machine];
         if (other.IsAlive && !back.IsCut)
         {
-            Process.After(_cluster.Network.Delay(back), () => done.TrySetResult(result));
+            Process.After(_cluster.Network.Delay(back), () =>
+            {
+                if (done.TrySetResult(result))
+                {
+                    _connected.Add(other);
+                }
+            });
         }
+    }
+
+    /// <summary>TCP and TLS each take a round trip, until a call has succeeded and left its connection open.</summary>
+    private TimeSpan Handshakes(SimPeers other)
+    {
+        SimNetwork network = _cluster.Network;
+        TimeSpan roundTrip =
+            network.DistanceNow(network[Machine, other.Machine]) + network.DistanceNow(network[other.Machine, Machine]);
+        return _connected.Contains(other) ? TimeSpan.Zero : 2 * roundTrip;
     }
 }

@@ -61,6 +61,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Whether one fault of a minority is caused, and every call is timed while it lasts.</summary>
     public bool ChecksAvailability { get; init; }
 
+    /// <summary>Whether the members are far apart. The run then lasts as long as its timeouts require.</summary>
+    public DistanceKind Distance { get; init; }
+
     /// <summary>Rare branches that most members take in every run.</summary>
     public IReadOnlyList<BuggifyPoint> Branches { get; init; } = [];
 

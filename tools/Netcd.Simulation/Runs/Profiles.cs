@@ -73,6 +73,15 @@ public static class Profiles
             Length = TimeSpan.FromSeconds(6),
             KvClients = 1,
         },
+        Distant("distant", "members are 1 to 500 ms apart, and every call must succeed", DistanceKind.Steady),
+        Distant(
+            "congested",
+            "delays grow, links are narrow and packets are lost, and every call must succeed",
+            DistanceKind.Congested),
+        Distant(
+            "deposed",
+            "a distant leader is cut off and notices late, while its clients keep renewing leases",
+            DistanceKind.LosesLeader),
         new(
             "damage",
             "disks damage any file of a minority at any moment, with crashes and partitions, and the members must heal",
@@ -101,4 +110,7 @@ public static class Profiles
 
     /// <summary>A profile by name.</summary>
     public static Profile? Find(string name) => All.FirstOrDefault(p => p.Name == name);
+
+    private static Profile Distant(string name, string description, DistanceKind kind) =>
+        new(name, description, Many, []) { Distance = kind, KvClients = 1, RegisterClients = 0 };
 }

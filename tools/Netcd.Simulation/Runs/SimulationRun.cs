@@ -1,6 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Faults;
+using Netcd.Simulation.Network;
 using Netcd.Simulation.Verification;
 using Netcd.Simulation.Workloads;
 using Netcd.Simulation.World;
@@ -23,6 +24,7 @@ public sealed class SimulationRun
     private readonly BackupCheck? _backups;
     private readonly RecoveryCheck? _recoveries;
     private readonly AvailabilityWorkload? _availability;
+    private readonly ProgressWorkload? _progress;
 
     /// <summary>Draws everything that the seed decides; nothing runs before <see cref="Run"/>.</summary>
     public SimulationRun(RunOptions options)
@@ -36,7 +38,8 @@ public sealed class SimulationRun
         _length = options.Length ?? profile.Length;
 
         // Rare branches lose requests on purpose.
-        bool takesRareBranches = options.TakesRareBranches && !profile.ChecksAvailability;
+        bool takesRareBranches = options.TakesRareBranches
+            && profile is { ChecksAvailability: false, Distance: DistanceKind.None };
         _rareBranches = new RareBranches(new Random(seeds.Next()), takesRareBranches, profile.Branches);
         // From a stream of their own, so that everything else stays what the seed has always drawn.
         var releases = new Random(new SeedStreams(~options.Seed).Next());
@@ -47,6 +50,13 @@ public sealed class SimulationRun
             Heals = profile.Faults.Contains(FaultKind.WipeDisk) || profile.Faults.Contains(FaultKind.WipeInOutage),
         };
         settings = profile.ChecksAvailability ? AvailabilityWorkload.Suitable(settings) : settings;
+        if (profile.Distance != DistanceKind.None)
+        {
+            bool isCongested = profile.Distance == DistanceKind.Congested
+                || (profile.Distance == DistanceKind.LosesLeader && draw.Next(3) == 0);
+            settings = Geography.Draw(draw, isCongested).Tune(settings, draw);
+        }
+
         if (profile.Faults.Contains(FaultKind.Damage))
         {
             bool isWithEtcd = draw.Next(4) == 0;
@@ -66,6 +76,11 @@ public sealed class SimulationRun
         _backups = profile.ChecksBackups ? new BackupCheck(_cluster, new Random(seeds.Next())) : null;
         _recoveries = profile.ChecksRecovery ? new RecoveryCheck(_cluster, new Random(seeds.Next())) : null;
         _availability = profile.ChecksAvailability ? new AvailabilityWorkload(_stage, new Random(seeds.Next())) : null;
+        if (profile.Distance != DistanceKind.None)
+        {
+            LeaderLoss? loss = profile.Distance == DistanceKind.LosesLeader ? new LeaderLoss(_cluster, draw) : null;
+            _progress = new ProgressWorkload(_stage, new Random(seeds.Next()), loss);
+        }
     }
 
     /// <summary>Runs to the end, or to the first promise that does not hold.</summary>
@@ -108,9 +123,16 @@ public sealed class SimulationRun
         new Cast(_options.Profile, _stage).Begin();
         _faults.Begin();
         _availability?.Begin();
+        _progress?.Begin();
         _backups?.Begin(_length);
         _recoveries?.Begin(_length);
-        _cluster.Schedule.TryRun(() => _cluster.Violations.Any, _length);
+        TimeSpan length = _options.Length ?? _progress?.Length ?? _length;
+        _cluster.Schedule.TryRun(() => _cluster.Violations.Any || _progress is { IsDone: true }, length);
+        if (!_cluster.Violations.Any && length >= _progress?.Length)
+        {
+            _progress.Judge();
+        }
+
         if (_cluster.Violations.Any)
         {
             return;
