@@ -190,7 +190,7 @@ spec:
               app: "etcd"
       containers:
         - name: etcd
-          image: netcd:0.1.0
+          image: netcd:0.3.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
