@@ -200,9 +200,14 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     public override async ValueTask<PeerResult<long>> RenewHereAsync(long leaseId, CancellationToken cancellation)
     {
         Failpoint.Reach("beforeServeHTTPLeaseRenew");
-        if (!await _raft.EnsureLeadershipAsync())
+        if (!_raft.IsConfirmedLeader)
         {
-            return PeerResult<long>.NoAnswer("not primary lessor");
+            // The renewal came in time, so the lease must not expire while a quorum confirms the leadership.
+            Lessor.Extend(leaseId);
+            if (!await _raft.EnsureLeadershipAsync())
+            {
+                return PeerResult<long>.NoAnswer("not primary lessor");
+            }
         }
 
         if (!IsCaughtUp && !(RenewsKnownAtOnce && Lessor.TryGet(leaseId, out _)))

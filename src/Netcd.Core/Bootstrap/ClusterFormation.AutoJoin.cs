@@ -25,7 +25,7 @@ internal sealed partial class ClusterFormation
         for (int attempt = 0; ; attempt++)
         {
             PeerResult<PeerMembers>[] responses =
-                await Task.WhenAll(urls.Select(url => calls.GetMembersAsync(url, FoundingTimeout, cancellation)));
+                await Task.WhenAll(urls.Select(url => calls.GetMembersAsync(url, SurveyTimeout, cancellation)));
             (string Url, PeerMembers Cluster)[] running =
             [
                 .. urls.Zip(responses).Where(static pair => FirstStartRule.IsRunning(pair.Second.Value))

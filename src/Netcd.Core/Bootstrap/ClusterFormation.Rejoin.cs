@@ -27,7 +27,7 @@ internal sealed partial class ClusterFormation
         if (Own(running.Members) is { IsLearner: false } voter
             && verdict?.Owner.ClusterId != running.ClusterId
             && !await HasStartedBeforeAsync(
-                running, running.Members.Remove(voter), voter.Id, FoundingTimeout, cancellation))
+                running, running.Members.Remove(voter), voter.Id, SurveyTimeout, cancellation))
         {
             return null;
         }
@@ -73,7 +73,7 @@ internal sealed partial class ClusterFormation
     {
         foreach (string url in urls)
         {
-            if (await AskAsync([url], FoundingTimeout, cancellation) is not { } running)
+            if (await AskAsync([url], SurveyTimeout, cancellation) is not { } running)
             {
                 continue;
             }

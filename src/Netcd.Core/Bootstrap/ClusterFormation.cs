@@ -13,6 +13,8 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
 
     private readonly ReleaseChoice _releases = new(options);
 
+    private TimeSpan SurveyTimeout => PeerSurvey.TimeoutFor(options.ElectionTimeout);
+
     /// <summary>Asks the other members as far as needed.</summary>
     /// <exception cref="BootstrapException">Settings and the cluster contradict each other, or nobody answers.</exception>
     public Task<FormedCluster> FormAsync(CancellationToken cancellation) =>
@@ -57,7 +59,7 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
     public async Task<EtcdRelease> ChooseReleaseAgainAsync(ulong selfId, CancellationToken cancellation)
     {
         ImmutableArray<Member> others = Listed(out _).RemoveAll(m => m.Id == selfId || m.Name == options.Name);
-        return _releases.For(Highest(await new PeerSurvey(calls, log).VersionsAsync(others, FoundingTimeout, cancellation)));
+        return _releases.For(Highest(await new PeerSurvey(calls, log).VersionsAsync(others, SurveyTimeout, cancellation)));
     }
 
     private ImmutableArray<Member> Listed(out Member self)

@@ -18,6 +18,10 @@ namespace Netcd.Core.Consensus;
 /// member campaigns early only if it will use the longer lease extension, and until the election timeout has passed it
 /// hears no candidate that has not promised the same.
 /// </para>
+/// <para>
+/// Operators give a distant member a longer election timeout to keep it from leading. Such a member defers its
+/// campaign, so that it leads only if the members with a shorter timeout cannot.
+/// </para>
 /// </remarks>
 internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftMetrics metrics, ILog log)
 {
@@ -29,9 +33,15 @@ internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftM
     private TimeSpan _campaignAt;
     private TimeSpan _retryDelay;
     private TimeSpan _yieldsUntil;
+    private TimeSpan _defersUntil;
+    private TimeSpan? _rivalTimeout;
+    private bool _hasOneRival;
 
     /// <summary>Decides when the leader is suspected.</summary>
     public LeaderFailureDetector Detector { get; } = new(options);
+
+    /// <summary>Notes the shortest election timeout of the other followers, which the leader reports.</summary>
+    public void OnHeartbeat(in Message heartbeat) => _rivalTimeout = MessageHints.RivalTimeoutOf(heartbeat);
 
     /// <summary>Returns whether Raft may see a vote request or a pre-vote response.</summary>
     public bool Admits(in Message message, TimeSpan now)
@@ -90,6 +100,11 @@ internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftM
             return null;
         }
 
+        if (now < _defersUntil)
+        {
+            return _defersUntil;
+        }
+
         if (now >= _campaignAt)
         {
             _campaignAt = now + _retryDelay;
@@ -126,7 +141,8 @@ internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftM
         Detector.OnSuspected();
         node.ForgetLeader();
         (_suspicionTerm, _leaseEnd) = (term, Detector.HeardAt + options.ElectionTimeout);
-        (_campaignAt, _retryDelay, _yieldsUntil) = (now + (rank * Stagger), 2 * Stagger, TimeSpan.Zero);
+        (_defersUntil, _hasOneRival) = (now + Deferral(), others.Length == 2);
+        (_campaignAt, _retryDelay, _yieldsUntil) = (_defersUntil + (rank * Stagger), 2 * Stagger, TimeSpan.Zero);
         if (_ignoredPreVote is var (request, at) && now - at < options.TickInterval)
         {
             Compete(request, now);
@@ -135,6 +151,14 @@ internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftM
 
         _ignoredPreVote = null;
     }
+
+    /// <summary>
+    /// Returns the head start of a follower with a shorter election timeout. It is the difference that Raft's timers
+    /// would make, but at most that follower's timeout, which is ample for an election.
+    /// </summary>
+    private TimeSpan Deferral() => _rivalTimeout is { } rival && rival < options.ElectionTimeout
+        ? TimeSpan.FromTicks(Math.Min(rival.Ticks, (options.ElectionTimeout - rival).Ticks))
+        : TimeSpan.Zero;
 
     /// <summary>
     /// Prevents a split vote. Raft grants pre-votes to every candidate, so two members could both start the real
@@ -150,7 +174,9 @@ internal sealed class EarlyElection(RawNode node, RaftLoopOptions options, RaftM
         }
         else if (now >= _yieldsUntil)
         {
+            // The sender cannot get this member's vote. If there is no third candidate, waiting would not help.
             _campaignAt = now;
+            _defersUntil = _hasOneRival ? now : _defersUntil;
         }
     }
 }

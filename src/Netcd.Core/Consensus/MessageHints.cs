@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Netcd.Raft;
 
 namespace Netcd.Core.Consensus;
@@ -9,7 +10,8 @@ namespace Netcd.Core.Consensus;
 /// </summary>
 internal static class MessageHints
 {
-    private const ulong Mark = 'n';
+    private const byte Mark = (byte)'n';
+    private const int StampLength = 1 + sizeof(long);
 
     /// <summary>
     /// Marks a message. In a heartbeat, the mark says that the leader discards duplicate proposals and sends
@@ -26,6 +28,42 @@ internal static class MessageHints
 
     /// <summary>Returns the applied index in a heartbeat response, or 0 if the sender does not report it.</summary>
     public static ulong AppliedIndexOf(in Message response) => response.Commit;
+
+    /// <summary>Adds the sender's election timeout to a heartbeat response.</summary>
+    public static Message WithElectionTimeout(in Message response, TimeSpan timeout) =>
+        response with { RejectHint = (ulong)timeout.TotalMilliseconds };
+
+    /// <summary>Returns the election timeout in a heartbeat response, or null if it is not reported.</summary>
+    public static TimeSpan? ElectionTimeoutOf(in Message response) => ToDuration(response.RejectHint);
+
+    /// <summary>Adds to a heartbeat the shortest election timeout of the receiver's fellow followers.</summary>
+    public static Message WithRivalTimeout(in Message heartbeat, TimeSpan? timeout) =>
+        heartbeat with { Index = (ulong)(timeout?.TotalMilliseconds ?? 0) };
+
+    /// <summary>Returns the shortest election timeout of the other followers, or null if it is not known.</summary>
+    public static TimeSpan? RivalTimeoutOf(in Message heartbeat) => ToDuration(heartbeat.Index);
+
+    /// <summary>
+    /// Appends the time at which a heartbeat is sent to its context. Every follower, including etcd, returns the
+    /// context unread. Raft's own contexts have 0 or 8 bytes, so a longer one has a stamp.
+    /// </summary>
+    public static Message WithSendTime(in Message heartbeat, TimeSpan time)
+    {
+        byte[] context = new byte[heartbeat.Context.Length + StampLength];
+        heartbeat.Context.CopyTo(context);
+        context[^StampLength] = Mark;
+        BinaryPrimitives.WriteInt64LittleEndian(context.AsSpan(^sizeof(long)), time.Ticks);
+        return heartbeat with { Context = context };
+    }
+
+    /// <summary>Removes the time of its heartbeat from a response. The time is null if there is none.</summary>
+    public static Message WithoutSendTime(in Message response, out TimeSpan? time)
+    {
+        ReadOnlySpan<byte> context = response.Context.Span;
+        bool isStamped = context.Length >= StampLength && context[^StampLength] == Mark;
+        time = isStamped ? new TimeSpan(BinaryPrimitives.ReadInt64LittleEndian(context[^sizeof(long)..])) : null;
+        return isStamped ? response with { Context = response.Context[..^StampLength] } : response;
+    }
 
     /// <summary>Adds the state of the sender's database to a heartbeat or a heartbeat response.</summary>
     public static Message WithDatabaseState(in Message heartbeat, DatabaseState state) =>
@@ -91,4 +129,7 @@ internal static class MessageHints
     /// <summary>Returns the identity of a forwarded proposal. Its sequence number is 0 if it has none.</summary>
     public static ProposalIdentity IdentityOf(in Message proposal) =>
         new(proposal.Commit, proposal.Index, proposal.Reject);
+
+    private static TimeSpan? ToDuration(ulong milliseconds) =>
+        milliseconds is > 0 and <= int.MaxValue ? TimeSpan.FromMilliseconds((long)milliseconds) : null;
 }

@@ -69,6 +69,7 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
                 LeaderCommit = Math.Max(LeaderCommit, message.Commit);
                 break;
             case MessageType.MsgHeartbeat:
+                Election.OnHeartbeat(message);
                 Proposals.OnHeartbeat(message);
                 Repairs.OnHeartbeat(message);
                 break;
@@ -87,8 +88,8 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
             return;
         }
 
-        Followers.Take(response);
+        Message plain = Followers.Take(response);
         Repairs.OnHeartbeatResponse(response, Outbox.Membership.View, Outbox.Applier);
-        node.Step(response);
+        node.Step(plain);
     }
 }

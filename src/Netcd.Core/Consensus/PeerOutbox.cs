@@ -24,6 +24,12 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
     /// <summary>Warns about heartbeats that leave late.</summary>
     public required LateHeartbeatDetector Heartbeats { get; init; }
 
+    /// <summary>Knows the followers' election timeouts.</summary>
+    public required FollowerReports Followers { get; init; }
+
+    /// <summary>Stamps heartbeats with the time at which they are sent.</summary>
+    public required RenewalWindow Renewals { get; init; }
+
     /// <summary>Sends a message, which may be lost without notice.</summary>
     public void Send(in Message message)
     {
@@ -43,10 +49,13 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
                 break;
             case MessageType.MsgHeartbeat:
                 Heartbeats.OnSend(message.To);
-                Transmit(MessageHints.WithDatabaseState(MessageHints.Marked(message), Repairs.OwnDatabase));
+                Message heartbeat = MessageHints.Marked(Renewals.Stamp(message));
+                heartbeat = MessageHints.WithRivalTimeout(heartbeat, Followers.RivalTimeoutOf(message.To));
+                Transmit(MessageHints.WithDatabaseState(heartbeat, Repairs.OwnDatabase));
                 break;
             case MessageType.MsgHeartbeatResp:
                 Message response = MessageHints.WithAppliedIndex(message, node.BasicStatus.Applied);
+                response = MessageHints.WithElectionTimeout(response, options.ElectionTimeout);
                 Transmit(MessageHints.WithDatabaseState(response, Repairs.OwnDatabase));
                 break;
             case MessageType.MsgPreVote or MessageType.MsgVote when options.FastFailover:

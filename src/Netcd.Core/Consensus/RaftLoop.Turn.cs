@@ -25,6 +25,7 @@ public sealed partial class RaftLoop
         TakeCommands();
         WatchLeader();
         _proposals.TakeQueued(Disk.IsRefusing);
+        _renewals.OnRaftChanged(_node);
         Reads.OnRaftChanged(_node);
         if (Reads.HasWaiting && _node.Leader != RaftId.None)
         {
@@ -81,7 +82,6 @@ public sealed partial class RaftLoop
             return;
         }
 
-        _stalls.OnTick();
         _election.Detector.OnTick(_clock.Now);
         _outgoing.Relay.OnTick(_clock.Now);
         _proposals.Sent.RemoveFinished();

@@ -18,7 +18,6 @@ namespace Netcd.Core.Consensus;
 public sealed partial class RaftLoop : ILogObserver
 {
     private const long MaxWalBacklog = 64 << 20;
-    private const int StallHeartbeats = 3;
 
     private readonly RawNode _node;
     private readonly MemoryStorage _log;
@@ -35,7 +34,7 @@ public sealed partial class RaftLoop : ILogObserver
     private readonly SlowDiskHandover _handover;
     private readonly WalBacklog _backlog;
     private readonly RepairSnapshots _repairs;
-    private readonly StallDetector _stalls;
+    private readonly RenewalWindow _renewals;
 
     // Start creates these parts, because they need the applier, which in turn needs this loop. No turn runs before.
     private PeerOutbox _outgoing = null!;
@@ -82,7 +81,7 @@ public sealed partial class RaftLoop : ILogObserver
         _handover = new SlowDiskHandover(node, options, diagnostics);
         _backlog = new WalBacklog(world.ShareOfMemory(16, MaxWalBacklog));
         _repairs = new RepairSnapshots(node, options, world.Random, _clock);
-        _stalls = new StallDetector(world.Clock, StallHeartbeats * options.TickInterval);
+        _renewals = new RenewalWindow(options, _clock);
         Disk = new DiskStallMonitor(metrics, diagnostics);
         Reads = new ReadIndexQueue(_loop, world, applied, options, metrics, diagnostics);
     }
@@ -146,6 +145,9 @@ public sealed partial class RaftLoop : ILogObserver
     /// <inheritdoc cref="MessageRelay.RelaysForOthers"/>
     internal bool RelaysForOthers => _isRunning && _outgoing.Relay.RelaysForOthers;
 
+    /// <summary>Whether this member leads and a quorum has responded to one of its recent heartbeats.</summary>
+    internal bool IsConfirmedLeader => _renewals.IsOpen && View.IsLeader;
+
     /// <summary>Whether the member only replays its log. It then neither campaigns, votes nor appends.</summary>
     internal bool IsHeld => _isHeld;
 
@@ -182,29 +184,11 @@ public sealed partial class RaftLoop : ILogObserver
         Add(new Proposal(requestId, data, LeaderTerm: term));
 
     /// <summary>
-    /// Returns whether this member leads. After a pause of the process it first asks a quorum, because a paused leader
-    /// does not know that it was replaced.
+    /// Returns whether this member leads. Unless a quorum has responded to a recent heartbeat, it first asks one,
+    /// because a leader that was paused or cut off does not know that it was replaced.
     /// </summary>
-    public async ValueTask<bool> EnsureLeadershipAsync()
-    {
-        if (!View.IsLeader)
-        {
-            return false;
-        }
-
-        if (_stalls.IsSettled(out int stall))
-        {
-            return true;
-        }
-
-        if (await Reads.WaitAsync() != EtcdError.None || !View.IsLeader)
-        {
-            return false;
-        }
-
-        _stalls.Settle(stall);
-        return true;
-    }
+    public async ValueTask<bool> EnsureLeadershipAsync() =>
+        IsConfirmedLeader || (View.IsLeader && await Reads.WaitAsync() == EtcdError.None && View.IsLeader);
 
     /// <summary>Queues a message from a peer.</summary>
     /// <returns>False if the message was dropped because too many wait.</returns>
@@ -300,7 +284,7 @@ public sealed partial class RaftLoop : ILogObserver
     internal void HandOverToBetterDatabase() => Run(_ => _repairs.HandOverToBetterDatabase(Membership.View));
 
     /// <summary>Returns the applied index that a follower last reported, or null. Raft loop only.</summary>
-    internal ulong? AppliedIndexOf(ulong member) => _incoming.Followers.AppliedIndexOf(member);
+    internal ulong? AppliedIndexOf(ulong member) => _incoming.Followers.Of(member).AppliedIndex;
 
     private void Add(in Proposal proposal)
     {
@@ -312,6 +296,7 @@ public sealed partial class RaftLoop : ILogObserver
 
     private void CreateParts(IApplier applier)
     {
+        var followers = new FollowerReports(Membership, _renewals, _clock);
         _outgoing = new PeerOutbox(_node, _options, _world, _clock)
         {
             Membership = Membership,
@@ -319,6 +304,8 @@ public sealed partial class RaftLoop : ILogObserver
             Applier = applier,
             Repairs = _repairs,
             Heartbeats = new LateHeartbeatDetector(_world.Clock, _options.TickInterval, _metrics, _diagnostics),
+            Followers = followers,
+            Renewals = _renewals,
         };
         _storage = new StorageExchange(_node, _log, _options.MemberId, _clock)
         {
@@ -333,7 +320,7 @@ public sealed partial class RaftLoop : ILogObserver
             Sent = new SentProposals(_pending),
             Outbox = _outgoing,
             Peers = Peers,
-            OnNewPath = () => Reads.RepeatRounds(_node),
+            OnNewPath = () => Reads.Repeat(_node),
         };
         _incoming = new PeerInbox(_node, _clock)
         {
@@ -343,7 +330,7 @@ public sealed partial class RaftLoop : ILogObserver
             Proposals = _proposals,
             Receipts = new Receipts(_node, _options.MemberId, _backlog, _outgoing),
             Repairs = _repairs,
-            Followers = new FollowerReports(Membership),
+            Followers = followers,
             Outbox = _outgoing,
         };
     }

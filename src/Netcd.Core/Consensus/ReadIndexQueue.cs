@@ -9,11 +9,15 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Consensus;
 
 /// <summary>
-/// Linearizable reads: every read that arrives before a round starts shares that round, and continues when the member has
-/// applied what the leader had committed then. Each attempt, retries included, has a fresh context, so that a late answer
-/// confirms nothing newer. A member that is the whole cluster asks nobody. <see cref="WaitAsync"/> is thread-safe; everything else
-/// belongs to the raft loop.
+/// Makes reads linearizable. All reads that arrive before a round starts share that round, and continue when this
+/// member has applied what the leader had committed after they began. A member that is the whole cluster sends no
+/// request. <see cref="WaitAsync"/> is thread-safe, and the other members are for the Raft loop only.
 /// </summary>
+/// <remarks>
+/// Invariant: a response confirms exactly those reads that began before its request was sent. Requests are numbered in
+/// the order in which they are sent, retries included. A late response therefore confirms no newer read, and a retry
+/// does not discard the response that is still on its way from a distant leader.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReadIndexQueue
 {
@@ -26,11 +30,12 @@ public sealed class ReadIndexQueue
     private readonly CompletionPool<EtcdError> _pool;
     private readonly SingleMemberReadIndex _alone;
     private readonly ConcurrentQueue<Completion<EtcdError>> _waiting = new();
-    private readonly Dictionary<ulong, ReadIndexRound> _rounds = [];
+    private readonly Queue<ReadIndexRound> _rounds = new();
     private readonly Queue<ReadIndexRound> _confirmed = new();
     private readonly ILog _log;
     private readonly RaftMetrics _metrics;
-    private ulong _nextContext;
+    private ulong _lastRequest;
+    private long _sentAt;
 
     /// <summary>Creates an empty queue.</summary>
     /// <param name="raftLoop">Woken when a read waits.</param>
@@ -47,7 +52,7 @@ public sealed class ReadIndexQueue
         _clock = world.Clock;
         _applied = applied;
         _timeLimit = options.RequestTimeLimit;
-        _nextContext = options.FirstReadContext;
+        _lastRequest = options.FirstReadContext;
         _pool = new(world);
         _alone = new SingleMemberReadIndex(applied);
     }
@@ -77,50 +82,50 @@ public sealed class ReadIndexQueue
     /// <summary>Starts a round with everything that waits.</summary>
     internal void StartRound(RawNode node)
     {
-        var round = new ReadIndexRound();
+        var round = new ReadIndexRound { FirstRequest = _lastRequest + 1 };
         while (_waiting.TryDequeue(out Completion<EtcdError>? read))
         {
             round.Add(read);
         }
 
-        Send(node, round);
+        _rounds.Enqueue(round);
+        Send(node);
     }
 
-    /// <summary>Takes the leader's answers.</summary>
+    /// <summary>Takes the leader's responses.</summary>
     internal void OnReadStates(ReadOnlySpan<ReadState> states)
     {
         foreach (ReadState state in states)
         {
-            if (state.RequestContext.Length == sizeof(ulong) && _rounds.Remove(BinaryPrimitives.ReadUInt64BigEndian(state.RequestContext.Span), out ReadIndexRound? round))
+            // A higher number belongs to a request of an earlier process.
+            if (state.RequestContext.Length == sizeof(ulong)
+                && BinaryPrimitives.ReadUInt64BigEndian(state.RequestContext.Span) is var request
+                && request <= _lastRequest)
             {
-                _applied.WhenReached(state.Index, () => round.Complete(EtcdError.None));
-                if (!round.IsEnded)
+                while (_rounds.TryPeek(out ReadIndexRound? round) && round.FirstRequest <= request)
                 {
-                    _confirmed.Enqueue(round);
+                    Confirm(_rounds.Dequeue(), state);
                 }
             }
         }
     }
 
-    /// <summary>Sends unanswered rounds again and ends reads that waited too long.</summary>
+    /// <summary>Ends reads that have waited too long, and asks again if the last request may have been lost.</summary>
     internal void OnTick(RawNode node)
     {
         long now = _clock.GetTimestamp();
-        foreach (KeyValuePair<ulong, ReadIndexRound> pending in _rounds.ToArray())
+        while (_rounds.TryPeek(out ReadIndexRound? round) && _clock.GetElapsedTime(round.OldestStart, now) > _timeLimit)
         {
-            ReadIndexRound round = pending.Value;
-            if (_clock.GetElapsedTime(round.OldestStart, now) > _timeLimit)
-            {
-                _rounds.Remove(pending.Key);
-                _metrics.SlowReadIndexes.Add();
-                round.Complete(EtcdError.Timeout);
-            }
-            else if (_clock.GetElapsedTime(round.SentAt, now) > RetryAfter)
-            {
-                _rounds.Remove(pending.Key);
-                _log.Warn("waiting for ReadIndex response took too long, retrying", [("sent-request-id", pending.Key), ("retry-timeout", RetryAfter)]);
-                Send(node, round);
-            }
+            _metrics.SlowReadIndexes.Add();
+            _rounds.Dequeue().Complete(EtcdError.Timeout);
+        }
+
+        if (_rounds.Count > 0 && _clock.GetElapsedTime(_sentAt, now) > RetryAfter)
+        {
+            _log.Warn(
+                "waiting for ReadIndex response took too long, retrying",
+                [("sent-request-id", _lastRequest), ("retry-timeout", RetryAfter)]);
+            Send(node);
         }
 
         ExpireConfirmed(now);
@@ -134,14 +139,12 @@ public sealed class ReadIndexQueue
         FailAll(EtcdError.Stopped);
     }
 
-    /// <summary>Asks again for every unconfirmed round, because the leader or the path to it has changed.</summary>
-    internal void RepeatRounds(RawNode node)
+    /// <summary>Asks again for the unconfirmed rounds, because the leader or the path to it has changed.</summary>
+    internal void Repeat(RawNode node)
     {
-        ReadIndexRound[] rounds = [.. _rounds.Values];
-        _rounds.Clear();
-        foreach (ReadIndexRound round in rounds)
+        if (_rounds.Count > 0)
         {
-            Send(node, round);
+            Send(node);
         }
     }
 
@@ -153,13 +156,12 @@ public sealed class ReadIndexQueue
             confirmed.Complete(error);
         }
 
-        foreach (ReadIndexRound round in _rounds.Values)
+        while (_rounds.TryDequeue(out ReadIndexRound? round))
         {
             _metrics.ReadIndexesFailed.Add();
             round.Complete(error);
         }
 
-        _rounds.Clear();
         while (_waiting.TryDequeue(out Completion<EtcdError>? read))
         {
             read.Complete(error);
@@ -187,13 +189,20 @@ public sealed class ReadIndexQueue
         }
     }
 
-    private void Send(RawNode node, ReadIndexRound round)
+    private void Confirm(ReadIndexRound round, in ReadState state)
     {
-        ulong number = ++_nextContext;
-        var context = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(context, number);
-        round.SentAt = _clock.GetTimestamp();
-        _rounds[number] = round;
+        _applied.WhenReached(state.Index, () => round.Complete(EtcdError.None));
+        if (!round.IsEnded)
+        {
+            _confirmed.Enqueue(round);
+        }
+    }
+
+    private void Send(RawNode node)
+    {
+        byte[] context = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(context, ++_lastRequest);
+        _sentAt = _clock.GetTimestamp();
         node.ReadIndex(context);
     }
 }

@@ -4,15 +4,15 @@ using Netcd.Protocol.Errors;
 namespace Netcd.Core.Consensus;
 
 /// <summary>
-/// The reads that share one read index request. The Raft loop fills it, and the Raft loop or the apply loop completes
-/// it once.
+/// The reads that began before one read index request. The Raft loop fills it, and the Raft loop or the apply loop
+/// completes it once.
 /// </summary>
 internal sealed class ReadIndexRound
 {
     private List<Completion<EtcdError>>? _reads = [];
 
-    /// <summary>Clock timestamp at which the current attempt was sent.</summary>
-    public long SentAt { get; set; }
+    /// <summary>The number of the first read index request that was sent after all of the reads began.</summary>
+    public required ulong FirstRequest { get; init; }
 
     /// <summary>Clock timestamp at which the oldest read began.</summary>
     public long OldestStart { get; private set; } = long.MaxValue;

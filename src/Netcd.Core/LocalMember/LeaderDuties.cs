@@ -13,10 +13,11 @@ namespace Netcd.Core.LocalMember;
 internal sealed class LeaderDuties(RaftLoop raft, Lessor lessor, AutoCompactor[] compactors, VersionMonitor versions, RaftLoopOptions timing)
 {
     /// <summary>
-    /// A deposed leader confirms renewals until it notices that it has no quorum, which takes up to two election
-    /// timeouts, plus a pause too short for it to detect. No lease may expire earlier than such a renewal promised. In
-    /// etcd the election itself takes one election timeout, so the extension only has to cover the second. An early
-    /// election takes no time, so the extension covers both.
+    /// No lease may expire earlier than a renewal at the deposed leader has promised. One election timeout covers the
+    /// <see cref="RenewalWindow"/>. A leader that runs etcd or netcd 0.2.0 has no such window, and confirms renewals
+    /// until it notices that it has no quorum. That takes up to two election timeouts, plus a pause too short for it to
+    /// detect. In etcd the election itself takes one of those timeouts. An early election takes no time, so the
+    /// extension then covers both.
     /// </summary>
     private TimeSpan LeaseExtension => timing.FastFailover && raft.Membership.View.Voters().Length > 1
         ? (2 * timing.ElectionTimeout) + (3 * timing.TickInterval)

@@ -21,7 +21,6 @@ internal sealed class LostDataCheck
 {
     private const int MaxCallerUrls = 8;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(5);
 
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -74,6 +73,8 @@ internal sealed class LostDataCheck
     private BootstrappedMember Files => _environment.Files;
 
     private MemberOptions Options => _environment.Options;
+
+    private TimeSpan ResponseTimeout => PeerSurvey.TimeoutFor(Options.ElectionTimeout);
 
     private TimeProvider Clock => _environment.Clock;
 
@@ -221,7 +222,7 @@ internal sealed class LostDataCheck
     {
         var rule = new FirstStartRule(Files.ClusterId, Files.MemberId, View.Members);
         var survey = new PeerSurvey(_environment.Calls, NullLog.Instance);
-        PeerMembers? response = (await survey.MembersAsync([stranger], 5 * ResponseTimeout, Stopping))[0];
+        PeerMembers? response = (await survey.MembersAsync([stranger], 2 * ResponseTimeout, Stopping))[0];
 
         // The stranger may have been added in the meantime. An initial member that has rejoined once has another ID.
         if (View.Joined == 1 && response is { Members.Length: > 1 }

@@ -7,6 +7,15 @@ namespace Netcd.Core.Peers;
 /// <summary>Asks several members the same question at once; of each member the URLs in turn until one answers. Thread-safe.</summary>
 internal sealed class PeerSurvey(IPeerCalls calls, ILog log)
 {
+    private static readonly TimeSpan ShortestTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// Returns the timeout for a question that is repeated until it is answered. Each attempt may need a new TLS
+    /// connection, which takes up to five round trips, so a fixed timeout would never suffice for distant members.
+    /// </summary>
+    public static TimeSpan TimeoutFor(TimeSpan electionTimeout) =>
+        electionTimeout > ShortestTimeout ? electionTimeout : ShortestTimeout;
+
     /// <summary>What each of the members says about versions, in their order; null where it did not answer.</summary>
     public Task<PeerVersions?[]> VersionsAsync(ImmutableArray<Member> members, TimeSpan timeout, CancellationToken cancellation) =>
         Task.WhenAll(members.Select(member => VersionAsync(member, timeout, cancellation)));

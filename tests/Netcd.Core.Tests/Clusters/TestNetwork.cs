@@ -11,6 +11,9 @@ internal sealed class TestNetwork(SimSchedule schedule)
 
     public SimSchedule Schedule => schedule;
 
+    /// <summary>Returns the additional one-way delay from one URL to another.</summary>
+    public Func<string, string, TimeSpan> Delay { get; set; } = static (_, _) => TimeSpan.Zero;
+
     /// <summary>Snapshots that arrived.</summary>
     public int Snapshots { get; set; }
 

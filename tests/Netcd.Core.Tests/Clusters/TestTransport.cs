@@ -130,7 +130,10 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     private TestTransport? Target(ulong id) =>
         (_peers.GetValueOrDefault(id) ?? _remotes.GetValueOrDefault(id)) is { } to ? network.Find(url, to) : null;
 
-    private void Take(Message message, TestTransport from) => network.Schedule.Add(network.Schedule.SmallDelay() + TimeSpan.FromMilliseconds(0.2), () =>
+    private TimeSpan DelayFrom(TestTransport from) =>
+        network.Schedule.SmallDelay() + TimeSpan.FromMilliseconds(0.2) + network.Delay(from.Url, url);
+
+    private void Take(Message message, TestTransport from) => network.Schedule.Add(DelayFrom(from), () =>
     {
         if (world.IsKilled || network.Find(from.Url, url) != this)
         {
@@ -146,6 +149,12 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
         if (receipt == PeerReceipt.SenderRemoved)
         {
             from.Handler!.OnRemoved(Handler.MemberId);
+            return;
+        }
+
+        // A replacement has the URL of its predecessor, so a lagging peer may send it the predecessor's messages.
+        if (receipt == PeerReceipt.WrongReceiver && message.To != Handler.MemberId)
+        {
             return;
         }
 

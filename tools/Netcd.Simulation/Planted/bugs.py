@@ -74,6 +74,21 @@ BUGS = [
     ("read-alone-too-long", "a member skips the read index after a second member has joined", "alone,members", [
         (CORE + "Consensus/SingleMemberReadIndex.cs", "if (!node.IsAlone)", "if (!node.IsAlone && !($BUG && _holds))")]),
 
+    # Distant members
+    ("read-retry-forgets-attempt", "a retry discards the response to the earlier attempt", "distant,congested", [
+        (CORE + "Consensus/ReadIndexQueue.cs", "&& request <= _lastRequest)",
+         "&& request <= _lastRequest && !($BUG && request < _lastRequest))")]),
+    ("read-confirmed-by-earlier-request", "a response confirms reads that began after its request", "distant,network", [
+        (CORE + "Consensus/ReadIndexQueue.cs", "round.FirstRequest <= request)",
+         "(round.FirstRequest <= request || $BUG))")]),
+    ("renewal-trusts-late-response", "a late heartbeat response lets a deposed leader renew leases", "deposed", [
+        (CORE + "Consensus/FollowerReports.cs", "isNewer ? sentAt :", "isNewer ? ($BUG ? clock.Now : sentAt) :")]),
+    ("renewal-without-quorum", "a leader renews leases for as long as it believes that it leads", "deposed", [
+        (CORE + "Consensus/RenewalWindow.cs", "IsOpen => _isOnlyVoter", "IsOpen => $BUG || _isOnlyVoter")]),
+    ("first-start-asks-briefly", "a new member never gets a response from distant peers in time", "distant", [
+        (CORE + "Peers/PeerSurvey.cs", "        electionTimeout > ShortestTimeout ?",
+         "        $BUG ? TimeSpan.FromSeconds(1) : electionTimeout > ShortestTimeout ?")]),
+
     # Watches
     ("watch-starts-late", "a watch without a start revision misses the next revision", "watch,calm", [
         (CORE + "Watch/WatchHub.cs", "watcher.Start == 0 ? newest + 1", "watcher.Start == 0 ? newest + ($BUG ? 2 : 1)")]),
@@ -192,9 +207,9 @@ BUGS = [
     ("failover-without-majority", "one follower's suspicion deposes the leader", "availability", [
         (CORE + "Consensus/EarlyElection.cs", "node.Campaign();",
          "_ = $BUG ? node.Step(new Message { Type = MessageType.MsgTimeoutNow }) : node.Campaign();")]),
-    ("failover-short-lease-extension", "a new leader extends leases only as much as etcd does", "availability", [
-        (CORE + "LocalMember/LeaderDuties.cs", "LeaseExtension => timing.FastFailover",
-         "LeaseExtension => !$BUG && timing.FastFailover")]),
+    ("failover-short-lease-extension", "a new leader does not extend leases", "availability,deposed", [
+        (CORE + "LocalMember/LeaderDuties.cs", "lessor.Promote(LeaseExtension,",
+         "lessor.Promote($BUG ? TimeSpan.Zero : LeaseExtension,")]),
     ("failover-proposal-without-term", "a forwarded proposal can be appended in a later term, after it was repeated", "failover,network", [
         (CORE + "Consensus/ProposalRouter.cs", "Term = node.Term,", "Term = $BUG ? 0 : node.Term,"),
         (CORE + "Consensus/ProposalRouter.cs", "MessageHints.IsMarked(heartbeat) ? heartbeat.Term",
@@ -209,8 +224,7 @@ BUGS = [
         (CORE + "Consensus/SentProposals.cs", "if (term <= _appliedTerm)",
          "if (term <= _appliedTerm || $BUG)")]),
     ("failover-read-not-repeated", "a read waits for a leader that is gone", "availability", [
-        (CORE + "Consensus/ReadIndexQueue.cs", "ReadIndexRound[] rounds = [.. _rounds.Values];",
-         "if ($BUG)\n        {\n            return;\n        }\n\n        ReadIndexRound[] rounds = [.. _rounds.Values];")]),
+        (CORE + "Consensus/ReadIndexQueue.cs", "if (_rounds.Count > 0)", "if (_rounds.Count > 0 && !$BUG)")]),
     ("failover-no-relay", "nobody relays around a broken link", "availability", [
         (CORE + "Consensus/MessageRelay.cs", "if (origin == envelope.From &&",
          "if (!$BUG && origin == envelope.From &&")]),

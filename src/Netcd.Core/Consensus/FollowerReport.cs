@@ -1,0 +1,7 @@
+namespace Netcd.Core.Consensus;
+
+/// <summary>What one follower has reported to the leader. A value is null until the follower reports it.</summary>
+/// <param name="AppliedIndex">The follower's applied index.</param>
+/// <param name="ElectionTimeout">The follower's election timeout.</param>
+/// <param name="ConfirmedAt">When the leader sent the newest stamped heartbeat to which the follower responded.</param>
+internal readonly record struct FollowerReport(ulong? AppliedIndex, TimeSpan? ElectionTimeout, TimeSpan? ConfirmedAt);
