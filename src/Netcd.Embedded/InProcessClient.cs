@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Client;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Embedded;
 
@@ -33,20 +34,6 @@ internal static class InProcessClient
     /// <summary>
     /// Connects to a member in another process, which the client can learn about from the member list.
     /// </summary>
-    private static async ValueTask<Stream> SocketAsync(EndPoint endPoint, CancellationToken cancellation)
-    {
-        var socket = endPoint is UnixDomainSocketEndPoint
-            ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
-            : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(endPoint, cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    private static async ValueTask<Stream> SocketAsync(EndPoint endPoint, CancellationToken cancellation) =>
+        new NetworkStream(await TcpConnector.ConnectAsync(endPoint, null, cancellation), ownsSocket: true);
 }

@@ -33,6 +33,52 @@ public sealed class TlsTests
     }
 
     [Fact]
+    public async Task Probe_that_offers_both_protocols_is_served_while_gRPC_is_refused()
+    {
+        await using TestServer server = await StartAsync();
+        server.Server.RefuseHttp2(true);
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = Trusting });
+        http.DefaultRequestVersion = HttpVersion.Version20;
+        using RpcChannel channel = server.NewChannel(new RpcChannelOptions { Tls = Trusting });
+
+        Assert.Equal("HTTP/1.1 True", await Soon.In(http.GetStringAsync($"https://{server.EndPoint}/")));
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => Soon.In(channel.UnaryAsync(Path, default)));
+        Assert.Equal(RpcStatusCode.Unavailable, refusal.Code);
+    }
+
+    [Fact]
+    public async Task Listener_without_gRPC_serves_HTTP2_while_gRPC_is_refused()
+    {
+        await using TestServer server = await TestServer.StartAsync(
+            new RpcListener(new IPEndPoint(IPAddress.Loopback, 0)) { Plain = new Page() });
+        server.Server.RefuseHttp2(true);
+        using var http = new HttpClient { DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact };
+        http.DefaultRequestVersion = HttpVersion.Version20;
+
+        Assert.Equal("HTTP/2 False", await Soon.In(http.GetStringAsync($"http://{server.EndPoint}/")));
+    }
+
+    [Theory]
+    [InlineData("http", 1)]
+    [InlineData("http", 2)]
+    [InlineData("https", 1)]
+    [InlineData("https", 2)]
+    public async Task Wildcard_listener_sees_an_IPv4_client_under_its_IPv4_address(string scheme, int version)
+    {
+        await using TestServer server = await TestServer.StartAsync(new RpcListener(new IPEndPoint(IPAddress.Any, 0))
+        {
+            Plain = new AddressPage(),
+            AllowClearText = true,
+            Tls = _ => new(new SslServerAuthenticationOptions { ServerCertificate = ServerCertificate }),
+        });
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = Trusting });
+        http.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        http.DefaultRequestVersion = version == 1 ? HttpVersion.Version11 : HttpVersion.Version20;
+
+        Assert.Equal("127.0.0.1", await Soon.In(http.GetStringAsync($"{scheme}://127.0.0.1:{server.EndPoint.Port}/")));
+    }
+
+    [Fact]
     public async Task A_client_certificate_is_seen_by_handlers()
     {
         await using TestServer server = await StartAsync();
@@ -124,6 +170,12 @@ public sealed class TlsTests
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
+    }
+
+    private sealed class AddressPage : IHttpHandler
+    {
+        public ValueTask HandleAsync(HttpExchange exchange) =>
+            exchange.WriteAsync(200, "text/plain", $"{exchange.RemoteAddress}");
     }
 
     private sealed class Page : IHttpHandler

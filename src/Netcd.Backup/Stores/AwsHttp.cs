@@ -2,14 +2,13 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Backup.Stores;
 
 /// <summary>The HTTP and XML handling that the requests to S3 and to the sources of credentials share.</summary>
 internal static class AwsHttp
 {
-    private const int MaxResponseBytes = 16 << 20;
-
     /// <summary>A client that never uses a proxy, for an agent on this machine.</summary>
     public static HttpClient Direct { get; } = Create(null, null);
 
@@ -33,7 +32,7 @@ internal static class AwsHttp
     {
         try
         {
-            return http.Send(request);
+            return HttpTransfer.SendAsync(http, request, TimeProvider.System).GetAwaiter().GetResult();
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
         {
@@ -66,13 +65,14 @@ internal static class AwsHttp
         var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
+            ConnectCallback = TcpConnector.ConnectHttpAsync,
             ConnectTimeout = TimeSpan.FromSeconds(5),
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
             UseProxy = proxy is not null,
             Proxy = proxy,
         };
         handler.SslOptions.CertificateChainPolicy = trust;
-        return new(handler) { Timeout = TimeSpan.FromMinutes(1), MaxResponseContentBufferSize = MaxResponseBytes };
+        return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     private static X509ChainPolicy ReadBundle(AwsSettings settings, string path)

@@ -13,10 +13,11 @@ internal sealed class S3Retry(TimeProvider clock)
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(125);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(20);
 
-    // This ends a series of timeouts, each of which takes a minute, before all attempts are used.
-    private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(150);
+    // This ends a series of timeouts, each of which takes a minute, before all attempts are used. It counts from the
+    // first failure, because a transfer over a slow link may have made progress for much longer.
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(90);
 
-    private readonly long _began = clock.GetTimestamp();
+    private long? _firstFailure;
     private int _attempts;
 
     /// <summary>Returns whether an error response can go away without any change to the request.</summary>
@@ -32,7 +33,8 @@ internal sealed class S3Retry(TimeProvider clock)
     /// <returns>False, without waiting, if no attempt is left.</returns>
     public bool TryWait(TimeSpan? retryAfter = null)
     {
-        if (++_attempts == MaxAttempts || clock.GetElapsedTime(_began) > MaxDuration)
+        _firstFailure ??= clock.GetTimestamp();
+        if (++_attempts == MaxAttempts || clock.GetElapsedTime(_firstFailure.Value) > MaxDuration)
         {
             return false;
         }

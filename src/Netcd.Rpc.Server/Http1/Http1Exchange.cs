@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
+using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http;
 
 namespace Netcd.Rpc.Http1;
@@ -30,7 +31,7 @@ internal sealed class Http1Exchange : HttpRequestFeatures
     {
         _date = date;
         _socket = socket;
-        Remote = socket.RemoteEndPoint as IPEndPoint;
+        Remote = DualStack.Unmap(socket.RemoteEndPoint) as IPEndPoint;
         _output = new ResponseOutput(socket);
         _context = new HttpRequestContext(Features);
     }

@@ -27,6 +27,7 @@ public sealed class RpcServer : IAsyncDisposable
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _stopping;
+    private volatile bool _refusesGrpc;
 
     /// <summary>Creates a server. Nothing is bound before <see cref="StartAsync"/>.</summary>
     /// <param name="options">Settings; tables of its listeners are frozen when it opens.</param>
@@ -63,6 +64,9 @@ public sealed class RpcServer : IAsyncDisposable
     internal Task Opened => _opened.Task;
 
     internal DateHeader Date { get; }
+
+    /// <summary>Whether <see cref="RefuseHttp2"/> is in effect.</summary>
+    internal bool RefusesGrpc => _refusesGrpc;
 
     /// <summary>
     /// Binds the addresses, so that conflicts show before anything else happens. Connections are refused until
@@ -170,12 +174,19 @@ public sealed class RpcServer : IAsyncDisposable
         new(_listeners.Single(p => p.Listener == listener).Dial(remote));
 
     /// <summary>
-    /// Starts or stops refusing HTTP/2. While it is refused, open calls end with
+    /// Starts or stops refusing HTTP/2 on the listeners that serve gRPC. While it is refused, open calls end with
     /// <see cref="RpcServerOptions.ShutdownStatus"/> and new connections are closed before the handshake completes, so
-    /// gRPC clients choose another endpoint. HTTP/1.1 and in-process connections keep working. Thread-safe.
+    /// gRPC clients choose another endpoint. HTTP/1.1 and in-process connections keep working, and a TLS client that
+    /// offers both versions, as probes and scrapers do, gets HTTP/1.1. Thread-safe.
     /// </summary>
-    public void RefuseHttp2(bool refuses) => Connections.Refuse(
-        refuses ? static connection => connection is Http2.Http2Connection : null, _options.ShutdownStatus);
+    public void RefuseHttp2(bool refuses)
+    {
+        _refusesGrpc = refuses;
+        Connections.Refuse(refuses ? MayCarryGrpc : null, _options.ShutdownStatus);
+
+        static bool MayCarryGrpc(IHttpConnection connection) =>
+            connection is Http2.Http2Connection { Dispatcher: StreamDispatcher { ServesGrpc: true } };
+    }
 
     /// <summary>Stops without waiting for open calls.</summary>
     public async ValueTask DisposeAsync() => await StopAsync(TimeSpan.Zero);

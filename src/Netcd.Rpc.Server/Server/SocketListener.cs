@@ -85,7 +85,9 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             throw new IOException($"listen {Listener.EndPoint}: bind: {(e is DirectoryNotFoundException ? "no such file or directory" : "permission denied")}", e);
         }
 
-        Listener.BoundEndPoint = _socket.LocalEndPoint;
+        Listener.BoundEndPoint = (Listener.EndPoint, _socket.LocalEndPoint) is (IPEndPoint configured, IPEndPoint bound)
+            ? new IPEndPoint(configured.Address, bound.Port)
+            : _socket.LocalEndPoint;
     }
 
     /// <summary>Lets the system take connections; they wait for <see cref="Start"/>.</summary>
@@ -149,22 +151,24 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
         _ => e.Message,
     };
 
+    /// <summary>An IPv4 wildcard must leave IPv6 to another listener that is configured for the same port.</summary>
+    private bool SharesPortWithIPv6(IPEndPoint own) =>
+        own is { AddressFamily: AddressFamily.InterNetwork, Port: not 0 } && _options.Listeners.Any(other =>
+            other.EndPoint is IPEndPoint { AddressFamily: AddressFamily.InterNetworkV6 } ip && ip.Port == own.Port);
+
     private Socket CreateSocket(EndPoint endPoint)
     {
+        IPEndPoint? bindTo = null;
         Socket socket = endPoint switch
         {
             UnixDomainSocketEndPoint => new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified),
+            IPEndPoint ip when !SharesPortWithIPv6(ip) => DualStack.CreateListener(ip, out bindTo),
             _ => new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp),
         };
         try
         {
-            if (endPoint is IPEndPoint ip)
+            if (endPoint is IPEndPoint)
             {
-                if (ip.Address.Equals(IPAddress.IPv6Any))
-                {
-                    socket.DualMode = true;
-                }
-
                 // Inherited by every connection: a peer that vanished is noticed, as with Go's listeners.
                 socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
                 socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
@@ -172,7 +176,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             }
 
             Listener.ConfigureSocket?.Invoke(socket);
-            socket.Bind(endPoint);
+            socket.Bind(bindTo ?? endPoint);
             return socket;
         }
         catch
@@ -228,7 +232,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             (int seen, WireProtocol? protocol) = await PeekAsync(socket);
             if (protocol == WireProtocol.Http2)
             {
-                await RunHttp2Async(new NetworkStream(socket, ownsSocket: true), socket.RemoteEndPoint);
+                await RunHttp2Async(new NetworkStream(socket, ownsSocket: true), DualStack.Unmap(socket.RemoteEndPoint));
             }
             else if (protocol == WireProtocol.Http1)
             {
@@ -242,7 +246,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             }
             else if (seen > 0)
             {
-                isPassed = await PassAsync(_kestrelSockets.Create(socket), protocol, default);
+                isPassed = await PassAsync(NewKestrelConnection(socket), protocol, default);
             }
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ObjectDisposedException or ChannelClosedException)
@@ -267,7 +271,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
         bool isPassed = false;
         try
         {
-            if (!await _handshake.RunAsync(socket, ssl, _stop.Token))
+            if (!await _handshake.RunAsync(socket, ssl, server.RefusesGrpc, _stop.Token))
             {
                 return false;
             }
@@ -275,11 +279,11 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             if (ssl.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2)
             {
                 transport.ContinueOn(new NetworkStream(socket, ownsSocket: true));
-                await server.Connections.RunAsync(NewHttp2Connection(ssl, socket.RemoteEndPoint, ssl.RemoteCertificate as X509Certificate2, isTls: true));
+                await server.Connections.RunAsync(NewHttp2Connection(ssl, DualStack.Unmap(socket.RemoteEndPoint), ssl.RemoteCertificate as X509Certificate2, isTls: true));
                 return false;
             }
 
-            ConnectionContext connection = _kestrelSockets.Create(socket);
+            ConnectionContext connection = NewKestrelConnection(socket);
             transport.ContinueOn(new DirectOutputStream(connection, socket));
             connection.Features.Set(ssl);
             return isPassed = await PassAsync(connection, WireProtocol.Tls, default);
@@ -293,9 +297,16 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
         }
     }
 
-    private ConnectionContext NewHttp1Connection(Socket socket)
+    private ConnectionContext NewKestrelConnection(Socket socket)
     {
         ConnectionContext connection = _kestrelSockets.Create(socket);
+        connection.RemoteEndPoint = DualStack.Unmap(connection.RemoteEndPoint);
+        return connection;
+    }
+
+    private ConnectionContext NewHttp1Connection(Socket socket)
+    {
+        ConnectionContext connection = NewKestrelConnection(socket);
         PipeWriter output = PipeWriter.Create(new DirectOutputStream(connection, socket));
         connection.Transport = new DuplexPipe(connection.Transport.Input, output);
         return connection;

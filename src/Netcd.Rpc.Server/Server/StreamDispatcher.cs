@@ -23,6 +23,9 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
     /// <inheritdoc/>
     public Task Opened { get; } = services is null ? Task.CompletedTask : opened;
 
+    /// <summary>Whether the listener has gRPC methods.</summary>
+    public bool ServesGrpc => services is not null;
+
     /// <inheritdoc/>
     public void Start(Http2Stream stream)
     {

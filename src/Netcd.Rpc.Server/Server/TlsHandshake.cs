@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Rpc.Server;
@@ -10,17 +11,22 @@ namespace Netcd.Rpc.Server;
 internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions options)
 {
     private static readonly List<SslApplicationProtocol> DefaultProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
+    private static readonly List<SslApplicationProtocol> Http1First = [.. Enumerable.Reverse(DefaultProtocols)];
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     /// <summary>Authenticates a connection, on the thread pool.</summary>
+    /// <param name="socket">The accepted socket.</param>
+    /// <param name="ssl">The stream over that socket.</param>
+    /// <param name="prefersHttp1">Whether a client that offers both HTTP versions gets HTTP/1.1.</param>
+    /// <param name="stop">Cancels the handshake.</param>
     /// <returns>False when it is refused, which goes to the log.</returns>
-    public async Task<bool> RunAsync(Socket socket, SslStream ssl, CancellationToken stop)
+    public async Task<bool> RunAsync(Socket socket, SslStream ssl, bool prefersHttp1, CancellationToken stop)
     {
         await Task.Yield();
-        EndPoint? remote = socket.RemoteEndPoint;
+        EndPoint? remote = DualStack.Unmap(socket.RemoteEndPoint);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(options.HandshakeTimeout);
-        if (await RefuseAsync(ssl, remote, limit.Token) is not { } reason)
+        if (await RefuseAsync(ssl, remote, prefersHttp1, limit.Token) is not { } reason)
         {
             return true;
         }
@@ -36,13 +42,13 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
         return false;
     }
 
-    private async Task<string?> RefuseAsync(SslStream ssl, EndPoint? remote, CancellationToken limit)
+    private async Task<string?> RefuseAsync(SslStream ssl, EndPoint? remote, bool prefersHttp1, CancellationToken limit)
     {
         string? refused = null;
         try
         {
             SslServerAuthenticationOptions settings = await listener.Tls!(limit);
-            settings.ApplicationProtocols ??= DefaultProtocols;
+            settings.ApplicationProtocols ??= prefersHttp1 ? Http1First : DefaultProtocols;
             if (listener.RefuseClient is { } refuse)
             {
                 settings.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>

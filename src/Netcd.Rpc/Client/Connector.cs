@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Rpc.Client;
 
@@ -71,18 +72,13 @@ internal sealed class Connector(EndPoint endPoint, RpcChannelOptions options, st
 
     private async ValueTask<Socket> SocketAsync(CancellationToken cancellation)
     {
-        Socket socket = endPoint is UnixDomainSocketEndPoint
-            ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
-            : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(endPoint, cancellation).ConfigureAwait(false);
-            return socket;
+            return await TcpConnector.ConnectAsync(endPoint, null, cancellation).ConfigureAwait(false);
         }
         catch
         {
             Forget();
-            socket.Dispose();
             throw;
         }
     }

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Server.Kubernetes;
 
@@ -59,6 +60,7 @@ internal sealed class KubernetesApi : IDisposable
 
         // A proxy in the environment is meant for the backup bucket, and cannot reach an address inside the cluster.
         var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         handler.SslOptions.CertificateChainPolicy = trust;
         return new HttpClient(handler)
         {

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Client;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.WebConsole.Cluster;
 
@@ -36,6 +37,7 @@ public sealed class MetricsPage(ReadOnlyMemory<byte> text)
 
         DateTimeOffset? ends = null;
         using var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = Patience };
+        handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         if (url.Scheme == "https")
         {
             handler.SslOptions = (tls ?? new EtcdTlsOptions()).ToHttp(url.Host);

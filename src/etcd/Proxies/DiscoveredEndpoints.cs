@@ -1,9 +1,11 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.Primitives.GoText;
+using Netcd.Rpc.Connections;
 using Netcd.Rpc.Names;
 using Netcd.Telemetry.Logging;
 
@@ -107,9 +109,9 @@ internal sealed class DiscoveredEndpoints(Func<string, string, IReadOnlyList<Ser
         try
         {
             using var limit = new CancellationTokenSource(DialTime);
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             int colon = target.LastIndexOf(':');
-            await socket.ConnectAsync(target[..colon], int.Parse(target.AsSpan(colon + 1)), limit.Token);
+            var endPoint = new DnsEndPoint(target[..colon], int.Parse(target.AsSpan(colon + 1)));
+            using Socket socket = await TcpConnector.ConnectAsync(endPoint, null, limit.Token);
             await using var stream = new SslStream(new NetworkStream(socket));
             SslClientAuthenticationOptions tls = new EtcdTlsOptions { CaFile = caFile.Length > 0 ? caFile : null, ServerName = domain }.ToHttp(domain);
             await stream.AuthenticateAsClientAsync(tls, limit.Token);

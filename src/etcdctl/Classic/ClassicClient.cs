@@ -5,6 +5,7 @@ using Netcd.Client;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Etcdctl.Classic;
 
@@ -24,6 +25,7 @@ internal sealed class ClassicClient : IDisposable
         EtcdTlsOptions? tls = ClientSettings.Tls(Setting("cert-file"), Setting("key-file"), Setting("ca-file"), null, isInsecure: true, skipVerify: false);
         _hasCertificate = tls?.CertFile is not null;
         var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = flags.Duration("timeout") };
+        handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         if (endpoints.FirstOrDefault(static e => e.StartsWith("https://", StringComparison.Ordinal)) is { } secure)
         {
             handler.SslOptions = (tls ?? new EtcdTlsOptions()).ToHttp(new Uri(secure).Host);

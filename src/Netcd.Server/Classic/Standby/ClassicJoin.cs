@@ -8,6 +8,7 @@ using Netcd.Core.V2;
 using Netcd.Network.Peers;
 using Netcd.Network.Tls;
 using Netcd.Primitives.GoText;
+using Netcd.Rpc.Connections;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
@@ -36,7 +37,9 @@ internal static class ClassicJoin
         TlsEndpoint? peerTls = TlsEndpoint.OfPeers(options, log);
         TlsEndpoint? clientTls = TlsEndpoint.OfClients(options, log);
         using var peers = new PeerHttpClient(new PeerTransportOptions { Tls = peerTls is null ? null : peerTls.ForClient });
-        using var clients = new HttpClient(new SocketsHttpHandler { SslOptions = clientTls?.ForClient() ?? new() }) { Timeout = 2 * CallTimeout };
+        var handler = new SocketsHttpHandler { SslOptions = clientTls?.ForClient() ?? new() };
+        handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
+        using var clients = new HttpClient(handler) { Timeout = 2 * CallTimeout };
         var calls = new HttpPeerCalls(peers);
         string scheme = peerTls is null ? "http://" : "https://";
         var waited = Stopwatch.StartNew();

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Classic.Timers;
@@ -12,7 +13,7 @@ internal sealed class GraphiteSender : IDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly ClassicTimers _timers;
-    private readonly IPEndPoint _target;
+    private readonly DnsEndPoint _target;
     private readonly string _prefix;
     private readonly TimeProvider _clock;
     private readonly ILog _log;
@@ -42,7 +43,7 @@ internal sealed class GraphiteSender : IDisposable
         _stop.Dispose();
     }
 
-    private static IPEndPoint Resolve(string host)
+    private static DnsEndPoint Resolve(string host)
     {
         int colon = host.LastIndexOf(':');
         if (colon <= 0 || !ushort.TryParse(host.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
@@ -52,7 +53,10 @@ internal sealed class GraphiteSender : IDisposable
 
         try
         {
-            return Dns.GetHostAddresses(host[..colon].Trim('[', ']')) is [var address, ..] ? new IPEndPoint(address, port) : throw new InvalidDataException($"graphite-host: {host} has no address");
+            string name = host[..colon].Trim('[', ']');
+            return Dns.GetHostAddresses(name).Length > 0
+                ? new DnsEndPoint(name, port)
+                : throw new InvalidDataException($"graphite-host: {host} has no address");
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
@@ -82,8 +86,7 @@ internal sealed class GraphiteSender : IDisposable
         limit.CancelAfter(Interval);
         try
         {
-            using var socket = new Socket(_target.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(_target, limit.Token);
+            using Socket socket = await TcpConnector.ConnectAsync(_target, null, limit.Token);
             for (ReadOnlyMemory<byte> rest = Encoding.UTF8.GetBytes(Lines()); !rest.IsEmpty;)
             {
                 rest = rest[await socket.SendAsync(rest, limit.Token)..];
@@ -91,7 +94,7 @@ internal sealed class GraphiteSender : IDisposable
         }
         catch (Exception e) when (e is SocketException || (e is OperationCanceledException && !_stop.IsCancellationRequested))
         {
-            _log.Warn("failed to send metrics to graphite", [("address", _target), ("error", e.Message)]);
+            _log.Warn("failed to send metrics to graphite", [("address", $"{_target.Host}:{_target.Port}"), ("error", e.Message)]);
         }
     }
 

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Core.Membership;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Network.Peers;
 
@@ -100,34 +101,18 @@ public sealed class PeerHttpClient : IDisposable
 
     private async ValueTask<Stream> OpenAsync(GoUrl url, DnsEndPoint endPoint, CancellationToken cancellation)
     {
-        Socket socket = IsUnix(url)
-            ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
-            : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            if (IsUnix(url))
-            {
-                await socket.ConnectAsync(new UnixDomainSocketEndPoint(UnixPath(url)), cancellation);
-            }
-            else
-            {
-                socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
-                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 30);
-                if (Options.LocalAddress is { } local)
-                {
-                    socket.Bind(new IPEndPoint(socket.DualMode ? local.MapToIPv6() : local, 0));
-                }
+        EndPoint target = IsUnix(url) ? new UnixDomainSocketEndPoint(UnixPath(url)) : endPoint;
+        return new NetworkStream(await TcpConnector.ConnectAsync(target, Configure, cancellation), ownsSocket: true);
+    }
 
-                await socket.ConnectAsync(endPoint, cancellation);
-            }
-
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
+    private void Configure(Socket socket)
+    {
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 30);
+        if (Options.LocalAddress is { } local)
         {
-            socket.Dispose();
-            throw;
+            socket.Bind(new IPEndPoint(local, 0));
         }
     }
 }

@@ -17,6 +17,7 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
 {
     private const int QueueLength = 4096;
     private const int WriteSize = 64 << 10;
+    private const int PieceSize = 128 << 10;
     private const int KeptBuffer = 4 << 20;
 
     private readonly Channel<Message> _queue = Channel.CreateBounded<Message>(new BoundedChannelOptions(QueueLength) { SingleReader = true });
@@ -125,11 +126,17 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
 
     private async ValueTask WriteAsync()
     {
-        ValueTask<FlushResult> write = exchange.ResponseBody.WriteAsync(_buffer.WrittenMemory);
-        FlushResult result = write.IsCompletedSuccessfully
-            ? write.Result
-            : await write.AsTask().WaitAsync(context.Options.WriteTimeout, context.Clock, _end.Token);
-        ThrowIfClosed(result.IsCompleted || exchange.Aborted.IsCancellationRequested);
+        // The timeout applies to each piece, so that a large message can cross a narrow link that makes progress.
+        for (int sent = 0; sent < _buffer.WrittenCount; sent += PieceSize)
+        {
+            ValueTask<FlushResult> write = exchange.ResponseBody.WriteAsync(
+                _buffer.WrittenMemory.Slice(sent, Math.Min(PieceSize, _buffer.WrittenCount - sent)));
+            FlushResult result = write.IsCompletedSuccessfully
+                ? write.Result
+                : await write.AsTask().WaitAsync(context.Options.WriteTimeout, context.Clock, _end.Token);
+            ThrowIfClosed(result.IsCompleted || exchange.Aborted.IsCancellationRequested);
+        }
+
         context.SentBytes.Add(_buffer.WrittenCount);
         _buffer.ResetWrittenCount();
         if (_buffer.Capacity > KeptBuffer)

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Sockets;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Etcd.Proxies.Gateway;
 
@@ -36,18 +38,6 @@ internal sealed class TcpEndpoint(string host, int port, int priority = 0, int w
     /// <summary>Connects to it.</summary>
     /// <exception cref="SocketException">It cannot be reached.</exception>
     /// <exception cref="OperationCanceledException">The time is up.</exception>
-    internal async Task<Socket> ConnectAsync(CancellationToken cancellation)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(host, port, cancellation);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    internal async Task<Socket> ConnectAsync(CancellationToken cancellation) =>
+        await TcpConnector.ConnectAsync(new DnsEndPoint(host, port), null, cancellation);
 }

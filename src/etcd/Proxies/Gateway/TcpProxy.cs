@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcd.Proxies.Gateway;
@@ -35,15 +36,10 @@ internal sealed class TcpProxy : IAsyncDisposable
         _retryDelay = retryDelay <= TimeSpan.Zero ? DefaultRetryDelay : retryDelay < LongestRetryDelay ? retryDelay : LongestRetryDelay;
         _clock = clock;
         _log = log;
-        _listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        _listener = DualStack.CreateListener(address, out IPEndPoint bindTo);
         try
         {
-            if (address.Address.Equals(IPAddress.IPv6Any))
-            {
-                _listener.DualMode = true;
-            }
-
-            _listener.Bind(address);
+            _listener.Bind(bindTo);
             _listener.Listen();
         }
         catch

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.Network.Http;
+using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http;
 
 namespace Netcd.Etcd.Proxies.Grpc;
@@ -52,6 +53,7 @@ internal sealed class ClusterMetricsEndpoint : IHttpHandler
     private HttpClient NewClient()
     {
         var handler = new SocketsHttpHandler { UseProxy = false, ActivityHeadersPropagator = null };
+        handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         if (_files is not null)
         {
             try
