@@ -85,7 +85,8 @@ public sealed class LostFilesInClusterTests
             _cluster.Members[i].Start();
         }
 
-        _cluster.Schedule.Run(() => _cluster.Members.All(static m => m.IsAnnounced || m.Member?.Faulted.IsCompleted == true), TimeSpan.FromSeconds(60));
+        // If the two older members win the election in a term that the third has seen, it never becomes ready.
+        _cluster.Schedule.TryRun(() => _cluster.Members.All(static m => m.IsAnnounced || m.Member?.Faulted.IsCompleted == true), TimeSpan.FromSeconds(60));
         TestMember[] whole = [.. _cluster.Members.Where(static m => m.IsAnnounced && !m.Member!.Faulted.IsCompleted)];
         Assert.True(whole.Length >= 2);
         Assert.All(whole, member => Assert.All(_keys.Take(60), key => Assert.Equal(key, member.Local(key))));
