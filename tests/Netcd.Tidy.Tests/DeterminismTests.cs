@@ -13,8 +13,8 @@ public sealed class DeterminismTests
     /// <summary>The one place where storage reaches the real file system.</summary>
     private const string RealDisk = "Netcd.Storage.Disk.Local";
 
-    /// <summary>Starts threads only for an S3 store, which the simulator never uses.</summary>
-    private const string S3ReadAhead = "Netcd.Backup.Stores.ReadAhead";
+    /// <summary>These types use threads and time only for an S3 store, which the simulator never uses.</summary>
+    private static readonly string[] S3Only = ["Netcd.Backup.Stores.ReadAhead", "Netcd.Backup.Stores.HttpTransfer"];
 
     /// <summary>A type, or a member of it by name whatever its overload, and what to use instead.</summary>
     private static readonly Dictionary<string, string> Banned = new()
@@ -56,7 +56,7 @@ public sealed class DeterminismTests
     {
         var found = new List<string>();
         foreach (TypeDefinition type in Product.Types.Where(static type => Assemblies.Contains(type.Module.Assembly.Name.Name) && type.Namespace != RealDisk
-            && type.FullName.Split('/')[0] != S3ReadAhead))
+            && !S3Only.Contains(type.FullName.Split('/')[0])))
         {
             found.AddRange(Product.Code(type).Select(static i => i.Operand).OfType<MethodReference>().Where(static method => !IsAllowed(method)).Select(Remedy)
                 .OfType<string>().Distinct().Select(remedy => $"{type.FullName}: {remedy}"));

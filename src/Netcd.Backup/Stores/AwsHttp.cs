@@ -32,7 +32,7 @@ internal static class AwsHttp
     {
         try
         {
-            return HttpTransfer.SendAsync(http, request, TimeProvider.System).GetAwaiter().GetResult();
+            return HttpTransfer.Send(http, request);
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
         {

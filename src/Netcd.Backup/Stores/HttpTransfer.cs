@@ -14,6 +14,10 @@ internal static class HttpTransfer
     private const int MaxResponseBytes = 16 << 20;
     private const int PieceBytes = 64 << 10;
 
+    /// <inheritdoc cref="SendAsync"/>
+    public static HttpResponseMessage Send(HttpClient http, HttpRequestMessage request) =>
+        SendAsync(http, request, TimeProvider.System).GetAwaiter().GetResult();
+
     /// <summary>Returns the response, whose content can be read any number of times.</summary>
     /// <exception cref="HttpRequestException">The request failed.</exception>
     /// <exception cref="IOException">The transfer has stalled, or the response is incomplete or too large.</exception>
