@@ -1,4 +1,5 @@
 using Netcd.Core.Auth;
+using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -9,8 +10,7 @@ namespace Netcd.Core.Api;
 /// <content>Fails the requests that need a damaged database page.</content>
 public sealed partial class KvApi
 {
-    /// <summary>Clients retry "server stopped" at another member, but give up on "corrupt cluster".</summary>
-    private EtcdError DamageError => _membership.HasOtherVoters ? EtcdError.Stopped : EtcdError.Corrupt;
+    private EtcdError DamageError => DatabaseRules.DamageError(_membership);
 
     private ApplyResult ReadIntactRange(in RangeRequestView request, in AuthCaller caller)
     {

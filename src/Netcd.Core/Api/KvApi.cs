@@ -17,9 +17,8 @@ namespace Netcd.Core.Api;
 /// <summary>
 /// Handles key-value requests. Thread-safe.
 /// <para>
-/// A write is validated, checked against the space quota and passed to the <see cref="Proposer"/>, which checks
-/// permissions. A linearizable read first waits until this member has caught up, and only then checks permissions and
-/// reads.
+/// A write is validated and passed to the <see cref="Proposer"/>, which runs the <see cref="ProposalRules"/>. A
+/// linearizable read first waits until this member has caught up, and only then checks permissions and reads.
 /// </para>
 /// </summary>
 /// <remarks>
@@ -43,8 +42,6 @@ public sealed partial class KvApi : KvRequests
     private readonly RaftLoop _raft;
     private readonly ClusterMembership _membership;
     private readonly Lessor _lessor;
-    private readonly SpaceQuota _quota;
-    private readonly SpaceAlarm _alarm;
     private readonly int _maxTxnOps;
     private readonly int _streamPartBytes;
 
@@ -52,7 +49,15 @@ public sealed partial class KvApi : KvRequests
     /// Creates the API for one member. <paramref name="maxRequestBytes"/> also sets the target size of the parts of a
     /// streamed range.
     /// </summary>
+    [Obsolete("Use EtcdMember.Kv. The proposer checks the quota, so quota and alarm are not used.")]
     public KvApi(AuthApi auth, Proposer proposer, RaftLoop raft, ClusterMembership membership, MvccStore store, Lessor lessor, SpaceQuota quota, SpaceAlarm alarm, int maxTxnOps, int maxRequestBytes)
+        : this(auth, proposer, raft, membership, store, lessor, maxTxnOps, maxRequestBytes)
+    {
+    }
+
+    internal KvApi(
+        AuthApi auth, Proposer proposer, RaftLoop raft, ClusterMembership membership, MvccStore store, Lessor lessor,
+        int maxTxnOps, int maxRequestBytes)
     {
         _auth = auth;
         _proposer = proposer;
@@ -60,8 +65,6 @@ public sealed partial class KvApi : KvRequests
         _membership = membership;
         Store = store;
         _lessor = lessor;
-        _quota = quota;
-        _alarm = alarm;
         _maxTxnOps = maxTxnOps;
         _streamPartBytes = maxRequestBytes;
     }
@@ -127,7 +130,7 @@ public sealed partial class KvApi : KvRequests
         }
 
         EtcdError error = KvRequestChecks.Put(put);
-        return error == EtcdError.None ? Propose(InternalRequestKind.Put, request, caller, QuotaCost.Put(put)) : Refused(error);
+        return error == EtcdError.None ? _proposer.ProposeAsync(InternalRequestKind.Put, request, caller) : Refused(error);
     }
 
     /// <summary>Proposes the deletion of a key or range and completes when it is applied or has failed.</summary>
@@ -149,7 +152,7 @@ public sealed partial class KvApi : KvRequests
         }
 
         EtcdError error = KvRequestChecks.DeleteRange(delete);
-        return error == EtcdError.None ? Propose(InternalRequestKind.DeleteRange, request, caller, 0) : Refused(error);
+        return error == EtcdError.None ? _proposer.ProposeAsync(InternalRequestKind.DeleteRange, request, caller) : Refused(error);
     }
 
     /// <summary>
@@ -194,13 +197,10 @@ public sealed partial class KvApi : KvRequests
     }
 
     /// <inheritdoc/>
-    public override ValueTask<ApplyResult> TxnAsync(in TxnRequestView request, in AuthCaller caller = default)
-    {
-        long cost = QuotaCost.Txn(request);
-        return RevisionReads.In(request) is { } reads
-            ? UnwrapAsync(Propose(InternalRequestKind.Txn, reads.Request.Span, caller, cost), reads)
-            : Propose(InternalRequestKind.Txn, request.Message, caller, cost);
-    }
+    public override ValueTask<ApplyResult> TxnAsync(in TxnRequestView request, in AuthCaller caller = default) =>
+        RevisionReads.In(request) is { } reads
+            ? UnwrapAsync(_proposer.ProposeAsync(InternalRequestKind.Txn, reads.Request.Span, caller), reads)
+            : _proposer.ProposeAsync(InternalRequestKind.Txn, request.Message, caller);
 
     /// <summary>
     /// Compacts the history. A physical compaction completes only after the old revisions are durably removed.
@@ -220,11 +220,6 @@ public sealed partial class KvApi : KvRequests
         if (!CompactionRequestView.TryParse(request, out CompactionRequestView compaction))
         {
             return Refused(EtcdError.MalformedRequest);
-        }
-
-        if (Store.Backend.Damage.IsFound)
-        {
-            return Refused(DamageError);
         }
 
         ValueTask<ApplyResult> applied = _proposer.ProposeAsync(InternalRequestKind.Compaction, request, caller);
@@ -337,22 +332,6 @@ public sealed partial class KvApi : KvRequests
 
             return new(EtcdError.None, result.Revision, result.DetachBody());
         }
-    }
-
-    private ValueTask<ApplyResult> Propose(InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, long cost)
-    {
-        if (Store.Backend.Damage.IsFound && !Store.IsIntactFor(kind, request))
-        {
-            return Refused(DamageError);
-        }
-
-        if (!_quota.HasRoomFor(cost))
-        {
-            _alarm.Raise();
-            return Refused(EtcdError.NoSpace);
-        }
-
-        return _proposer.ProposeAsync(kind, request, caller);
     }
 
     private static async ValueTask<ApplyResult> UnwrapAsync(ValueTask<ApplyResult> applied, RevisionReads reads)

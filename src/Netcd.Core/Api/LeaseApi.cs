@@ -30,8 +30,6 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     private readonly RaftLoop _raft;
     private readonly AppliedIndex _applied;
     private readonly MvccStore _store;
-    private readonly SpaceQuota _quota;
-    private readonly SpaceAlarm _alarm;
     private readonly RequestIdGenerator _ids;
     private readonly LeaderCalls _leader;
     private readonly IPeerCalls _peers;
@@ -40,8 +38,16 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     /// <summary>
     /// Creates the API for one member. <paramref name="ids"/> generates the IDs of leases that are granted without one.
     /// </summary>
+    [Obsolete("Use EtcdMember.Leases. The proposer checks the quota, so quota and alarm are not used.")]
     public LeaseApi(
         AuthApi auth, Proposer proposer, RaftLoop raft, AppliedIndex applied, Lessor lessor, MvccStore store, SpaceQuota quota, SpaceAlarm alarm, RequestIdGenerator ids, LeaderCalls leader, IPeerCalls peers, TimeProvider clock)
+        : this(auth, proposer, raft, applied, lessor, store, ids, leader, peers, clock)
+    {
+    }
+
+    internal LeaseApi(
+        AuthApi auth, Proposer proposer, RaftLoop raft, AppliedIndex applied, Lessor lessor, MvccStore store,
+        RequestIdGenerator ids, LeaderCalls leader, IPeerCalls peers, TimeProvider clock)
     {
         _auth = auth;
         _proposer = proposer;
@@ -49,8 +55,6 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         _applied = applied;
         Lessor = lessor;
         _store = store;
-        _quota = quota;
-        _alarm = alarm;
         _ids = ids;
         _leader = leader;
         _peers = peers;
@@ -77,12 +81,6 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     /// <inheritdoc/>
     public override ValueTask<ApplyResult> GrantAsync(LeaseGrantRequest request, AuthCaller caller = default)
     {
-        if (!_quota.HasRoomFor(QuotaCost.LeaseGrant))
-        {
-            _alarm.Raise();
-            return Refused(EtcdError.NoSpace);
-        }
-
         while (request.ID == 0)
         {
             request.ID = (long)(_ids.Next() & long.MaxValue);

@@ -38,24 +38,6 @@ public sealed class ApplyGuards(AlarmStore alarms, SpaceQuota quota)
     /// so this may raise an alarm but must never change the request's effect.
     /// </summary>
     public bool ExceedsQuota(in InternalRequestView request) =>
-        !quota.HasRoomFor(AmpleRoom) && alarms.InForce == AlarmType.None && !quota.HasRoomFor(CostOf(request));
-
-    private static long CostOf(in InternalRequestView request)
-    {
-        switch (request.Kind)
-        {
-            case InternalRequestKind.Put when PutRequestView.TryParse(request.Body, out PutRequestView put):
-                return QuotaCost.Put(put);
-            case InternalRequestKind.Txn when TxnRequestView.TryParse(request.Body, out TxnRequestView txn):
-                using (txn)
-                {
-                    return QuotaCost.AppliedTxn(txn);
-                }
-
-            case InternalRequestKind.LeaseGrant:
-                return QuotaCost.LeaseGrant;
-            default:
-                return 0;
-        }
-    }
+        !quota.HasRoomFor(AmpleRoom) && alarms.InForce == AlarmType.None
+        && !quota.HasRoomFor(QuotaCost.Of(request.Kind, request.Body, isDeep: false));
 }

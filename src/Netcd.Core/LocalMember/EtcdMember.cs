@@ -101,26 +101,28 @@ public sealed partial class EtcdMember
         Raft = NewRaftLoop(loopOptions, raftMetrics);
         _selfRemoval = new SelfRemoval(Raft, Membership, clock, log);
 
+        var databaseRules = new DatabaseRules(Store, Membership, Quota);
         Proposer = new Proposer(Raft, AppliedIndex, _pending, ids, options.MaxRequestBytes)
         {
             MaxApplyLag = world.Buggify(BuggifyPoint.SmallApplyLag) ? 2 : Proposer.UsualApplyLag,
             PrefersRevocations = options.PriorityRequest,
-            Rules = new ProposalRules(_auth, Lessor, Alarms),
+            Rules = new ProposalRules(_auth, Lessor, Alarms) { Database = databaseRules },
         };
         var spaceAlarm = new SpaceAlarm(MemberId, Proposer, Alarms);
+        databaseRules.QuotaExceeded += spaceAlarm.Raise;
         var leader = new LeaderCalls(Raft, Membership, clock, loopOptions);
         Releases = new PeerReleases(Membership, calls);
         Header = new HeaderSource(ClusterId, MemberId, Raft, Store);
         _watchHub = NewWatchHub();
         Store.Observe(_watchHub);
         Auth = new AuthApi(_auth, tokens, passwords, Proposer, Raft, AppliedIndex, Membership, Store, loopOptions.RequestTimeLimit, clock, log);
-        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, Quota, spaceAlarm, options.MaxTxnOps, options.MaxRequestBytes)
+        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, options.MaxTxnOps, options.MaxRequestBytes)
         {
             Durations = durations,
             Scans = options.MaxConcurrentScans > 0 ? new SemaphoreSlim(options.MaxConcurrentScans) : null,
         };
         Watches = new WatchApi(Auth, _watchHub);
-        Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, Quota, spaceAlarm, ids, leader, calls, clock)
+        Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, ids, leader, calls, clock)
         {
             RenewsKnownAtOnce = options.FastLeaseKeepAlive ?? Membership.Release.IsSince(EtcdRelease.V37.Line),
         };

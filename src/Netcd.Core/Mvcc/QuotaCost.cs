@@ -24,6 +24,29 @@ public static class QuotaCost
     /// </summary>
     public static long AppliedTxn(in TxnRequestView request) => Txn(request, isDeep: false);
 
+    /// <summary>Returns a cost that no request of this length exceeds, because each put takes at least a byte.</summary>
+    internal static long UpperBound(int requestBytes) => (requestBytes + 1L) * (PairOverhead + 1);
+
+    /// <summary>Returns the cost of an encoded request, with or without its nested transactions.</summary>
+    internal static long Of(InternalRequestKind kind, ReadOnlySpan<byte> body, bool isDeep)
+    {
+        switch (kind)
+        {
+            case InternalRequestKind.Put when PutRequestView.TryParse(body, out PutRequestView put):
+                return Put(put);
+            case InternalRequestKind.Txn when TxnRequestView.TryParse(body, out TxnRequestView txn):
+                using (txn)
+                {
+                    return Txn(txn, isDeep);
+                }
+
+            case InternalRequestKind.LeaseGrant:
+                return LeaseGrant;
+            default:
+                return 0;
+        }
+    }
+
     private static long Txn(in TxnRequestView request, bool isDeep) => Math.Max(Branch(request.Success, isDeep), Branch(request.Failure, isDeep));
 
     private static long Branch(RequestOpEnumerator operations, bool isDeep)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Core.Auth;
@@ -10,42 +11,96 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Core.Proposals;
 
 /// <summary>
-/// What is decided before a request goes into the log. Behind it all members follow the rules of etcd 3.5, and those have gaps: no
-/// permission counts while an alarm is active, what a transaction reads is looked at by the proposing member alone, and puts in nested
-/// transactions pass when there is no space. Thread-safe.
+/// The ordered list of checks that every request of a client must pass before it enters the log. Thread-safe.
 /// </summary>
+/// <remarks>
+/// When an entry is applied, all members must follow the rules of etcd 3.5, and those have gaps: permissions are not
+/// checked while an alarm is active, the reads of a transaction are checked only by the proposing member, and puts in
+/// nested transactions pass when there is no space. Every stricter rule therefore belongs here.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProposalRules(AuthStore auth, Lessor lessor, AlarmStore alarms)
+public sealed class ProposalRules
 {
-    /// <summary>
-    /// Whether a request may be proposed at once. Otherwise <see cref="Check"/> decides when this member knows everything that was
-    /// acknowledged: until then its permissions may be outdated, in either direction.
-    /// </summary>
+    private readonly AuthStore _auth;
+    private readonly Lessor _lessor;
+    private readonly AlarmStore _alarms;
+
+    /// <summary>Creates the rules of one member.</summary>
+    public ProposalRules(AuthStore auth, Lessor lessor, AlarmStore alarms)
+    {
+        (_auth, _lessor, _alarms) = (auth, lessor, alarms);
+        All =
+        [
+            new(request => Database?.CheckDamage(request) ?? EtcdError.None),
+            new(request => Database?.CheckQuota(request) ?? EtcdError.None),
+            new(CheckApplyLag),
+            new(CheckPermissions, ReadsReplicatedState: true),
+            new(CheckAlarms, ReadsReplicatedState: true),
+            new(CheckSize),
+        ];
+    }
+
+    /// <summary>The rules in the order in which they run. The first refusal decides.</summary>
+    internal ImmutableArray<ProposalRule> All { get; set; }
+
+    /// <summary>Checks the member's own database, or null if it has none to check.</summary>
+    internal DatabaseRules? Database { get; init; }
+
+    /// <summary>Returns whether a request may be proposed without first catching up with the cluster.</summary>
     public bool Pass(InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller) =>
-        !alarms.AnyActive && CheckPermissions(kind, request, caller) == EtcdError.None;
+        Check(new ProposalRequest(kind, request, caller), out bool isFinal) == EtcdError.None && isFinal;
 
-    /// <summary>Why a request must not be proposed, by what this member knows now.</summary>
-    public EtcdError Check(InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller)
-    {
-        EtcdError error = CheckPermissions(kind, request, caller);
-        return error != EtcdError.None ? error
-            : alarms.IsActive(AlarmType.Corrupt) && AlarmStore.NeedsSoundData(kind) ? EtcdError.Corrupt
-            : alarms.IsActive(AlarmType.Nospace) && kind == InternalRequestKind.Txn && HasPut(request) ? EtcdError.NoSpace
-            : EtcdError.None;
-    }
+    /// <summary>Returns why a request must not be proposed, according to what this member knows now.</summary>
+    public EtcdError Check(InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller) =>
+        Check(new ProposalRequest(kind, request, caller), out _);
 
-    private static bool HasPut(ReadOnlySpan<byte> request)
+    /// <summary>Runs the rules and returns the first refusal, or <see cref="EtcdError.None"/>.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="isFinal">
+    /// False if the result may rest on outdated state. The caller must then wait until this member has applied
+    /// everything that was acknowledged, and use the result of a second check.
+    /// </param>
+    internal EtcdError Check(in ProposalRequest request, out bool isFinal)
     {
-        TxnRequestView.TryParse(request, out TxnRequestView txn);
-        using (txn)
+        foreach (ProposalRule rule in All)
         {
-            return QuotaCost.Txn(txn) > 0;
+            if (rule.Check(request) is not EtcdError.None and var error)
+            {
+                isFinal = !rule.ReadsReplicatedState;
+                return error;
+            }
         }
+
+        // The apply loop normally checks permissions again, but it does not while an alarm is active.
+        isFinal = !_alarms.AnyActive;
+        return EtcdError.None;
     }
 
-    private EtcdError CheckPermissions(InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller)
+    private static EtcdError CheckApplyLag(ProposalRequest request)
     {
-        AuthView view = auth.View;
-        return view.IsEnabled ? RequestPermissions.Entry(view.PermitOf(caller), kind, request, lessor) : EtcdError.None;
+        if (request.Limits is not { } limits || request.ApplyLag <= 0)
+        {
+            return EtcdError.None;
+        }
+
+        bool isPreferred = limits.PrefersRevocations && request.Kind == InternalRequestKind.LeaseRevoke;
+        ulong limit = isPreferred ? 2 * limits.MaxApplyLag : limits.MaxApplyLag;
+        return (ulong)request.ApplyLag > limit ? EtcdError.TooManyRequests : EtcdError.None;
     }
+
+    private static EtcdError CheckSize(ProposalRequest request) =>
+        request.EntryBytes > request.Limits?.MaxEntryBytes ? EtcdError.RequestTooLarge : EtcdError.None;
+
+    // The v2 API has its own users, which its HTTP handlers check.
+    private EtcdError CheckPermissions(ProposalRequest request) =>
+        _auth.View is { IsEnabled: true } view && request.Kind != InternalRequestKind.None
+            ? RequestPermissions.Entry(view.PermitOf(request.Caller), request.Kind, request.Body, _lessor)
+            : EtcdError.None;
+
+    private EtcdError CheckAlarms(ProposalRequest request) =>
+        !_alarms.AnyActive ? EtcdError.None
+        : _alarms.IsActive(AlarmType.Corrupt) && AlarmStore.NeedsSoundData(request.Kind) ? EtcdError.Corrupt
+        : _alarms.IsActive(AlarmType.Nospace) && request.Kind == InternalRequestKind.Txn
+            && QuotaCost.Of(request.Kind, request.Body, isDeep: true) > 0 ? EtcdError.NoSpace
+        : EtcdError.None;
 }

@@ -22,7 +22,7 @@ public sealed class Proposer
     private readonly AppliedIndex _applied;
     private readonly PendingRequests _pending;
     private readonly RequestIdGenerator _ids;
-    private readonly int _maxRequestBytes;
+    private readonly ProposalLimits _limits;
 
     /// <summary>Creates the proposer.</summary>
     public Proposer(RaftLoop raft, AppliedIndex applied, PendingRequests pending, RequestIdGenerator ids, int maxRequestBytes)
@@ -31,14 +31,22 @@ public sealed class Proposer
         _applied = applied;
         _pending = pending;
         _ids = ids;
-        _maxRequestBytes = maxRequestBytes;
+        _limits = new ProposalLimits(maxRequestBytes, UsualApplyLag, PrefersRevocations: false);
     }
 
     /// <summary>Entries that may be committed and not yet applied before new requests are refused.</summary>
-    public ulong MaxApplyLag { get; init; } = UsualApplyLag;
+    public ulong MaxApplyLag
+    {
+        get => _limits.MaxApplyLag;
+        init => _limits = _limits with { MaxApplyLag = value };
+    }
 
     /// <summary>Whether leases can be revoked up to twice that lag: what expires lightens the load.</summary>
-    public bool PrefersRevocations { get; init; }
+    public bool PrefersRevocations
+    {
+        get => _limits.PrefersRevocations;
+        init => _limits = _limits with { PrefersRevocations = value };
+    }
 
     /// <summary>What must not get into the log.</summary>
     public required ProposalRules Rules { get; init; }
@@ -48,35 +56,15 @@ public sealed class Proposer
     /// <param name="body">The encoded message.</param>
     /// <param name="caller">On whose behalf; checked here, and again when the entry is applied.</param>
     public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller = default) =>
-        IsBehind(kind) ? new(ApplyResult.Failed(EtcdError.TooManyRequests))
-        : Rules.Pass(kind, body, caller) ? ProposeChecked(kind, body, caller)
-        : ProposeLaterAsync(kind, body.ToArray(), caller);
-
-    private async ValueTask<ApplyResult> ProposeLaterAsync(InternalRequestKind kind, byte[] body, AuthCaller caller)
-    {
-        EtcdError error = await _raft.Reads.WaitAsync();
-        error = error == EtcdError.None ? Rules.Check(kind, body, caller) : error;
-        return error == EtcdError.None ? await ProposeChecked(kind, body, caller) : ApplyResult.Failed(error);
-    }
-
-    private ValueTask<ApplyResult> ProposeChecked(InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller)
-    {
-        ulong id = _ids.Next();
-        byte[] entry = Encode(kind, body, id, caller);
-        return entry.Length > _maxRequestBytes ? new(ApplyResult.Failed(EtcdError.RequestTooLarge)) : Propose(id, entry, kind);
-    }
+        CheckAndPropose(kind, body, caller, isCaughtUp: false);
 
     /// <summary>Proposes a v2 request of a client, within the limits of every client's request.</summary>
     public ValueTask<ApplyResult> ProposeAsync(V2Request request)
     {
-        if (IsBehind())
-        {
-            return new(ApplyResult.Failed(EtcdError.TooManyRequests));
-        }
-
         ulong id = _ids.Next();
         byte[] entry = V2RequestCodec.Encode(request, id);
-        return entry.Length > _maxRequestBytes ? new(ApplyResult.Failed(EtcdError.RequestTooLarge)) : Propose(id, entry);
+        EtcdError error = Check(new ProposalRequest(InternalRequestKind.None, entry, default), entry, out _);
+        return error == EtcdError.None ? Propose(id, entry) : new(ApplyResult.Failed(error));
     }
 
     /// <summary>Proposes a message.</summary>
@@ -110,9 +98,6 @@ public sealed class Proposer
         return Propose(id, encode(id));
     }
 
-    private bool IsBehind(InternalRequestKind kind = InternalRequestKind.None) =>
-        _raft.CommitIndex > _applied.Value + (kind == InternalRequestKind.LeaseRevoke && PrefersRevocations ? 2 * MaxApplyLag : MaxApplyLag);
-
     /// <summary>Proposes a change of the membership; the response is the membership after it.</summary>
     public ValueTask<ApplyResult> ProposeAsync(MembershipChange change)
     {
@@ -120,6 +105,31 @@ public sealed class Proposer
         ValueTask<ApplyResult> result = _pending.Register(id);
         _raft.Propose(change.ToConfChange(id));
         return result;
+    }
+
+    private ValueTask<ApplyResult> CheckAndPropose(
+        InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, bool isCaughtUp)
+    {
+        ulong id = _ids.Next();
+        byte[] entry = Encode(kind, body, id, caller);
+        EtcdError error = Check(new ProposalRequest(kind, body, caller), entry, out bool isFinal);
+        return !isFinal && !isCaughtUp ? CatchUpAndProposeAsync(kind, body.ToArray(), caller)
+            : error == EtcdError.None ? Propose(id, entry, kind)
+            : new(ApplyResult.Failed(error));
+    }
+
+    private async ValueTask<ApplyResult> CatchUpAndProposeAsync(InternalRequestKind kind, byte[] body, AuthCaller caller)
+    {
+        EtcdError error = await _raft.Reads.WaitAsync();
+        return error == EtcdError.None
+            ? await CheckAndPropose(kind, body, caller, isCaughtUp: true)
+            : ApplyResult.Failed(error);
+    }
+
+    private EtcdError Check(in ProposalRequest request, byte[] entry, out bool isFinal)
+    {
+        long lag = (long)_raft.CommitIndex - (long)_applied.Value;
+        return Rules.Check(request with { EntryBytes = entry.Length, ApplyLag = lag, Limits = _limits }, out isFinal);
     }
 
     private static byte[] Encode(InternalRequestKind kind, ReadOnlySpan<byte> body, ulong id, in AuthCaller caller)

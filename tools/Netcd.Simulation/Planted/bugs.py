@@ -196,7 +196,9 @@ BUGS = [
         (CORE + "Leases/Lessor.Time.cs", "if (seen > now && ", "if (!$BUG && seen > now && "),
         (CORE + "LocalMember/LaggingLeaderMonitor.cs", "bool isLate = ", "bool isLate = !$BUG && ")]),
     ("overload-refusal-applied", "a request that was rejected for overload is still proposed", "overload", [
-        (CORE + "Proposals/Proposer.cs", "IsBehind(kind) ? new(", "IsBehind(kind) && (!$BUG || !ProposeChecked(kind, body, caller).IsFaulted) ? new(")]),
+        (CORE + "Proposals/Proposer.cs", "return !isFinal && !isCaughtUp ?",
+         "_ = $BUG && error == EtcdError.TooManyRequests ? Propose(id, entry, kind) : default;\n"
+         "        return !isFinal && !isCaughtUp ?")]),
     # Failover and sick members
     ("failover-ignores-refusal", "a refused connection to the leader starts no election", "availability", [
         (CORE + "Consensus/LeaderFailureDetector.cs", "if (member == Leader)",

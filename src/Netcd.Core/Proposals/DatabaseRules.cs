@@ -1,0 +1,41 @@
+using Netcd.Core.Apply;
+using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
+using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
+
+namespace Netcd.Core.Proposals;
+
+/// <summary>The checks of <see cref="ProposalRules"/> that look at this member's own database. Thread-safe.</summary>
+internal sealed class DatabaseRules(MvccStore store, ClusterMembership membership, SpaceQuota quota)
+{
+    /// <summary>Raised when a request is refused because it would exceed the quota.</summary>
+    public event Action? QuotaExceeded;
+
+    /// <summary>Clients retry "server stopped" at another member, but give up on "corrupt cluster".</summary>
+    public static EtcdError DamageError(ClusterMembership membership) =>
+        membership.HasOtherVoters ? EtcdError.Stopped : EtcdError.Corrupt;
+
+    /// <summary>Refuses a request that would read a damaged page when it is applied.</summary>
+    public EtcdError CheckDamage(in ProposalRequest request) => store.Backend.Damage.IsFound && request.Kind switch
+    {
+        InternalRequestKind.Put or InternalRequestKind.DeleteRange or InternalRequestKind.Txn =>
+            !store.IsIntactFor(request.Kind, request.Body),
+        InternalRequestKind.Compaction => true,
+        _ => false,
+    } ? DamageError(membership) : EtcdError.None;
+
+    /// <summary>Refuses a request that does not fit within the space quota.</summary>
+    public EtcdError CheckQuota(in ProposalRequest request)
+    {
+        // The bound spares a database with ample room from parsing each request a second time.
+        if (quota.HasRoomFor(QuotaCost.UpperBound(request.Body.Length))
+            || quota.HasRoomFor(QuotaCost.Of(request.Kind, request.Body, isDeep: true)))
+        {
+            return EtcdError.None;
+        }
+
+        QuotaExceeded?.Invoke();
+        return EtcdError.NoSpace;
+    }
+}
