@@ -1,4 +1,5 @@
 using Netcd.Core.Auth.Passwords;
+using Netcd.Server.Options;
 
 namespace Netcd.Server.Hosting;
 
@@ -14,7 +15,7 @@ public sealed record AuthOptions
     public string Token { get; init; } = "simple";
 
     /// <summary>How long a simple token stays valid after its last use.</summary>
-    public TimeSpan TokenTtl { get; init; } = TimeSpan.FromSeconds(300);
+    public TimeSpan TokenTtl { get; init; } = MemberDefaults.Values.SimpleTokenTtl;
 
     /// <summary>
     /// The bcrypt cost of new password hashes, from 4 to 31. For any other value, the server logs a warning and uses

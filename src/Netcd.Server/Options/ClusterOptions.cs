@@ -1,4 +1,5 @@
 using Netcd.Network.Settings;
+using Netcd.Server.Options;
 
 namespace Netcd.Server.Hosting;
 
@@ -15,13 +16,13 @@ public sealed record ClusterOptions
     public bool IsNew { get; init; } = true;
 
     /// <summary>A string that is hashed into the cluster ID and the member IDs, to keep clusters apart.</summary>
-    public string Token { get; init; } = "etcd-cluster";
+    public string Token { get; init; } = MemberDefaults.Values.InitialClusterToken;
 
     /// <summary>Whether to reject membership changes that would cause a loss of quorum.</summary>
     public bool StrictReconfigCheck { get; init; } = true;
 
     /// <summary>The maximum number of learners in the cluster.</summary>
-    public int MaxLearners { get; init; } = 1;
+    public int MaxLearners { get; init; } = MemberDefaults.Values.MaxLearners;
 
     /// <summary>The name of the Kubernetes StatefulSet that runs this member, or an empty string.</summary>
     public string StatefulSet { get; init; } = "";

@@ -1,3 +1,5 @@
+using Netcd.Server.Options;
+
 namespace Netcd.Server.Hosting;
 
 /// <summary>Settings for automatic compaction and for the pace of all compactions.</summary>
@@ -13,7 +15,7 @@ public sealed record CompactionOptions
     public long AutoRevisions { get; init; }
 
     /// <summary>The number of revisions that a compaction processes in one batch. Zero or less means 1,000.</summary>
-    public int BatchLimit { get; init; } = 1000;
+    public int BatchLimit { get; init; } = MemberDefaults.Values.CompactionBatchLimit;
 
     /// <summary>The pause between batches. Null pauses for as long as the previous batch took.</summary>
     public TimeSpan? SleepInterval { get; init; }

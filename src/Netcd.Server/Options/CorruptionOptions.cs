@@ -1,3 +1,5 @@
+using Netcd.Server.Options;
+
 namespace Netcd.Server.Hosting;
 
 /// <summary>Settings for detecting members whose data has diverged.</summary>
@@ -13,5 +15,5 @@ public sealed record CorruptionOptions
     public bool CompactHashCheck { get; init; }
 
     /// <summary>How often the leader compares compaction hashes.</summary>
-    public TimeSpan CompactHashCheckInterval { get; init; } = TimeSpan.FromMinutes(1);
+    public TimeSpan CompactHashCheckInterval { get; init; } = MemberDefaults.Values.CompactHashCheckInterval;
 }

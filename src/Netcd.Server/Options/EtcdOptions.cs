@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Server.Options;
 
 namespace Netcd.Server.Hosting;
 
@@ -78,13 +79,13 @@ public sealed record EtcdOptions
     /// other properties of <see cref="MemberOptions"/> from the sections above. If you give one of those a conflicting
     /// value here, startup fails with a <see cref="MemberStartException"/> that names the property to set instead.
     /// </summary>
-    public MemberOptions Member { get; init; } = new() { Name = "", DataDirectory = "", InitialCluster = "", PeerUrls = [], ClientUrls = [] };
+    public MemberOptions Member { get; init; } = MemberDefaults.Create();
 
     /// <summary>How often the leader checks the members' versions during a downgrade.</summary>
-    public TimeSpan DowngradeCheckInterval { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan DowngradeCheckInterval { get; init; } = MemberDefaults.Values.DowngradeCheckInterval;
 
     /// <summary>The interval between progress notifications on idle watches that request them.</summary>
-    public TimeSpan WatchProgressNotifyInterval { get; init; } = TimeSpan.FromMinutes(10);
+    public TimeSpan WatchProgressNotifyInterval { get; init; } = MemberDefaults.Values.WatchProgressInterval;
 
     /// <summary>
     /// Whether to keep the data but remove all other members, so that this member forms a cluster alone.

@@ -1,13 +1,15 @@
+using Netcd.Server.Options;
+
 namespace Netcd.Server.Hosting;
 
 /// <summary>Limits on client requests, and the thresholds for logging slow ones.</summary>
 public sealed record LimitOptions
 {
     /// <summary>The maximum number of operations in a transaction.</summary>
-    public ulong MaxTxnOps { get; init; } = 128;
+    public ulong MaxTxnOps { get; init; } = (ulong)MemberDefaults.Values.MaxTxnOps;
 
     /// <summary>The maximum size of a write request in bytes.</summary>
-    public ulong MaxRequestBytes { get; init; } = 1_572_864;
+    public ulong MaxRequestBytes { get; init; } = (ulong)MemberDefaults.Values.MaxRequestBytes;
 
     /// <summary>
     /// The maximum requests per second for each user, or 0 for no limit. A large request counts as several.
@@ -26,7 +28,7 @@ public sealed record LimitOptions
     public long MaxInflightBytes { get; init; }
 
     /// <summary>The server logs a warning if applying a request takes longer than this.</summary>
-    public TimeSpan WarningApplyDuration { get; init; } = TimeSpan.FromMilliseconds(100);
+    public TimeSpan WarningApplyDuration { get; init; } = MemberDefaults.Values.WarningApplyDuration;
 
     /// <summary>The server logs a warning if a unary request takes longer than this.</summary>
     public TimeSpan WarningUnaryRequestDuration { get; init; } = TimeSpan.FromMilliseconds(300);

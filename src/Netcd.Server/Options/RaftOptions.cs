@@ -1,16 +1,18 @@
+using Netcd.Server.Options;
+
 namespace Netcd.Server.Hosting;
 
 /// <summary>Settings for heartbeats, elections and snapshots.</summary>
 public sealed record RaftOptions
 {
     /// <summary>The interval between heartbeats, which is also the length of a Raft tick.</summary>
-    public TimeSpan Heartbeat { get; init; } = TimeSpan.FromMilliseconds(100);
+    public TimeSpan Heartbeat { get; init; } = MemberDefaults.Values.HeartbeatInterval;
 
     /// <summary>
     /// How long a follower waits for the leader before it starts an election. It must be at least five heartbeats and
     /// at most 50 seconds.
     /// </summary>
-    public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan ElectionTimeout { get; init; } = MemberDefaults.Values.ElectionTimeout;
 
     /// <summary><see cref="ElectionTimeout"/> in ticks, rounded down.</summary>
     public int ElectionTicks => (int)(ElectionTimeout / Heartbeat);
@@ -37,7 +39,7 @@ public sealed record RaftOptions
     public ulong SnapshotCount { get; init; }
 
     /// <summary>The number of entries kept in memory after a snapshot, so that slow followers can catch up.</summary>
-    public ulong SnapshotCatchUpEntries { get; init; } = 5_000;
+    public ulong SnapshotCatchUpEntries { get; init; } = MemberDefaults.Values.SnapshotCatchUpEntries;
 
     /// <summary>The read timeout of peer connections, at least 5 seconds.</summary>
     public TimeSpan PeerReadTimeout { get; init; } = TimeSpan.FromSeconds(5);

@@ -1,3 +1,5 @@
+using Netcd.Server.Options;
+
 namespace Netcd.Server.Hosting;
 
 /// <summary>Settings for the database and the WAL.</summary>
@@ -26,10 +28,10 @@ public sealed record StorageOptions
     public bool UnsafeNoFsync { get; init; }
 
     /// <summary>The number of WAL files to keep, or 0 to keep all.</summary>
-    public ulong MaxWals { get; init; } = 5;
+    public ulong MaxWals { get; init; } = (ulong)MemberDefaults.Values.MaxWals;
 
     /// <summary>The number of snapshot files to keep, or 0 to keep all.</summary>
-    public ulong MaxSnapshots { get; init; } = 5;
+    public ulong MaxSnapshots { get; init; } = (ulong)MemberDefaults.Values.MaxSnapshots;
 
     /// <summary>
     /// The server defragments at startup if that frees at least this many megabytes. Zero disables this.

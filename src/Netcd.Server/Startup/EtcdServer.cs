@@ -97,7 +97,7 @@ public sealed class EtcdServer : IAsyncDisposable
     {
         ILog log = dependencies.Log;
         MetricRegistry metrics = dependencies.Metrics;
-        if (MemberOptionsCheck.FirstError(options) is { Length: > 0 } overwritten)
+        if (MemberSettings.FirstConflict(options) is { Length: > 0 } overwritten)
         {
             throw new MemberStartException(overwritten);
         }

@@ -28,7 +28,7 @@ public sealed class MemberOptionsTests
     {
         var options = new EtcdOptions { Raft = new RaftOptions { SnapshotCount = 7 } };
         options = options with { Member = options.Member with { SnapshotCount = 7 } };
-        Assert.Equal("", MemberOptionsCheck.FirstError(options));
+        Assert.Equal("", MemberSettings.FirstConflict(options));
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class MemberOptionsTests
             var options = new EtcdOptions();
             object value = OtherValue(property.PropertyType, property.GetValue(options.Member));
             property.SetValue(options.Member, value);
-            string error = MemberOptionsCheck.FirstError(options);
+            string error = MemberSettings.FirstConflict(options);
             if (error.Length == 0)
             {
                 Assert.True(value.Equals(property.GetValue(MemberSettings.Of(options))), property.Name);
