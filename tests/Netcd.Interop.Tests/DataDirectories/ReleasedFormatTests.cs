@@ -11,10 +11,6 @@ namespace Netcd.Interop.Tests.DataDirectories;
 /// </summary>
 public sealed class ReleasedFormatTests
 {
-    private static readonly string Format2 = Path.Join(RepositoryPaths.TestData, "datadir", "format2");
-
-    private static JsonElement Expected => JsonElement.Parse(File.ReadAllText(Path.Join(Format2, "expected.json")));
-
     [LinuxFact]
     public async Task Format_1_keeps_its_v2_keys()
     {
@@ -34,25 +30,29 @@ public sealed class ReleasedFormatTests
         Assert.Equal(V2Keys(expected.GetProperty("node")), V2Keys(actual.GetProperty("node")));
     }
 
-    [LinuxFact]
-    public async Task Format_2_opens_with_its_saved_key_index()
+    [LinuxTheory]
+    [InlineData("format2")]
+    [InlineData("format3")]
+    public async Task Directory_opens_with_its_saved_key_index(string format)
     {
         using var folder = new TempFolder();
-        string directory = Fixtures.Unpack("format2/indexed", folder);
+        string directory = Fixtures.Unpack($"{format}/indexed", folder);
         Assert.True(File.Exists(Path.Join(directory, "member", "key-index")));
 
-        await AssertContentAsync(directory, Expected.GetProperty("indexed"));
+        await AssertContentAsync(directory, Expected(format, "indexed"));
     }
 
-    [LinuxTheory]
-    [InlineData("backup-plain", false)]
-    [InlineData("backup-encrypted", true)]
-    public async Task Format_2_backups_restore_to_each_recorded_revision(string name, bool isEncrypted)
+    [ExtendedTheory]
+    [InlineData("format2", "backup-plain", false)]
+    [InlineData("format2", "backup-encrypted", true)]
+    [InlineData("format3", "backup-plain", false)]
+    [InlineData("format3", "backup-encrypted", true)]
+    public async Task Backups_restore_to_each_recorded_revision(string format, string name, bool isEncrypted)
     {
         using var folder = new TempFolder();
-        string backup = Fixtures.Unpack("format2/" + name, folder);
-        string[] key = isEncrypted ? ["--key-file", Path.Join(Format2, "backup.key")] : [];
-        JsonElement[] states = [.. Expected.GetProperty(name).EnumerateArray()];
+        string backup = Fixtures.Unpack($"{format}/{name}", folder);
+        string[] key = isEncrypted ? ["--key-file", Sample(format, "backup.key")] : [];
+        JsonElement[] states = [.. Expected(format, name).EnumerateArray()];
         Assert.Equal(4, states.Length);
 
         foreach (JsonElement state in states)
@@ -64,6 +64,12 @@ public sealed class ReleasedFormatTests
             await AssertContentAsync(folder[revision], state);
         }
     }
+
+    private static string Sample(string format, string file) =>
+        Path.Join(RepositoryPaths.TestData, "datadir", format, file);
+
+    private static JsonElement Expected(string format, string name) =>
+        JsonElement.Parse(File.ReadAllText(Sample(format, "expected.json"))).GetProperty(name);
 
     private static async Task AssertContentAsync(string directory, JsonElement expected)
     {
