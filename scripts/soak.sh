@@ -10,6 +10,7 @@
 #   planted    plants known bugs in a copy of the sources and checks that the simulator finds each (needs Python 3)
 #   processes  kills, pauses and partitions real servers under load
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
+#   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
@@ -38,16 +39,20 @@ soak_clusters() {
     run_extended_tests "${arguments[@]}"
 }
 
+soak_upgrade() {
+  scripts/test-upgrade.sh
+}
+
 soak_chart() {
   install_test_tools && install_conda_package kubernetes-server 1.34.3 kube-apiserver && publish_programs &&
     BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin tests/chart/lifecycle.py
 }
 
 stages=("$@")
-(($# > 0)) || stages=(seeds planted processes clusters chart)
+(($# > 0)) || stages=(seeds planted processes clusters upgrade chart)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
-    sed -n '2,13s/^# \?//p' scripts/soak.sh >&2
+    sed -n '2,14s/^# \?//p' scripts/soak.sh >&2
     exit 2
   fi
 done
