@@ -9,5 +9,5 @@ cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 filter="Category!=Processes&Category!=Simulation"
 [[ $# == 0 ]] || filter="$filter&FullyQualifiedName~$1"
-dotnet build -v quiet
+dotnet build -v quiet -p:RunAnalyzers=true
 dotnet test --no-build -v quiet --filter "$filter"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2329 # The checks are called through a variable, which ShellCheck cannot follow.
 # Checks every file that was added after the release below with the usual tool for its language. Older files are exempt,
-# also when they are moved. The build already enforces the analyzers and code style for C# and the types of TypeScript.
+# also when they are moved. The build in CI enforces the analyzers and code style for C# and the types of TypeScript.
 #
 # Needs the git history, Node.js with npm, and micromamba. The tools are installed when a file needs them.
 set -uo pipefail

@@ -28,7 +28,7 @@ public sealed class WalkThroughTests
         });
     }
 
-    [LinuxFact]
+    [ExtendedFact]
     public async Task A_cluster_survives_the_death_of_all_members()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartAsync(new ClusterOptions { Kinds = Subject.Times(3) });
@@ -47,7 +47,7 @@ public sealed class WalkThroughTests
         });
     }
 
-    [LinuxFact]
+    [ExtendedFact]
     public async Task A_leader_that_is_asked_to_stop_hands_over()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartAsync(new ClusterOptions { Kinds = Subject.Times(3) });
@@ -68,7 +68,7 @@ public sealed class WalkThroughTests
         });
     }
 
-    [LinuxFact]
+    [ExtendedFact]
     public async Task A_paused_leader_does_not_answer_from_the_past_when_it_wakes()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartAsync(new ClusterOptions { Kinds = Subject.Times(3) });
