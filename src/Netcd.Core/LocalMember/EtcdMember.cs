@@ -101,7 +101,7 @@ public sealed partial class EtcdMember
         Raft = NewRaftLoop(loopOptions, raftMetrics);
         _selfRemoval = new SelfRemoval(Raft, Membership, clock, log);
 
-        var databaseRules = new DatabaseRules(Store, Membership, Quota);
+        var databaseRules = new DatabaseRules(Store, Membership, Quota.HasRoomFor);
         Proposer = new Proposer(Raft, AppliedIndex, _pending, ids, options.MaxRequestBytes)
         {
             MaxApplyLag = world.Buggify(BuggifyPoint.SmallApplyLag) ? 2 : Proposer.UsualApplyLag,

@@ -1,4 +1,3 @@
-using Netcd.Core.Apply;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Protocol.Codec;
@@ -7,7 +6,10 @@ using Netcd.Protocol.Errors;
 namespace Netcd.Core.Proposals;
 
 /// <summary>The checks of <see cref="ProposalRules"/> that look at this member's own database. Thread-safe.</summary>
-internal sealed class DatabaseRules(MvccStore store, ClusterMembership membership, SpaceQuota quota)
+/// <param name="store">Knows which records are damaged.</param>
+/// <param name="membership">Knows whether another member could serve a request.</param>
+/// <param name="hasRoomFor">Returns whether a cost in bytes fits within the space quota.</param>
+internal sealed class DatabaseRules(MvccStore store, ClusterMembership membership, Func<long, bool> hasRoomFor)
 {
     /// <summary>Raised when a request is refused because it would exceed the quota.</summary>
     public event Action? QuotaExceeded;
@@ -29,8 +31,8 @@ internal sealed class DatabaseRules(MvccStore store, ClusterMembership membershi
     public EtcdError CheckQuota(in ProposalRequest request)
     {
         // The bound spares a database with ample room from parsing each request a second time.
-        if (quota.HasRoomFor(QuotaCost.UpperBound(request.Body.Length))
-            || quota.HasRoomFor(QuotaCost.Of(request.Kind, request.Body, isDeep: true)))
+        if (hasRoomFor(QuotaCost.UpperBound(request.Body.Length))
+            || hasRoomFor(QuotaCost.Of(request.Kind, request.Body, isDeep: true)))
         {
             return EtcdError.None;
         }

@@ -137,31 +137,31 @@ BUGS = [
 
     # Releases
     ("release-old-form-uncovered", "no snapshot covers the 3.4-style entries that stop etcd 3.7", "releases", [
-        (CORE + "Versions/ForeignEntries.cs", "_announced = index;", "_announced = $BUG ? 0 : index;")]),
+        (CORE + "Apply/ForeignEntries.cs", "_announced = index;", "_announced = $BUG ? 0 : index;")]),
     ("release-lowering-uncovered", "no snapshot covers the newer version's entries after a downgrade", "releases", [
-        (CORE + "Versions/ForeignEntries.cs", "_lowered = index;", "_lowered = $BUG ? 0 : index;")]),
+        (CORE + "Apply/ForeignEntries.cs", "_lowered = index;", "_lowered = $BUG ? 0 : index;")]),
     ("release-storage-too-early", "the storage version is lowered before the log is ready", "releases", [
-        (CORE + "Versions/StorageVersion.cs", "else if (canLower || ", "else if (canLower || $BUG || ")]),
+        (CORE + "Maintenance/StorageVersion.cs", "else if (canLower || ", "else if (canLower || $BUG || ")]),
     ("release-storage-not-durable", "a lowered storage version is reported before it is durable", "releases", [
-        (CORE + "Versions/StorageVersion.cs", "        await _backend.ForceCommitAsync();", "        if (!$BUG)\n        {\n            await _backend.ForceCommitAsync();\n        }")]),
+        (CORE + "Maintenance/StorageVersion.cs", "        await _backend.ForceCommitAsync();", "        if (!$BUG)\n        {\n            await _backend.ForceCommitAsync();\n        }")]),
     ("release-storage-replayed", "the storage version changes while the log is replayed", "releases", [
         (CORE + "Apply/ApplyLoop.cs", "_index >= _backend.ConsistentIndex)", "($BUG || _index >= _backend.ConsistentIndex))")]),
     ("release-of-newest-member", "the cluster version follows the newest member instead of the oldest", "releases", [
-        (CORE + "Versions/ClusterVersionRules.cs", "version < lowest.Value ? version : lowest;", "version < lowest.Value != $BUG ? version : lowest;")]),
+        (CORE + "Membership/ClusterVersionRules.cs", "version < lowest.Value ? version : lowest;", "version < lowest.Value != $BUG ? version : lowest;")]),
     ("release-of-those-who-answer", "the cluster version is raised without the members that are down", "releases", [
-        (CORE + "Versions/ClusterVersionRules.cs", "            if (text is null || !EtcdVersion.TryParse(text, out EtcdVersion version))\n            {\n                return null;", "            if ($BUG && text is null)\n            {\n                continue;\n            }\n\n            if (text is null || !EtcdVersion.TryParse(text, out EtcdVersion version))\n            {\n                return null;")]),
+        (CORE + "Membership/ClusterVersionRules.cs", "            if (text is null || !EtcdVersion.TryParse(text, out EtcdVersion version))\n            {\n                return null;", "            if ($BUG && text is null)\n            {\n                continue;\n            }\n\n            if (text is null || !EtcdVersion.TryParse(text, out EtcdVersion version))\n            {\n                return null;")]),
     ("release-too-old-runs", "a member that is older than its cluster keeps running", "releases", [
-        (CORE + "Versions/ClusterVersionRules.cs", "return cluster is { } version && server.Line < version.ToCluster()", "return !$BUG && cluster is { } version && server.Line < version.ToCluster()")]),
+        (CORE + "Membership/ClusterVersionRules.cs", "return cluster is { } version && server.Line < version.ToCluster()", "return !$BUG && cluster is { } version && server.Line < version.ToCluster()")]),
     ("release-new-form-for-all", "members write 3.5-style entries while 3.4 members are present", "releases", [
-        (CORE + "Versions/AnnouncementForm.cs", "version >= FirstThatReadsV3;", "version >= FirstThatReadsV3 || $BUG;")]),
+        (CORE + "LocalMember/AnnouncementForm.cs", "version >= FirstThatReadsV3;", "version >= FirstThatReadsV3 || $BUG;")]),
     ("release-old-form-for-ever", "members keep writing 3.4-style entries after 3.4 members are gone", "releases", [
-        (CORE + "Versions/AnnouncementForm.cs", "return version", "return !$BUG && version")]),
+        (CORE + "LocalMember/AnnouncementForm.cs", "return version", "return !$BUG && version")]),
     ("release-form-before-replay", "a restarted member picks the entry style before it knows its cluster", "releases", [
-        (CORE + "Versions/AnnouncementForm.cs", "applied.WhenReached(known,", "applied.WhenReached($BUG ? 0 : known,")]),
+        (CORE + "LocalMember/AnnouncementForm.cs", "applied.WhenReached(known,", "applied.WhenReached($BUG ? 0 : known,")]),
     ("release-raised-unasked", "a restarted member switches to the newest version on its own", "releases", [
-        (CORE + "Versions/ReleaseChoice.cs", "options.Release ?? EtcdRelease.For(known)", "options.Release ?? ($BUG ? EtcdRelease.Newest : EtcdRelease.For(known))")]),
+        (CORE + "Bootstrap/ReleaseChoice.cs", "options.Release ?? EtcdRelease.For(known)", "options.Release ?? ($BUG ? EtcdRelease.Newest : EtcdRelease.For(known))")]),
     ("release-known-by-commit-only", "a member that missed a version raise stops at every startup", "releases", [
-        (CORE + "Versions/ReleaseCheck.cs", "public EtcdVersion? Highest => _states", "public EtcdVersion? Highest => _states.Where(static state => state.IsCommitted || !$BUG)")]),
+        (CORE + "Bootstrap/ReleaseCheck.cs", "public EtcdVersion? Highest => _states", "public EtcdVersion? Highest => _states.Where(static state => state.IsCommitted || !$BUG)")]),
     ("release-replay-forgets", "replay skips version entries that the database already has", "releases", [
         (CORE + "Apply/MembershipRequests.cs", "public void Replay(InternalRequestKind kind, ReadOnlySpan<byte> body) => Apply(kind, body, null);", "public void Replay(InternalRequestKind kind, ReadOnlySpan<byte> body)\n    {\n        if (!$BUG)\n        {\n            Apply(kind, body, null);\n        }\n    }")]),
     ("release-lost-without-snap", "a member without .snap files forgets the cluster version", "releases", [

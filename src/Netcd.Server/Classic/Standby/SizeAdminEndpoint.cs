@@ -4,6 +4,7 @@ using Netcd.Core.V2;
 using Netcd.Network.Http;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Peers.Endpoints;
 using Netcd.Server.Standby;
 
 namespace Netcd.Classic.Standby;
@@ -12,7 +13,7 @@ namespace Netcd.Classic.Standby;
 internal sealed class SizeAdminEndpoint(ClusterApi cluster, V2Api v2) : IHttpHandler
 {
     /// <summary>Where it is served.</summary>
-    public const string Prefix = "/v2/admin/";
+    public const string Prefix = PeerEndpoints.AdminPrefix;
 
     /// <summary>Path of the configuration.</summary>
     public const string ConfigPath = Prefix + "config";

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Netcd.Classic.Standby;
 using Netcd.Network.Http;
 using Netcd.Network.Peers;
 using Netcd.Rpc.Http;
@@ -11,6 +10,9 @@ namespace Netcd.Server.Peers.Endpoints;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerEndpoints : IHttpHandler
 {
+    /// <summary>The path below which the administration of etcd 0.4 is served, if the member has it.</summary>
+    internal const string AdminPrefix = "/v2/admin/";
+
     private readonly HttpPeerTransport _transport;
     private readonly PathRouter _endpoints;
 
@@ -35,7 +37,7 @@ public sealed class PeerEndpoints : IHttpHandler
             new("/leases/internal", leases),
             new("/downgrade/enabled", new DowngradeEndpoint(transport)),
             new("/version", new VersionEndpoint(() => transport.Handler!.Versions)),
-            .. admin is null ? (KeyValuePair<string, IHttpHandler>[])[] : [new(SizeAdminEndpoint.Prefix, admin)],
+            .. admin is null ? (KeyValuePair<string, IHttpHandler>[])[] : [new(AdminPrefix, admin)],
         ]);
     }
 
