@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Plants known bugs in a copy of the sources and counts the seeds until the simulator finds each.
 
-    tools/Netcd.Simulation/Planted/plant.py              all bugs, then writes the table into docs/internals/simulation.md
+    tools/Netcd.Simulation/Planted/plant.py              all bugs, then writes the table into Planted/results.md
     tools/Netcd.Simulation/Planted/plant.py lease ...    those whose name contains one of the words, and their rows of the table
     --seeds N   seeds, spread over the bug's profiles, before it counts as not found (default 2000)
     --jobs N    runs at the same time
@@ -26,8 +26,14 @@ from bugs import BUGS  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PROJECTS = ["Netcd.Core", "Netcd.Storage", "Netcd.Raft"]  # Offline and Backup see the switch of Core.
-DOCS = ROOT / "docs" / "internals" / "simulation.md"
-BEGIN, END = "<!-- planted bugs: begin -->", "<!-- planted bugs: end -->"
+RESULTS = pathlib.Path(__file__).resolve().with_name("results.md")
+INTRODUCTION = """# Planted bugs
+
+`plant.py` generates this page. For each bug in `bugs.py`, it shows how many seeds the simulator ran until a check
+failed. If a bug names several profiles, its seeds are counted across all of them. Numbers such as #14370 refer to the
+issue or pull request in etcd's repository about the same kind of bug.
+
+"""
 SWITCH = """namespace Netcd;
 
 internal static class PlantedBug
@@ -95,9 +101,8 @@ def hunt(program: pathlib.Path, name: str, profiles: str, seeds: int, jobs: int,
 
 
 def rows_of(text: str) -> dict:
-    """The rows of the table in docs, by bug."""
-    table = text[text.index(BEGIN):text.index(END)]
-    return {row.split("|")[1].strip(): row for row in table.splitlines() if row.startswith("| ")}
+    """The rows of the table of results, by bug."""
+    return {row.split("|")[1].strip(): row for row in text.splitlines() if row.startswith("| ")}
 
 
 def main() -> int:
@@ -113,7 +118,7 @@ def main() -> int:
     chosen = [bug for bug in BUGS if not options.words or any(word in bug[0] for word in options.words)]
     seeds = options.seeds or (30 if options.processes else 2000)
     target = "processes" if options.processes else "simulation"
-    rows = rows_of(DOCS.read_text())
+    rows = rows_of(RESULTS.read_text())
     missed = 0
     with tempfile.TemporaryDirectory() as folder:
         program = build(pathlib.Path(folder))
@@ -130,10 +135,9 @@ def main() -> int:
     if options.processes:
         print(f"{len(chosen) - missed} of {len(chosen)} found")
         return 1 if missed else 0
-    text = DOCS.read_text()
     head = ["| Bug | Effect | Profile | Seeds until found | Failed check |", "|---|---|---|---|---|"]
     table = "\n".join([*head, *(rows[name] for name, *_ in BUGS if name in rows)])
-    DOCS.write_text(text[:text.index(BEGIN) + len(BEGIN)] + "\n" + table + "\n" + text[text.index(END):])
+    RESULTS.write_text(INTRODUCTION + table + "\n")
     print(f"{len(chosen) - missed} of {len(chosen)} found")
     return 1 if missed else 0
 
