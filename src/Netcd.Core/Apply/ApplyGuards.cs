@@ -29,7 +29,7 @@ public sealed class ApplyGuards(AlarmStore alarms, SpaceQuota quota)
     public EtcdError Check(in InternalRequestView request) => alarms.InForce switch
     {
         AlarmType.Corrupt when AlarmStore.NeedsSoundData(request.Kind) => EtcdError.Corrupt,
-        AlarmType.Nospace when CostOf(request) > 0 => EtcdError.NoSpace,
+        AlarmType.Nospace when QuotaCost.Of(request.Kind, request.Body, isDeep: false) > 0 => EtcdError.NoSpace,
         _ => EtcdError.None,
     };
 
