@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
@@ -10,6 +11,36 @@ namespace Netcd.Rpc.Tests;
 public sealed class StreamTests
 {
     private const string Path = "/test.Service/Stream";
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Stream_ends_with_an_error_when_its_writer_runs_out_of_memory(bool isInsideMessage)
+    {
+        async Task WriteAsync(RpcCall call)
+        {
+            await call.WriteAsync(new Int32Value { Value = 7 }.ToByteArray());
+            if (isInsideMessage)
+            {
+                call.BeginMessage(100);
+            }
+
+            throw new InsufficientMemoryException();
+        }
+
+        await using TestServer server = await TestServer.StartAsync(t => t.BidiStream(Path, async call =>
+        {
+            Task writing = call.SuperviseWriterAsync(WriteAsync(call));
+            await call.ReadAsync();
+            await writing;
+        }));
+        await using RpcClientStream<Int32Value, Int32Value> stream =
+            server.Channel.OpenStream<Int32Value, Int32Value>(Path, Int32Value.Parser);
+
+        Assert.Equal(7, (await Soon.In(stream.ReadAsync()))!.Value);
+        RpcException failure = await Assert.ThrowsAsync<RpcException>(() => Soon.In(stream.ReadAsync()));
+        Assert.Equal(RpcStatusCode.ResourceExhausted, failure.Code);
+    }
 
     [Fact]
     public async Task A_server_stream_sends_many_messages_and_its_status()

@@ -122,6 +122,13 @@ internal sealed class CallLifetime(RpcCall call, Http2Stream stream, CallSetting
         }
     }
 
+    /// <summary>Ends the call for a writer that has failed, possibly in the middle of a message that is not sent.</summary>
+    public void AbortForWriter(RpcStatus status)
+    {
+        Interlocked.CompareExchange(ref _phase, CallPhase.Open, CallPhase.Busy);
+        Abort(status);
+    }
+
     /// <summary>Cancels the token, if there is one. Callbacks run elsewhere.</summary>
     public void Cancel() => _ = Volatile.Read(ref _state.Cancellation)?.CancelAsync();
 

@@ -64,6 +64,34 @@ public sealed partial class RpcCall
         return Task.CompletedTask;
     }
 
+    /// <summary>
+    /// Waits for the one task that writes the responses of a stream while the handler reads its requests. If that task
+    /// fails, the call ends with an error immediately, because a client cannot tell a silent stream from an idle one.
+    /// </summary>
+    /// <returns>A task that completes after the writer has ended, and that does not fail.</returns>
+    public async Task SuperviseWriterAsync(Task writer)
+    {
+        try
+        {
+            await writer;
+        }
+        catch (Exception e)
+        {
+            // Go's client resumes a watch after "internal", and would fail at the same response forever.
+            _lifetime.AbortForWriter(e is OutOfMemoryException ? ReportNoMemory(e) : StatusOf(e));
+        }
+    }
+
+    private RpcStatus ReportNoMemory(Exception exception)
+    {
+        _settings.Log.Error(
+            "ended a gRPC stream because its response does not fit in memory",
+            [("method", Path), ("remote-addr", Peer), ("error", exception.Message)]);
+        return new RpcStatus(
+            RpcStatusCode.ResourceExhausted,
+            "the response does not fit in the server's memory; request less data, or give the server more memory");
+    }
+
     private async Task AwaitAdmission(ValueTask admitted, RpcMethod method)
     {
         try
@@ -167,26 +195,25 @@ public sealed partial class RpcCall
     }
 
     /// <summary>Turns what a handler threw into the outcome.</summary>
-    private void FailWith(Exception exception)
+    private void FailWith(Exception exception) => Fail(StatusOf(exception));
+
+    /// <summary>Returns the status for an exception of a handler, and logs an unexpected one.</summary>
+    private RpcStatus StatusOf(Exception exception)
     {
         switch (exception)
         {
             case RpcException known:
-                Fail(known.Status.IsOK ? new RpcStatus(RpcStatusCode.Unknown, known.Message) : known.Status);
-                break;
+                return known.Status.IsOK ? new RpcStatus(RpcStatusCode.Unknown, known.Message) : known.Status;
             case OperationCanceledException:
             case Exception when _lifetime.IsOver:
             case IOException or ObjectDisposedException when _stream.IsOver:
-                Fail(ClientGone);
-                break;
+                return ClientGone;
             case InvalidProtocolBufferException malformed:
-                Fail(RpcStatusCode.Internal, $"grpc: failed to unmarshal the received message: {malformed.Message}");
-                break;
+                return new(RpcStatusCode.Internal, $"grpc: failed to unmarshal the received message: {malformed.Message}");
             default:
                 _settings.Log.Error("gRPC handler failed", [("method", Path), ("error", exception)]);
-                Fail(RpcStatusCode.Internal, $"internal error: {exception.Message}");
                 _settings.ReportCrash(exception);
-                break;
+                return new(RpcStatusCode.Internal, $"internal error: {exception.Message}");
         }
     }
 

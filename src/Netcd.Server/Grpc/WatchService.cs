@@ -24,7 +24,7 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
     private async ValueTask Watch(RpcCall call)
     {
         WatchStream stream = watches.Open();
-        Task writing = WriteAsync(call, stream);
+        Task writing = WriteAndCloseAsync(call, stream);
         try
         {
             await ReadAsync(call, stream);
@@ -33,7 +33,7 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
         finally
         {
             watches.Close(stream);
-            await writing.ContinueWith(static _ => { }, TaskScheduler.Default);
+            await writing;
         }
     }
 
@@ -63,6 +63,14 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
                     break;
             }
         }
+    }
+
+    private async Task WriteAndCloseAsync(RpcCall call, WatchStream stream)
+    {
+        await call.SuperviseWriterAsync(WriteAsync(call, stream));
+
+        // The reader may be waiting for room that a failed writer will never make.
+        watches.Close(stream);
     }
 
     private async Task WriteAsync(RpcCall call, WatchStream stream)

@@ -32,7 +32,7 @@ internal sealed class ProxyWatchStream(RpcCall call, SharedWatches watches, Call
     /// <summary>Serves the stream until the client or the proxy ends it.</summary>
     public async Task RunAsync()
     {
-        Task writing = WriteAsync();
+        Task writing = call.SuperviseWriterAsync(WriteAsync());
         try
         {
             while (await call.ReadAsync() is { IsEnd: false } message)
@@ -51,7 +51,7 @@ internal sealed class ProxyWatchStream(RpcCall call, SharedWatches watches, Call
             }
 
             _responses.Writer.TryComplete();
-            await writing.ContinueWith(static _ => { }, TaskScheduler.Default);
+            await writing;
         }
     }
 

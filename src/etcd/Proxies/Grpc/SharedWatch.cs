@@ -76,8 +76,9 @@ internal sealed class SharedWatch
         {
             end = e.Response;
         }
-        catch (Exception e) when (e is RpcException or ObjectDisposedException)
+        catch (Exception e)
         {
+            // Whatever the cause, the watchers must learn that no more events will come.
             end = new WatchResponse { Header = LastHeader, Canceled = true, CancelReason = e.Message };
         }
 
