@@ -1,7 +1,6 @@
 using Netcd.Client;
 using Netcd.Client.Watch;
 using Netcd.Protocol.Rpc;
-using Netcd.Rpc;
 
 namespace Netcd.Etcd.Proxies.Grpc;
 
