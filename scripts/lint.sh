@@ -3,7 +3,7 @@
 # Checks every file that was added after the release below with the usual tool for its language. Older files are exempt,
 # also when they are moved. The build in CI enforces the analyzers and code style for C# and the types of TypeScript.
 #
-# Needs the git history, Node.js with npm, and micromamba. The tools are installed when a file needs them.
+# Needs the git history, Node.js with npm, micromamba and Debian. The tools are installed when a file needs them.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 source scripts/test-tools.sh
@@ -43,6 +43,11 @@ lint_python() {
     { ((${#sources[@]} == 0)) || conda_tool mypy 2.3.0 --strict --cache-dir /dev/null "${sources[@]}"; }
 }
 
+lint_go() {
+  install_debian_packages && ! gofmt -d "$@" | grep . &&
+    GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go vet "$@"
+}
+
 lint_javascript() {
   local bin=scripts/lint/node_modules/.bin
   install_npm_packages scripts/lint &&
@@ -65,6 +70,7 @@ while IFS= read -r -d '' file; do
   case $file in
     *.cs) language=csharp ;;
     *.sh) language=shell ;;
+    *.go) language=go ;;
     *.py) language=python ;;
     *.js | *.mjs | *.ts | *.tsx) language=javascript ;;
     *) if head -n 1 "$file" | grep -qaE '^#!.*\b(ba)?sh\b'; then language=shell; else continue; fi ;;
