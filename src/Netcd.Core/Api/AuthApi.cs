@@ -6,6 +6,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Internal;
@@ -60,6 +61,9 @@ public sealed class AuthApi
         _log = log;
         _tokenWaits = new TokenWaits(applied, raft, requestTimeLimit, clock);
     }
+
+    /// <inheritdoc cref="RequestScheduler.Logins"/>
+    internal ResourcePool? Logins { get; init; }
 
     /// <summary>Raised on the apply loop after users, roles or permissions have changed.</summary>
     public event Action? Changed
@@ -145,14 +149,21 @@ public sealed class AuthApi
 
     /// <summary>Logs a user in.</summary>
     /// <returns>A result whose response is an <see cref="AuthenticateResponse"/> with the token.</returns>
-    public async ValueTask<ApplyResult> LogInAsync(AuthenticateRequest request)
+    public ValueTask<ApplyResult> LogInAsync(AuthenticateRequest request) => LogInAsync(request, default);
+
+    /// <summary>Logs a client in. Its password is checked when it is the turn of its connection.</summary>
+    internal async ValueTask<ApplyResult> LogInAsync(AuthenticateRequest request, RequestOrigin origin)
     {
-        (EtcdError error, long revision, string token) = await AuthenticateAsync(request);
+        (EtcdError error, long revision, string token) = await AuthenticateAsync(request, origin);
         return error == EtcdError.None ? new(error, revision, null, new AuthenticateResponse { Token = token }) : ApplyResult.Failed(error);
     }
 
     /// <summary>Verifies the user name and password and issues a token.</summary>
-    public async ValueTask<(EtcdError Error, long Revision, string Token)> AuthenticateAsync(AuthenticateRequest request)
+    public ValueTask<(EtcdError Error, long Revision, string Token)> AuthenticateAsync(AuthenticateRequest request) =>
+        AuthenticateAsync(request, default);
+
+    private async ValueTask<(EtcdError Error, long Revision, string Token)> AuthenticateAsync(
+        AuthenticateRequest request, RequestOrigin origin)
     {
         // Retry once after a leader change. etcd's client logs in when it reopens its watch stream, and cancels all its
         // watches if that login fails.
@@ -160,7 +171,7 @@ public sealed class AuthApi
         while (error == EtcdError.None)
         {
             AuthView view = View;
-            error = view.IsEnabled ? await CheckPasswordAsync(view, request) : EtcdError.AuthNotEnabled;
+            error = view.IsEnabled ? await CheckPasswordAsync(view, request, origin) : EtcdError.AuthNotEnabled;
             if (error != EtcdError.None)
             {
                 break;
@@ -283,8 +294,15 @@ public sealed class AuthApi
         return (error, result.Revision, token);
     }
 
-    private async Task<EtcdError> CheckPasswordAsync(AuthView view, AuthenticateRequest request)
+    private async Task<EtcdError> CheckPasswordAsync(AuthView view, AuthenticateRequest request, RequestOrigin origin)
     {
+        using ResourcePool.Reservation? thread =
+            Logins is null ? null : await Logins.ReserveAsync(origin, origin.FlowOf(), 1);
+        if (thread is { Error: not EtcdError.None })
+        {
+            return thread.Error;
+        }
+
         AuthUser? user = view.Find(request.Name);
         EtcdError error = user is { HasNoPassword: true } ? EtcdError.NoPasswordUser
             : await _hashing.VerifyAsync(request.Password, user?.PasswordHash ?? default) switch

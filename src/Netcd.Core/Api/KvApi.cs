@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.ComponentModel;
-using System.Runtime.CompilerServices;
 using Netcd.Core.Apply;
 using Netcd.Core.Auth;
 using Netcd.Core.Consensus;
@@ -9,6 +8,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
@@ -27,18 +27,13 @@ namespace Netcd.Core.Api;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class KvApi : KvRequests
 {
-    // A range with a limit up to this size takes a fraction of a millisecond, so it can run on the connection's thread.
+    // A range with a limit up to this size does not count against --max-concurrent-scans.
     private const int MaxShortRange = 256;
-
-    // Most single keys fit without growing the buffer. Their response then also needs an array of another size, which
-    // matters because the shared pool gives a thread only one array of each size without taking a lock.
-    private const int UsualBody = 8 << 10;
-
-    // A larger response is streamed to the client instead of being buffered whole.
-    private const int LargeBody = 256 << 10;
 
     private readonly AuthApi _auth;
     private readonly Proposer _proposer;
+    private readonly RequestScheduler? _scheduler;
+    private readonly ClientWrites _writes;
     private readonly RaftLoop _raft;
     private readonly ClusterMembership _membership;
     private readonly Lessor _lessor;
@@ -57,8 +52,10 @@ public sealed partial class KvApi : KvRequests
 
     internal KvApi(
         AuthApi auth, Proposer proposer, RaftLoop raft, ClusterMembership membership, MvccStore store, Lessor lessor,
-        int maxTxnOps, int maxRequestBytes)
+        int maxTxnOps, int maxRequestBytes, RequestScheduler? scheduler = null)
     {
+        _scheduler = scheduler;
+        _writes = new ClientWrites(proposer, scheduler);
         _auth = auth;
         _proposer = proposer;
         _raft = raft;
@@ -80,6 +77,11 @@ public sealed partial class KvApi : KvRequests
     /// </summary>
     internal SemaphoreSlim? Scans { get; init; }
 
+    /// <summary>The error for a request that needs a damaged database page.</summary>
+    internal EtcdError DamageError => DatabaseRules.DamageError(_membership);
+
+    private KvReader Reader => field ??= new KvReader(_auth, Store, _lessor, _membership, Durations, _scheduler);
+
     /// <summary>Reads a key or a range of keys.</summary>
     /// <param name="credentials">The caller's credentials.</param>
     /// <param name="request">The encoded <c>RangeRequest</c>.</param>
@@ -87,7 +89,12 @@ public sealed partial class KvApi : KvRequests
     /// <returns>
     /// A result whose body is the start of the response. If more follows, its response is a <see cref="RangeRest"/>.
     /// </returns>
-    public ValueTask<ApplyResult> RangeAsync(in Credentials credentials, in ReadOnlySequence<byte> request, long? started = null)
+    public ValueTask<ApplyResult> RangeAsync(in Credentials credentials, in ReadOnlySequence<byte> request, long? started = null) =>
+        RangeAsync(credentials, request, started, origin: default);
+
+    /// <summary>Reads a key or a range of keys for a client connection.</summary>
+    internal ValueTask<ApplyResult> RangeAsync(
+        in Credentials credentials, in ReadOnlySequence<byte> request, long? started, in RequestOrigin origin)
     {
         RequestBytes bytes = RequestBytes.Of(request);
         EtcdError error = CheckRange(bytes.Span, out RangeRequestView range);
@@ -99,30 +106,45 @@ public sealed partial class KvApi : KvRequests
 
         long arrived = started ?? Durations.Now;
         ValueTask<EtcdError> barrier = range.Serializable ? default : ReadBarrierAsync();
-        bool isShort = range.RangeEnd.IsEmpty || range.Limit is > 0 and <= MaxShortRange;
-        if (!barrier.IsCompletedSuccessfully || !isShort)
+        bool isScan = Scans is not null && !range.RangeEnd.IsEmpty && range.Limit is <= 0 or > MaxShortRange;
+        RequestCost cost = range.RangeEnd.IsEmpty ? default : RequestCost.Of(Store.Index, range);
+        if (isScan || cost.IsHeavy)
         {
-            return RangeLaterAsync(barrier, isShort, bytes, credentials, arrived);
+            return Reader.ReadApartAsync(barrier, bytes, credentials, arrived, origin, cost, isScan ? Scans : null);
+        }
+
+        Task? reader = null;
+        if (!barrier.IsCompletedSuccessfully || (reader = origin.WaitForReader()) is not null)
+        {
+            return Reader.RangeLaterAsync(barrier, reader, bytes, credentials, arrived, origin);
         }
 
         using (bytes)
         {
-            return new(ReadRange(range, credentials, barrier.Result, arrived, arrived));
+            return new(Reader.Range(range, credentials, barrier.Result, arrived, arrived));
         }
     }
 
     /// <summary>Proposes a put and completes when it is applied or has failed.</summary>
     /// <param name="credentials">The caller's credentials.</param>
     /// <param name="request">The encoded <c>PutRequest</c>.</param>
-    public ValueTask<ApplyResult> PutAsync(in Credentials credentials, in ReadOnlySequence<byte> request)
+    public ValueTask<ApplyResult> PutAsync(in Credentials credentials, in ReadOnlySequence<byte> request) =>
+        PutAsync(credentials, request, origin: default);
+
+    /// <inheritdoc cref="ClientWrites.ProposeAsync"/>
+    internal ValueTask<ApplyResult> PutAsync(
+        in Credentials credentials, in ReadOnlySequence<byte> request, in RequestOrigin origin)
     {
         using RequestBytes bytes = RequestBytes.Of(request);
         EtcdError error = _auth.Identify(credentials, out AuthCaller caller);
-        return error == EtcdError.None ? PutAsync(bytes.Span, caller) : Refused(error);
+        return error == EtcdError.None ? ProposePut(bytes.Span, caller, origin) : Refused(error);
     }
 
     /// <inheritdoc/>
-    public override ValueTask<ApplyResult> PutAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default)
+    public override ValueTask<ApplyResult> PutAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default) =>
+        ProposePut(request, caller, default);
+
+    private ValueTask<ApplyResult> ProposePut(ReadOnlySpan<byte> request, in AuthCaller caller, in RequestOrigin origin)
     {
         if (!PutRequestView.TryParse(request, out PutRequestView put))
         {
@@ -130,21 +152,32 @@ public sealed partial class KvApi : KvRequests
         }
 
         EtcdError error = KvRequestChecks.Put(put);
-        return error == EtcdError.None ? _proposer.ProposeAsync(InternalRequestKind.Put, request, caller) : Refused(error);
+        return error == EtcdError.None
+            ? _writes.ProposeAsync(InternalRequestKind.Put, request, caller, default, origin)
+            : Refused(error);
     }
 
     /// <summary>Proposes the deletion of a key or range and completes when it is applied or has failed.</summary>
     /// <param name="credentials">The caller's credentials.</param>
     /// <param name="request">The encoded <c>DeleteRangeRequest</c>.</param>
-    public ValueTask<ApplyResult> DeleteRangeAsync(in Credentials credentials, in ReadOnlySequence<byte> request)
+    public ValueTask<ApplyResult> DeleteRangeAsync(in Credentials credentials, in ReadOnlySequence<byte> request) =>
+        DeleteRangeAsync(credentials, request, origin: default);
+
+    /// <inheritdoc cref="ClientWrites.ProposeAsync"/>
+    internal ValueTask<ApplyResult> DeleteRangeAsync(
+        in Credentials credentials, in ReadOnlySequence<byte> request, in RequestOrigin origin)
     {
         using RequestBytes bytes = RequestBytes.Of(request);
         EtcdError error = _auth.Identify(credentials, out AuthCaller caller);
-        return error == EtcdError.None ? DeleteRangeAsync(bytes.Span, caller) : Refused(error);
+        return error == EtcdError.None ? ProposeDelete(bytes.Span, caller, origin) : Refused(error);
     }
 
     /// <inheritdoc/>
-    public override ValueTask<ApplyResult> DeleteRangeAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default)
+    public override ValueTask<ApplyResult> DeleteRangeAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default) =>
+        ProposeDelete(request, caller, default);
+
+    private ValueTask<ApplyResult> ProposeDelete(
+        ReadOnlySpan<byte> request, in AuthCaller caller, in RequestOrigin origin)
     {
         if (!DeleteRangeRequestView.TryParse(request, out DeleteRangeRequestView delete))
         {
@@ -152,7 +185,10 @@ public sealed partial class KvApi : KvRequests
         }
 
         EtcdError error = KvRequestChecks.DeleteRange(delete);
-        return error == EtcdError.None ? _proposer.ProposeAsync(InternalRequestKind.DeleteRange, request, caller) : Refused(error);
+        RequestCost cost = RequestCost.Of(Store.Index, delete);
+        return error == EtcdError.None
+            ? _writes.ProposeAsync(InternalRequestKind.DeleteRange, request, caller, cost, origin)
+            : Refused(error);
     }
 
     /// <summary>
@@ -161,7 +197,13 @@ public sealed partial class KvApi : KvRequests
     /// <param name="credentials">The caller's credentials.</param>
     /// <param name="request">The encoded <c>TxnRequest</c>.</param>
     /// <param name="started">The timestamp at which the request arrived, or null for now.</param>
-    public ValueTask<ApplyResult> TxnAsync(in Credentials credentials, in ReadOnlySequence<byte> request, long? started = null)
+    public ValueTask<ApplyResult> TxnAsync(in Credentials credentials, in ReadOnlySequence<byte> request, long? started = null) =>
+        TxnAsync(credentials, request, started, origin: default);
+
+    /// <summary>Runs a transaction for a client connection.</summary>
+    /// <inheritdoc cref="ClientWrites.ProposeAsync"/>
+    internal ValueTask<ApplyResult> TxnAsync(
+        in Credentials credentials, in ReadOnlySequence<byte> request, long? started, in RequestOrigin origin)
     {
         RequestBytes bytes = RequestBytes.Of(request);
         if (!TxnRequestView.TryParse(bytes.Span, out TxnRequestView txn))
@@ -175,14 +217,16 @@ public sealed partial class KvApi : KvRequests
             EtcdError error = CheckTxn(txn, out TxnKind kind);
             if (error == EtcdError.None && kind != TxnKind.Write)
             {
-                return ReadTxnAsync(kind, bytes, credentials, started ?? Durations.Now);
+                ValueTask<EtcdError> barrier = kind == TxnKind.LinearizableRead ? ReadBarrierAsync() : default;
+                (RequestCost cost, long arrived) = (RequestCost.Of(Store.Index, txn), started ?? Durations.Now);
+                return Reader.ReadApartAsync(barrier, bytes, credentials, arrived, origin, cost, null, isTxn: true);
             }
 
             using (bytes)
             {
                 AuthCaller caller = default;
                 error = error == EtcdError.None ? _auth.Identify(credentials, out caller) : error;
-                return error == EtcdError.None ? TxnAsync(txn, caller) : Refused(error);
+                return error == EtcdError.None ? ProposeTxn(txn, caller, origin) : Refused(error);
             }
         }
     }
@@ -198,9 +242,16 @@ public sealed partial class KvApi : KvRequests
 
     /// <inheritdoc/>
     public override ValueTask<ApplyResult> TxnAsync(in TxnRequestView request, in AuthCaller caller = default) =>
-        RevisionReads.In(request) is { } reads
-            ? UnwrapAsync(_proposer.ProposeAsync(InternalRequestKind.Txn, reads.Request.Span, caller), reads)
-            : _proposer.ProposeAsync(InternalRequestKind.Txn, request.Message, caller);
+        ProposeTxn(request, caller, default);
+
+    private ValueTask<ApplyResult> ProposeTxn(in TxnRequestView request, in AuthCaller caller, in RequestOrigin origin)
+    {
+        const InternalRequestKind Kind = InternalRequestKind.Txn;
+        RequestCost cost = RequestCost.Of(Store.Index, request);
+        return RevisionReads.In(request) is { } reads
+            ? UnwrapAsync(_writes.ProposeAsync(Kind, reads.Request.Span, caller, cost, origin), reads)
+            : _writes.ProposeAsync(Kind, request.Message, caller, cost, origin);
+    }
 
     /// <summary>
     /// Compacts the history. A physical compaction completes only after the old revisions are durably removed.
@@ -235,104 +286,6 @@ public sealed partial class KvApi : KvRequests
         !RangeRequestView.TryParse(request, out range) ? EtcdError.MalformedRequest
         : !range.Serializable && _membership.IsLocalLearner ? EtcdError.NotSupportedForLearner
         : KvRequestChecks.Range(range);
-
-    /// <summary>
-    /// Reads after the read barrier. A potentially long read moves to a pool thread, because it must block neither the
-    /// connection's loop, which serves other calls, nor the loop that completed the barrier.
-    /// </summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<ApplyResult> RangeLaterAsync(ValueTask<EtcdError> barrier, bool isShort, RequestBytes bytes, Credentials credentials, long started)
-    {
-        using (bytes)
-        {
-            EtcdError error = await barrier;
-            SemaphoreSlim? scans = isShort ? null : Scans;
-            if (!isShort)
-            {
-                await (scans?.WaitAsync() ?? Task.CompletedTask);
-                await Task.Yield();
-            }
-
-            try
-            {
-                RangeRequestView.TryParse(bytes.Span, out RangeRequestView range);
-                return ReadRange(range, credentials, error, started, Durations.Now);
-            }
-            finally
-            {
-                scans?.Release();
-            }
-        }
-    }
-
-    private ApplyResult ReadRange(in RangeRequestView request, in Credentials credentials, EtcdError error, long started, long reading)
-    {
-        AuthCaller caller = default;
-        error = error == EtcdError.None ? _auth.Identify(credentials, out caller) : error;
-        ApplyResult result = error == EtcdError.None ? ReadIntactRange(request, caller) : ApplyResult.Failed(error);
-        Durations.OnRange(started, reading, result);
-        return result;
-    }
-
-    private ApplyResult ReadRange(in RangeRequestView request, in AuthCaller caller)
-    {
-        EtcdError error = _auth.PermitOf(caller).Read(request.Key, request.RangeEnd);
-        if (error != EtcdError.None)
-        {
-            return ApplyResult.Failed(error);
-        }
-
-        using RangeRead read = Store.Range(request);
-        error = _auth.IsStale(caller) ? EtcdError.AuthOldRevision : read.Error;
-        if (error != EtcdError.None)
-        {
-            return ApplyResult.Failed(error, read.Revision);
-        }
-
-        var body = new PooledBuffer(UsualBody);
-        bool isWhole = read.WriteNext(body, LargeBody);
-        return new(EtcdError.None, read.Revision, body, isWhole ? null : read.DetachRest());
-    }
-
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<ApplyResult> ReadTxnAsync(TxnKind kind, RequestBytes bytes, Credentials credentials, long started)
-    {
-        using (bytes)
-        {
-            EtcdError error = kind == TxnKind.LinearizableRead ? await ReadBarrierAsync() : EtcdError.None;
-
-            // Move to a pool thread, because the transaction may take long. See RangeLaterAsync.
-            await Task.Yield();
-            ApplyResult result =
-                error == EtcdError.None ? ReadIntactTxn(bytes.Span, credentials) : ApplyResult.Failed(error);
-            Durations.OnReadOnlyTxn(started, result.Error);
-            return result;
-        }
-    }
-
-    private ApplyResult ReadTxn(ReadOnlySpan<byte> request, in Credentials credentials)
-    {
-        TxnRequestView.TryParse(request, out TxnRequestView txn);
-        using (txn)
-        {
-            EtcdError error = _auth.Identify(credentials, out AuthCaller caller);
-            error = error == EtcdError.None ? RequestPermissions.Txn(_auth.PermitOf(caller), txn, _lessor) : error;
-            if (error != EtcdError.None)
-            {
-                return ApplyResult.Failed(error);
-            }
-
-            KvResult result = Store.ReadTxn(txn);
-            error = _auth.IsStale(caller) ? EtcdError.AuthOldRevision : result.Error;
-            if (error != EtcdError.None)
-            {
-                result.Dispose();
-                return ApplyResult.Failed(error, result.Revision);
-            }
-
-            return new(EtcdError.None, result.Revision, result.DetachBody());
-        }
-    }
 
     private static async ValueTask<ApplyResult> UnwrapAsync(ValueTask<ApplyResult> applied, RevisionReads reads)
     {

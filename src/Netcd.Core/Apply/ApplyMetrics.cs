@@ -86,6 +86,7 @@ public sealed class ApplyMetrics
     private void Warn(in InternalRequestView request, in ApplyResult result, bool isAnswered, TimeSpan took)
     {
         bool hasSize = isAnswered && result.Error == EtcdError.None && request.Kind is >= InternalRequestKind.Range and <= InternalRequestKind.Compaction;
+        hasSize &= result.Response is not Mvcc.RangeRest;
         List<LogField> fields =
         [
             ("took", took), ("expected-duration", _warningDuration), ("prefix", ""), ("request", RequestText.Of(request)),

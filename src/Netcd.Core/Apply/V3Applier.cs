@@ -101,8 +101,8 @@ public sealed partial class V3Applier
         }
 
         SpaceAlarm.Raise();
-        applied.Body?.Dispose();
-        return applied with { Error = EtcdError.NoSpace, Body = null };
+        applied.Discard();
+        return ApplyResult.Failed(EtcdError.NoSpace, applied.Revision);
     }
 
     private ApplyResult ApplyMembership(in InternalRequestView request)
@@ -111,7 +111,11 @@ public sealed partial class V3Applier
         return new(EtcdError.None, Revision);
     }
 
-    private static ApplyResult From(in KvResult result) => new(result.Error, result.Revision, result.DetachBody());
+    private static ApplyResult From(in KvResult result)
+    {
+        result.Rest?.IsOfWrite = true;
+        return new(result.Error, result.Revision, result.DetachBody(), result.Rest);
+    }
 
     private ApplyResult Compact(ReadOnlySpan<byte> body)
     {

@@ -100,6 +100,12 @@ public sealed record MemberOptions
     /// </summary>
     public int MaxConcurrentScans { get; init; }
 
+    /// <summary>
+    /// <c>--fair-scheduling</c>: whether an overloaded member shares its capacity among its clients. If false, requests
+    /// are served in the order of their arrival, and only the limits on memory remain.
+    /// </summary>
+    public bool FairScheduling { get; init; } = true;
+
     /// <summary><c>--initial-cluster-token</c>.</summary>
     public string InitialClusterToken { get; init; } = "etcd-cluster";
 

@@ -6,8 +6,9 @@ namespace Netcd.Core.Leases;
 
 /// <summary>
 /// Drives lease expiry on the primary. Every 500 ms it proposes checkpoints that are due and revocations of expired
-/// leases. Each tick takes at most half of the revoke rate, and at most 16 revocations are in flight. On other members,
-/// a tick does nothing. Thread-safe.
+/// leases. The leases of different ticks take turns, so a mass expiry does not delay later ones. Unless leases expire
+/// in bulk, etcd's limits apply: each tick takes half of the revoke rate, and 16 revocations are in flight. On other
+/// members, a tick does nothing. Thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LeaseClock : IDisposable
@@ -16,6 +17,7 @@ public sealed class LeaseClock : IDisposable
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private const int MaxInFlight = 16;
+    private const int MaxInFlightInBulk = 256;
     private const int MaxCheckpointsPerRequest = 1000;
 
     private readonly Lessor _lessor;
@@ -27,7 +29,7 @@ public sealed class LeaseClock : IDisposable
     private readonly long[] _batch;
 
     // The queue is bounded by the number of leases, because it contains each ID at most once.
-    private readonly Queue<long> _waiting = new();
+    private readonly Queue<Queue<long>> _waiting = new();
     private readonly HashSet<long> _known = [];
     private int _inFlight;
     private bool _isCheckpointing;
@@ -88,41 +90,79 @@ public sealed class LeaseClock : IDisposable
         if (!_lessor.IsPrimary)
         {
             // The queued leases expired while this member was the leader, so they must not be revoked now.
-            while (_waiting.TryDequeue(out long id))
+            while (_waiting.TryDequeue(out Queue<long>? ids))
             {
-                _known.Remove(id);
+                _known.ExceptWith(ids);
             }
 
             return;
         }
 
-        int count = _lessor.TakeExpired(_batch);
-        foreach (long id in _batch.AsSpan(0, count))
+        var expired = new Queue<long>();
+        int count;
+        do
         {
-            if (_known.Add(id))
+            count = _lessor.TakeExpired(_batch);
+            foreach (long id in _batch.AsSpan(0, count))
             {
-                _waiting.Enqueue(id);
+                if (_known.Add(id))
+                {
+                    expired.Enqueue(id);
+                }
             }
+        }
+        while (count == _batch.Length && _lessor.Options.ExpiresInBulk);
+
+        if (expired.Count > 0)
+        {
+            _waiting.Enqueue(expired);
         }
     }
 
     private void Launch()
     {
-        while (true)
+        while (TryTake(finished: null, out long id))
         {
-            long id;
-            lock (_lock)
-            {
-                if (_inFlight == MaxInFlight || !_waiting.TryDequeue(out id))
-                {
-                    return;
-                }
+            _ = RevokeAllAsync(id);
+        }
+    }
 
-                _inFlight++;
+    private bool TryTake(long? finished, out long id)
+    {
+        lock (_lock)
+        {
+            if (finished is { } previous)
+            {
+                _inFlight--;
+                _known.Remove(previous);
             }
 
-            _ = RevokeAsync(id);
+            int limit = _lessor.Options.ExpiresInBulk ? MaxInFlightInBulk : MaxInFlight;
+            if (_inFlight == limit || !_waiting.TryDequeue(out Queue<long>? ids))
+            {
+                id = 0;
+                return false;
+            }
+
+            id = ids.Dequeue();
+            if (ids.Count > 0)
+            {
+                _waiting.Enqueue(ids);
+            }
+
+            _inFlight++;
+            return true;
         }
+    }
+
+    // This is a loop because revocations can fail immediately, and recursion would then overflow the stack.
+    private async Task RevokeAllAsync(long id)
+    {
+        do
+        {
+            await RevokeAsync(id);
+        }
+        while (TryTake(id, out id));
     }
 
     private async Task RevokeAsync(long id)
@@ -139,14 +179,6 @@ public sealed class LeaseClock : IDisposable
             // No retry is needed here, because the lessor hands the lease out again.
             _log.Warn("failed to revoke lease", [("lease-id", id.ToString("x16")), ("error", e)]);
         }
-
-        lock (_lock)
-        {
-            _inFlight--;
-            _known.Remove(id);
-        }
-
-        Launch();
     }
 
     private async Task CheckpointAsync()

@@ -25,4 +25,10 @@ public sealed record LessorOptions
 
     /// <summary>The maximum number of leases that expire per second.</summary>
     public int RevokeRate { get; init; } = 1000;
+
+    /// <summary>
+    /// Whether expired leases are revoked as fast as the log takes them. <see cref="RevokeRate"/> then only spreads the
+    /// deadlines after an election.
+    /// </summary>
+    internal bool ExpiresInBulk { get; init; }
 }

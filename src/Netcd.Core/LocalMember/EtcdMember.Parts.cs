@@ -21,6 +21,7 @@ public sealed partial class EtcdMember
     {
         MemberOptions options = _environment.Options;
         var limits = new LessorOptions { MinTtlSeconds = (long)Math.Ceiling(1.5 * options.ElectionTimeout.TotalSeconds), Checkpoints = options.LeaseCheckpoint };
+        limits = limits with { ExpiresInBulk = options.FairScheduling };
         if (_environment.World.Buggify(BuggifyPoint.SmallLeaseIntervals))
         {
             limits = limits with { CheckpointInterval = TimeSpan.FromSeconds(1), RevokeRate = 10 };
@@ -82,7 +83,7 @@ public sealed partial class EtcdMember
 
     private V3Applier NewApplier(SpaceAlarm spaceAlarm) => new(
         Backend,
-        new KvExecutor(Store, Lessor),
+        new KvExecutor(Store, Lessor) { InlineBytes = Store.Budget.InlineResponse },
         Lessor,
         Alarms,
         new ApplyGuards(Alarms, Quota),

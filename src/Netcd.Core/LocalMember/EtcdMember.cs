@@ -16,6 +16,7 @@ using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Core.Watch;
 using Netcd.Core.World;
 using Netcd.Primitives;
@@ -82,7 +83,8 @@ public sealed partial class EtcdMember
         Quota = new SpaceQuota(Backend, options.QuotaBackendBytes, log);
 
         var durations = new RequestDurations(metrics, Membership.Release, clock);
-        _pending = new PendingRequests(world) { Durations = durations };
+        Scheduler = new RequestScheduler(world, options.FairScheduling, options.PasswordParallelism, metrics, Fault);
+        _pending = new PendingRequests(world) { Durations = durations, Window = Scheduler.Writes };
         AppliedIndex = new AppliedIndex(files.AppliedIndex);
         var ids = new RequestIdGenerator(MemberId, clock.GetUtcNow());
         var loopOptions = new RaftLoopOptions
@@ -115,8 +117,11 @@ public sealed partial class EtcdMember
         Header = new HeaderSource(ClusterId, MemberId, Raft, Store);
         _watchHub = NewWatchHub();
         Store.Observe(_watchHub);
-        Auth = new AuthApi(_auth, tokens, passwords, Proposer, Raft, AppliedIndex, Membership, Store, loopOptions.RequestTimeLimit, clock, log);
-        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, options.MaxTxnOps, options.MaxRequestBytes)
+        Auth = new AuthApi(_auth, tokens, passwords, Proposer, Raft, AppliedIndex, Membership, Store, loopOptions.RequestTimeLimit, clock, log)
+        {
+            Logins = Scheduler.Logins,
+        };
+        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, options.MaxTxnOps, options.MaxRequestBytes, Scheduler)
         {
             Durations = durations,
             Scans = options.MaxConcurrentScans > 0 ? new SemaphoreSlim(options.MaxConcurrentScans) : null,
@@ -155,7 +160,7 @@ public sealed partial class EtcdMember
         _versions = new VersionMonitor(options, Raft, Membership, Announcer, Maintenance, calls, loopOptions.RequestTimeLimit, clock, log);
         _compactors = CompactorFactory.Start(options, Store, Proposer, world.ExpiryClock, log);
         _leaseClock = new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log);
-        _laggingLeader = new LaggingLeaderMonitor(environment, Raft, AppliedIndex, Lessor);
+        _laggingLeader = new LaggingLeaderMonitor(environment, Raft, AppliedIndex, Lessor, Store);
         _v2Expiry = new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock);
         if (IsRepairing)
         {
@@ -314,6 +319,9 @@ public sealed partial class EtcdMember
 
     /// <summary>Tells the cluster who this member is.</summary>
     public MemberAnnouncer Announcer { get; }
+
+    /// <summary>The queues in which requests wait for this member's resources.</summary>
+    internal RequestScheduler Scheduler { get; }
 
     /// <summary>Opens a watch stream for one client.</summary>
     public WatchStream OpenWatchStream() => Watches.Open();

@@ -1,6 +1,7 @@
 using Netcd.Core.Consensus;
 using Netcd.Core.Leases;
 using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -23,6 +24,7 @@ internal sealed class LaggingLeaderMonitor : IDisposable
 
     private readonly RaftLoop _raft;
     private readonly AppliedIndex _applied;
+    private readonly MvccStore _store;
     private readonly Lessor? _lessor;
     private readonly ILog _log;
     private readonly ITimer _timer;
@@ -33,6 +35,7 @@ internal sealed class LaggingLeaderMonitor : IDisposable
     // The Raft loop owns the remaining fields.
     private ulong _awaited;
     private ulong _lastApplied;
+    private long _lastKeys;
     private int _lateTicks;
     private int _stuckTicks;
     private int _pausedTicks;
@@ -41,9 +44,10 @@ internal sealed class LaggingLeaderMonitor : IDisposable
     private int _transfers;
 
     /// <summary>Starts watching.</summary>
-    public LaggingLeaderMonitor(MemberEnvironment environment, RaftLoop raft, AppliedIndex applied, Lessor lessor)
+    public LaggingLeaderMonitor(
+        MemberEnvironment environment, RaftLoop raft, AppliedIndex applied, Lessor lessor, MvccStore store)
     {
-        (_raft, _applied, _log) = (raft, applied, environment.Log);
+        (_raft, _applied, _store, _log) = (raft, applied, store, environment.Log);
 
         // A test that advances its own lease clock expects every step to count, however busy the machine is.
         _lessor = environment.World.ExpiryClock == environment.Clock ? lessor : null;
@@ -76,8 +80,11 @@ internal sealed class LaggingLeaderMonitor : IDisposable
         bool isLate = applied < _awaited;
         _awaited = isLate ? _awaited : _raft.CommitIndex;
         _lateTicks = isLate ? _lateTicks + 1 : 0;
-        _stuckTicks = isLate && applied == _lastApplied ? _stuckTicks + 1 : 0;
-        _lastApplied = applied;
+
+        // One entry can delete keys for seconds, and every other member would take just as long.
+        long keys = _store.LiveKeys;
+        _stuckTicks = isLate && applied == _lastApplied && keys == _lastKeys ? _stuckTicks + 1 : 0;
+        (_lastApplied, _lastKeys) = (applied, keys);
 
         bool isLagging = _lateTicks >= PauseTicks;
         _ticksUntilResume = isLagging ? _graceTicks : Math.Max(0, _ticksUntilResume - 1);

@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
@@ -36,6 +37,7 @@ internal static class RaftSettings
         CoalesceMessages = true,
         MaxSizePerMsg = MaxMessageBytes,
         MaxInflightMsgs = MaxInflightMessages,
+        MaxInflightBytes = Math.Max(MaxMessageBytes, (ulong)new MemoryBudget(world.AvailableMemory).Proposals),
         MaxCommittedSizePerReady = MaxBatchToApply,
         MaxUncommittedEntriesSize = (ulong)world.ShareOfMemory(8, MaxUncommitted),
         CheckQuorum = true,

@@ -22,6 +22,7 @@ internal sealed class KeysOnlyReader
     private readonly long _revision;
     private readonly IndexLeaf _leaf = new();
     private readonly KeyList _keys = new();
+    private readonly byte[] _start;
     private byte[]? _nextLeaf;
     private int _position;
     private byte[] _lastKey;
@@ -33,7 +34,7 @@ internal sealed class KeysOnlyReader
     public KeysOnlyReader(KeyIndex index, ReadOnlySpan<byte> start, long revision)
     {
         (_index, _revision, _lastKey) = (index, revision, []);
-        _nextLeaf = start.ToArray();
+        _nextLeaf = _start = start.ToArray();
     }
 
     /// <summary>The key of the last pair that was written.</summary>
@@ -66,7 +67,7 @@ internal sealed class KeysOnlyReader
     /// <summary>Returns the size of the pairs that are not written yet, without moving this reader.</summary>
     public long SizeOf(in ReadState state, ReadOnlySpan<Revision> rest)
     {
-        var reader = new KeysOnlyReader(_index, [.. LastKey, 0], _revision);
+        var reader = new KeysOnlyReader(_index, LastKey.IsEmpty ? _start : [.. LastKey, 0], _revision);
         long size = 0;
         foreach (Revision revision in rest)
         {

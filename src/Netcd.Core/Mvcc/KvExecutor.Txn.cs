@@ -52,7 +52,7 @@ public sealed partial class KvExecutor
         position = 0;
         Execute(txn, ref position, body);
         CountOperations();
-        return new KvResult(EtcdError.None, store.EndTxn(), body);
+        return new KvResult(EtcdError.None, store.EndTxn(), body) { Rest = _pairs.Take() };
     }
 
     private EtcdError CheckPuts(in ReadState state, in TxnRequestView txn, ref int position)
@@ -160,7 +160,7 @@ public sealed partial class KvExecutor
                 Put(put, body);
                 break;
             case RequestOpKind.DeleteRange:
-                DeleteInside(operation.DeleteRange, body);
+                Delete(operation.DeleteRange, body, isNested: true);
                 break;
             case RequestOpKind.Txn:
                 if (body is not null)
@@ -171,21 +171,5 @@ public sealed partial class KvExecutor
                 Execute(operation.Txn, ref position, body);
                 break;
         }
-    }
-
-    // The header comes first on the wire, but its revision depends on whether anything is deleted.
-    private void DeleteInside(in DeleteRangeRequestView delete, PooledBuffer? body)
-    {
-        if (body is null)
-        {
-            Delete(delete, null);
-            return;
-        }
-
-        using var content = new PooledBuffer();
-        Delete(delete, content);
-        TxnRead.WriteInnerHeader(body, store.WriteState.Revision);
-        content.Written.CopyTo(body.GetSpan(content.Length));
-        body.Advance(content.Length);
     }
 }

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Netcd.Core.Backend;
 using Netcd.Core.Leases;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives;
@@ -24,6 +23,13 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
     /// <summary>The reads and changes of the current transaction, for the metrics.</summary>
     private int _ranges;
     private int _changes;
+    private DeferredPairs _pairs = new(store, DeferredPairs.Never);
+
+    /// <summary>The size beyond which a response refers to pairs instead of copying them.</summary>
+    internal int InlineBytes
+    {
+        init => _pairs = new DeferredPairs(store, value);
+    }
 
     /// <summary>Applies a PutRequest.</summary>
     /// <param name="request">The encoded message.</param>
@@ -46,7 +52,7 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
         var body = wantBody && put.PrevKv ? new PooledBuffer() : null;
         Put(put, body);
         CountOperations();
-        return new KvResult(EtcdError.None, store.EndTxn(), body);
+        return new KvResult(EtcdError.None, store.EndTxn(), body) { Rest = _pairs.Take() };
     }
 
     /// <summary>Applies a DeleteRangeRequest.</summary>
@@ -58,7 +64,7 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
         var body = wantBody ? new PooledBuffer() : null;
         Delete(delete, body);
         CountOperations();
-        return new KvResult(EtcdError.None, store.EndTxn(), body);
+        return new KvResult(EtcdError.None, store.EndTxn(), body) { Rest = _pairs.Take() };
     }
 
     /// <summary>Executes a RangeRequest that went through the Raft log.</summary>
@@ -78,7 +84,7 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
         var body = new PooledBuffer();
         WritePairs(state, range, body);
         CountOperations();
-        return new KvResult(EtcdError.None, state.Revision, body);
+        return new KvResult(EtcdError.None, state.Revision, body) { Rest = _pairs.Take() };
     }
 
     /// <summary>
@@ -132,7 +138,9 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
                 lease = put.IgnoreLease ? old.Lease : lease;
                 if (previous is not null)
                 {
-                    RangePairs.WritePair(PreviousPairField, state.Pair(key.Revision), previous);
+                    var replaced = new RevisionList(1);
+                    replaced.Add(key.Revision);
+                    _pairs.WritePrevious(state, PreviousPairField, ref replaced, previous);
                 }
             }
         }
@@ -140,7 +148,7 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
         store.Put(put.Key, value, lease);
     }
 
-    private void Delete(in DeleteRangeRequestView delete, PooledBuffer? body)
+    private void Delete(in DeleteRangeRequestView delete, PooledBuffer? body, bool isNested = false)
     {
         _changes++;
         _ranges += delete.PrevKv ? 1 : 0;
@@ -151,7 +159,7 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
             long deleted = store.Delete(new KeyRange(delete.Key, delete.RangeEnd), ref previous, wantPrevious);
             if (body is not null)
             {
-                WriteDeleted(body, deleted, previous.Items);
+                WriteDeleted(body, deleted, ref previous, isNested);
             }
         }
         finally
@@ -160,31 +168,27 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
         }
     }
 
-    private void WriteDeleted(PooledBuffer body, long deleted, ReadOnlySpan<Revision> previous)
+    private void WriteDeleted(PooledBuffer body, long deleted, ref RevisionList previous, bool isNested)
     {
+        // The header comes first on the wire, but its revision depends on whether anything was deleted.
+        if (isNested)
+        {
+            TxnRead.WriteInnerHeader(body, store.WriteState.Revision);
+        }
+
         var writer = new ProtoWriter(body.GetSpan(16));
         writer.VarintField(DeletedField, (ulong)deleted);
         body.Advance(writer.Written);
-        var state = store.WriteState;
-        foreach (var revision in previous)
+        if (previous.Count > 0)
         {
-            RangePairs.WritePair(PreviousPairsField, state.Pair(revision), body);
+            _pairs.WritePrevious(store.WriteState, PreviousPairsField, ref previous, body);
         }
     }
 
     private void WritePairs(in ReadState state, in RangeRequestView range, PooledBuffer body)
     {
         _ranges++;
-        var pairs = default(RangePairs);
-        try
-        {
-            bool found = pairs.TryFind(state, range);
-            Invariant.That(found, "the apply loop's state is older than the compaction revision");
-            pairs.WriteTo(state, body);
-        }
-        finally
-        {
-            pairs.Dispose();
-        }
+        bool found = _pairs.TryWriteRange(state, range, body);
+        Invariant.That(found, "the apply loop's state is older than the compaction revision");
     }
 }

@@ -30,11 +30,18 @@ public readonly struct KvResult : IDisposable
     /// <summary>For a compaction, a task that completes when the removal is durable.</summary>
     public Task? Finished { get; }
 
+    /// <summary>The pairs that the body has placeholders for, or null if the body is complete.</summary>
+    internal RangeRest? Rest { get; init; }
+
     /// <summary>
     /// Transfers ownership of the body's buffer. The caller must dispose the buffer instead of this result.
     /// </summary>
     public PooledBuffer? DetachBody() => _body;
 
     /// <summary>Returns the body's buffer to the pool.</summary>
-    public void Dispose() => _body?.Dispose();
+    public void Dispose()
+    {
+        _body?.Dispose();
+        Rest?.Dispose();
+    }
 }

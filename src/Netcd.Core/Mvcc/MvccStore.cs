@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Leases;
 using Netcd.Core.Mvcc.Index;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
@@ -65,6 +66,8 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     internal MvccOptions Options => _options;
 
     internal TimeProvider Clock => _world.Clock;
+
+    internal MemoryBudget Budget => new(_world.AvailableMemory);
 
     internal ILog Log => _log;
 
@@ -132,28 +135,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     /// <summary>
     /// Executes a read-only transaction on a single published state. The caller must dispose the result. Thread-safe.
     /// </summary>
-    public KvResult ReadTxn(in TxnRequestView request)
-    {
-        var body = new PooledBuffer();
-        while (true)
-        {
-            var view = AcquireView();
-            try
-            {
-                var error = TxnRead.Run(view.State, request, body, _metrics);
-                if (view.State.Index.IsReliable(view.Compacted))
-                {
-                    return new KvResult(error, view.Revision, body);
-                }
-            }
-            finally
-            {
-                view.Release();
-            }
-
-            body.Truncate(0);
-        }
-    }
+    public KvResult ReadTxn(in TxnRequestView request) => TxnRead.Run(this, request, DeferredPairs.Never);
 
     internal MvccView AcquireView()
     {

@@ -12,10 +12,9 @@ namespace Netcd.Core.Mvcc;
 /// </summary>
 internal struct RangePairs : IDisposable
 {
-    private const int PairsField = 2;
+    private const int RangePairsField = 2;
     private const int MoreField = 3;
     private const int CountField = 4;
-    private const int Descend = 2;
     private const int MaxTail = 16;
     private const int MaxGuess = 16 << 20;
     private const int AnnouncedAtOnce = 64;
@@ -29,6 +28,17 @@ internal struct RangePairs : IDisposable
     private KeysOnlyReader? _keys;
     private bool _more;
     private long _count;
+    private int _field;
+
+    /// <summary>Takes over the previous pairs of a write, which existed at a revision.</summary>
+    public RangePairs(int field, RevisionList revisions, long readAt) =>
+        (_field, _revisions, ReadAt) = (field, revisions, readAt);
+
+    /// <summary>The newest compaction revision that is certain to keep all of the pairs.</summary>
+    public long ReadAt { get; private set; }
+
+    /// <summary>The number of revisions in the list.</summary>
+    public readonly int Listed => _revisions.Count;
 
     /// <summary>The number of keys in the range, if <see cref="TryFind"/> counted them all.</summary>
     public readonly long Count => _count;
@@ -42,10 +52,24 @@ internal struct RangePairs : IDisposable
     /// </returns>
     public bool TryFind(in ReadState state, in RangeRequestView request, bool countsAll = true)
     {
+        if (!TryList(state, request, countsAll))
+        {
+            return false;
+        }
+
+        Arrange(state, new RangeOrder(request));
+        return true;
+    }
+
+    /// <summary>Does the same as <see cref="TryFind"/>, but leaves <see cref="Arrange"/> to the caller.</summary>
+    public bool TryList(in ReadState state, in RangeRequestView request, bool countsAll = true)
+    {
         long revision = request.Revision <= 0 ? state.Revision : request.Revision;
         var range = new KeyRange(request.Key, request.RangeEnd);
-        bool needsAll = request.SortOrder != 0 || request.HasFilters;
-        long limit = request.CountOnly ? 0 : needsAll || request.Limit is <= 0 or long.MaxValue ? long.MaxValue : request.Limit + 1;
+        long limit = RangeOrder.KeysToList(request);
+
+        // The rest of a transaction can still replace pairs in the revision that it is writing.
+        (_field, ReadAt) = (RangePairsField, state.IsPartial && revision == state.Revision ? revision - 1 : revision);
         _revisions = new RevisionList(range.IsSingle ? 1 : (int)Math.Min(limit, 64));
         _count = state.Index.Collect(range, revision, limit, ref _revisions, countsAll);
         if (!state.Index.IsReliable(revision))
@@ -54,15 +78,13 @@ internal struct RangePairs : IDisposable
         }
 
         _keysOnly = request.KeysOnly;
-        if (!request.CountOnly)
-        {
-            bool isWholeAndInOrder = !request.HasFilters && request.SortTarget == 0 && request.SortOrder != Descend;
-            _keys = _keysOnly && !range.IsSingle && isWholeAndInOrder ? new(state.Index, request.Key, revision) : null;
-            Arrange(state, request);
-        }
-
+        bool readsIndex = _keysOnly && !request.CountOnly && !range.IsSingle && RangeOrder.IsKeyOrder(request);
+        _keys = readsIndex ? new(state.Index, request.Key, revision) : null;
         return true;
     }
+
+    /// <summary>Filters, sorts and limits the list.</summary>
+    public void Arrange(in ReadState state, in RangeOrder order) => _more |= order.Apply(state, ref _revisions);
 
     /// <summary>Writes the fields kvs, more and count of <c>RangeResponse</c>.</summary>
     public void WriteTo(in ReadState state, IBufferWriter<byte> output)
@@ -77,10 +99,12 @@ internal struct RangePairs : IDisposable
     /// <param name="state">The state in which the keys were found.</param>
     /// <param name="output">Receives whole fields only.</param>
     /// <param name="limit">The maximum number of bytes to write, unless a single field is larger.</param>
+    /// <param name="mayExceed">False to stop before a stored pair that alone is larger than the limit.</param>
     /// <returns>True if the last field was written.</returns>
-    public bool WriteNext(in ReadState state, IBufferWriter<byte> output, int limit)
+    public bool WriteNext(in ReadState state, IBufferWriter<byte> output, int limit, bool mayExceed = true)
     {
-        if (WritePairs(state, output, limit) > limit - MaxTail || _next < _revisions.Count)
+        int written = WritePairs(state, output, limit, mayExceed);
+        if (_next < _revisions.Count || (_count > 0 && written > 0 && written > limit - MaxTail))
         {
             return false;
         }
@@ -110,7 +134,7 @@ internal struct RangePairs : IDisposable
     }
 
     /// <returns>The bytes written.</returns>
-    private int WritePairs(in ReadState state, IBufferWriter<byte> output, int limit)
+    private int WritePairs(in ReadState state, IBufferWriter<byte> output, int limit, bool mayExceed = true)
     {
         if (_keys is not null)
         {
@@ -126,7 +150,7 @@ internal struct RangePairs : IDisposable
             Announce(state, _next, ref position);
             ReadOnlySpan<byte> pair = NextPair(state, ref position);
             int size = FieldSize(pair);
-            if (written > 0 && size > limit - written)
+            if ((written > 0 || !mayExceed) && size > limit - written)
             {
                 break;
             }
@@ -191,25 +215,23 @@ internal struct RangePairs : IDisposable
             Invariant.That(found, "a revision in the key index is missing from the backend");
             bool isBuffered = _stored[i].Offset == 0;
             size += !_keysOnly && !isBuffered
-                ? ProtoSize.Message(PairsField, _stored[i].Length)
+                ? ProtoSize.Message(_field, _stored[i].Length)
                 : FieldSize(isBuffered ? pair : state.Snapshot.ValueAt(_stored[i]));
         }
 
         return size;
     }
 
-    /// <summary>Writes a stored pair as a nested message.</summary>
-    public static void WritePair(int field, ReadOnlySpan<byte> pair, IBufferWriter<byte> output)
-    {
-        var writer = new ProtoWriter(output.GetSpan(ProtoSize.Message(field, pair.Length)));
-        writer.Message(field, pair);
-        output.Advance(writer.Written);
-    }
-
     /// <inheritdoc/>
     public void Dispose()
     {
         _revisions.Dispose();
+        ForgetLocations();
+    }
+
+    /// <summary>Drops the results of <see cref="LocateRest"/>, which are valid in one state only.</summary>
+    public void ForgetLocations()
+    {
         if (_stored is not null)
         {
             ArrayPool<StoredValue>.Shared.Return(_stored);
@@ -226,18 +248,18 @@ internal struct RangePairs : IDisposable
         }
     }
 
-    private readonly int FieldSize(ReadOnlySpan<byte> pair) => ProtoSize.Message(PairsField, _keysOnly ? WithoutValue(pair).EncodedSize : pair.Length);
+    private readonly int FieldSize(ReadOnlySpan<byte> pair) => ProtoSize.Message(_field, _keysOnly ? WithoutValue(pair).EncodedSize : pair.Length);
 
     private readonly void WriteField(scoped ReadOnlySpan<byte> pair, ref ProtoWriter writer)
     {
         if (_keysOnly)
         {
             KeyValueView key = WithoutValue(pair);
-            key.WriteTo(writer.Reserve(PairsField, key.EncodedSize));
+            key.WriteTo(writer.Reserve(_field, key.EncodedSize));
         }
         else
         {
-            pair.CopyTo(writer.Reserve(PairsField, pair.Length));
+            pair.CopyTo(writer.Reserve(_field, pair.Length));
         }
     }
 
@@ -248,42 +270,4 @@ internal struct RangePairs : IDisposable
         view.Value = default;
         return view;
     }
-
-    private void Arrange(in ReadState state, in RangeRequestView request)
-    {
-        if (request.HasFilters)
-        {
-            Filter(state, request);
-        }
-
-        if (request.SortOrder != 0 || request.SortTarget != 0)
-        {
-            PairSorter.Sort(state, _revisions.Items, request.SortTarget, isDescending: request.SortOrder == Descend);
-        }
-
-        if (request.Limit > 0 && _revisions.Count > request.Limit)
-        {
-            _revisions.Truncate((int)request.Limit);
-            _more = true;
-        }
-    }
-
-    private void Filter(in ReadState state, in RangeRequestView request)
-    {
-        bool byCreation = request.MinCreateRevision != 0 || request.MaxCreateRevision != 0;
-        var items = _revisions.Items;
-        int kept = 0;
-        foreach (var revision in items)
-        {
-            if (IsWithin(revision.Main, request.MinModRevision, request.MaxModRevision)
-                && (!byCreation || IsWithin(state.Decoded(revision).CreateRevision, request.MinCreateRevision, request.MaxCreateRevision)))
-            {
-                items[kept++] = revision;
-            }
-        }
-
-        _revisions.Truncate(kept);
-    }
-
-    private static bool IsWithin(long revision, long min, long max) => (min == 0 || revision >= min) && (max == 0 || revision <= max);
 }

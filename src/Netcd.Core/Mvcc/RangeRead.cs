@@ -12,11 +12,13 @@ namespace Netcd.Core.Mvcc;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct RangeRead : IDisposable
 {
+    private readonly MvccStore _store;
     private MvccView? _view;
     private RangePairs _pairs;
 
     internal RangeRead(MvccStore store, scoped in RangeRequestView request, bool countsAll = true)
     {
+        _store = store;
         while (true)
         {
             _view = store.AcquireView();
@@ -70,10 +72,19 @@ public ref struct RangeRead : IDisposable
     /// </summary>
     public RangeRest DetachRest()
     {
-        var rest = new RangeRest(_view!, _pairs);
+        var rest = new RangeRest(_store, _view!);
         _view = null;
-        _pairs = default;
-        return rest;
+        try
+        {
+            rest.Add(ref _pairs, default);
+            rest.Prepare([], isTxn: false);
+            return rest;
+        }
+        catch
+        {
+            rest.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Releases the state.</summary>

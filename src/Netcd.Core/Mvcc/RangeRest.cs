@@ -1,106 +1,211 @@
 using System.Buffers;
 using System.ComponentModel;
-using System.Runtime.ExceptionServices;
+using Netcd.Core.Scheduling;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Storage;
 
 namespace Netcd.Core.Mvcc;
 
 /// <summary>
-/// The remainder of a large range, which is copied from storage as it is sent. It prevents pages from being reused
-/// until it is released or disposed. Thread-safe.
+/// The remainder of a large response, which is copied from storage as it is sent. It holds one state of the store, and
+/// so prevents pages from being reused, until it is written or disposed. Thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RangeRest : IDisposable
 {
-    private const int CopyBytes = 64 << 10;
-
     private readonly Lock _lock = new();
-    private readonly Queue<PooledBuffer> _copies = new();
+    private readonly MvccStore _store;
+    private readonly List<Part> _parts = [];
     private MvccView? _view;
-    private RangePairs _pairs;
-    private ExceptionDispatchInfo? _damage;
+    private byte[] _end = [];
+    private long _listed;
+    private int _next;
 
-    internal RangeRest(MvccView view, in RangePairs pairs)
-    {
-        _view = view;
-        _pairs = pairs;
-        Size = _pairs.LocateRest(view.State);
-    }
+    /// <summary>Takes over an acquired state. Call <see cref="Add"/> and then <see cref="Prepare"/>.</summary>
+    internal RangeRest(MvccStore store, MvccView view) => (_store, _view) = (store, view);
 
     /// <summary>The exact total size of the remainder in bytes. It does not change as fields are written.</summary>
-    public long Size { get; }
+    public long Size { get; private set; }
 
-    /// <summary>Writes the next whole fields. Does nothing once all are written or this object is disposed.</summary>
+    /// <summary>Whether the lists did not fit in memory and were dropped, so that there is no response.</summary>
+    internal bool IsTooLarge { get; private set; }
+
+    /// <summary>Whether the response belongs to a request that went through the log.</summary>
+    internal bool IsOfWrite { get; set; }
+
+    /// <summary>Whether <see cref="Prepare"/> has run. Until then, the result's body is only an outline.</summary>
+    internal bool IsPrepared { get; private set; }
+
+    /// <summary>The memory that was reserved for this response. It is released with it.</summary>
+    internal ResourcePool.Reservation? Memory { get; set; }
+
+    /// <summary>Writes the next bytes. Does nothing once all are written or this object is disposed.</summary>
     /// <param name="output">The destination.</param>
     /// <param name="limit">
-    /// The maximum number of bytes to write, unless a single field or a block copied by <see cref="Release"/> is
-    /// larger.
+    /// The maximum number of bytes to write from the store, unless a single pair is larger. With
+    /// <see cref="int.MaxValue"/>, everything is written.
     /// </param>
     /// <exception cref="InvalidDatabaseException">A page was damaged after the range began.</exception>
     public void WriteNext(IBufferWriter<byte> output, int limit)
     {
         lock (_lock)
         {
-            _damage?.Throw();
-            if (_view is not null)
+            Invariant.That(IsPrepared, "a response is written before its size is known");
+            for (bool continues = true; continues && _view is not null;)
             {
-                if (_pairs.WriteNext(_view.State, output, limit))
+                Part part = _parts[_next];
+                output.Write(part.Before);
+                part.Before = [];
+                if (!part.Pairs.WriteNext(_view.State, output, limit))
                 {
+                    return;
+                }
+
+                part.Pairs.Dispose();
+                if (++_next == _parts.Count)
+                {
+                    output.Write(_end);
                     LetGo();
                 }
-            }
-            else if (_copies.TryDequeue(out PooledBuffer? copy))
-            {
-                output.Write(copy.Written);
-                copy.Dispose();
+
+                continues = limit == int.MaxValue || part.Size == 0;
             }
         }
     }
 
     /// <summary>
-    /// Copies the unwritten fields into memory and releases the state, so that a slow client does not hold pages.
-    /// A timer calls this, so a damaged page is reported by the next <see cref="WriteNext"/> instead.
+    /// Releases the state and looks the unwritten pairs up in the newest one, so that a slow client does not hold old
+    /// pages. It does nothing if a compaction may have removed them from the newest state.
     /// </summary>
-    public void Release()
-    {
-        lock (_lock)
-        {
-            try
-            {
-                for (bool isLast = _view is null; !isLast;)
-                {
-                    var copy = new PooledBuffer(CopyBytes);
-                    _copies.Enqueue(copy);
-                    isLast = _pairs.WriteNext(_view!.State, copy, CopyBytes);
-                }
-            }
-            catch (InvalidDatabaseException damage)
-            {
-                _damage = ExceptionDispatchInfo.Capture(damage);
-            }
+    public void Release() => TryMoveToNewestState();
 
-            LetGo();
-        }
-    }
-
-    /// <summary>Releases the state and any copied fields.</summary>
+    /// <summary>Releases the state and the reserved memory.</summary>
     public void Dispose()
     {
         lock (_lock)
         {
             LetGo();
-            while (_copies.TryDequeue(out PooledBuffer? copy))
+        }
+
+        Memory?.Dispose();
+    }
+
+    /// <summary>Takes over a list of pairs, and returns the number for its placeholder.</summary>
+    internal int Add(ref RangePairs pairs, in RangeOrder order)
+    {
+        // A single list is never larger than the key index, but a transaction can repeat it many times.
+        _listed += pairs.Listed;
+        IsTooLarge |= _parts.Count > 0 && _listed > _store.Budget.LargestResponse / RequestCost.BytesPerKey;
+        _parts.Add(new Part { Pairs = pairs, Order = order });
+        pairs = default;
+        if (IsTooLarge)
+        {
+            LetGo();
+        }
+
+        return _parts.Count - 1;
+    }
+
+    /// <summary>Sorts and locates the pairs, which can take long, and computes <see cref="Size"/>.</summary>
+    /// <param name="outline">The response with its placeholders, or nothing for the rest of a single range.</param>
+    /// <param name="isTxn">Whether the outline is that of a transaction.</param>
+    /// <exception cref="InvalidDatabaseException">A page is damaged.</exception>
+    /// <exception cref="InsufficientMemoryException">The response has too many keys.</exception>
+    internal void Prepare(ReadOnlySpan<byte> outline, bool isTxn)
+    {
+        if (IsTooLarge)
+        {
+            throw new InsufficientMemoryException(
+                "the response has too many keys for the member's memory; read fewer keys in one transaction");
+        }
+
+        foreach (Part part in _parts)
+        {
+            part.Pairs.Arrange(_view!.State, part.Order);
+            Size += part.Size = part.Pairs.LocateRest(_view.State);
+        }
+
+        if (!outline.IsEmpty)
+        {
+            List<byte[]> gaps = new ResponseLayout([.. _parts.Select(static part => part.Size)]).Split(outline, isTxn);
+            Invariant.That(gaps.Count == _parts.Count + 1, "a response does not have one placeholder for each list");
+            for (int i = 0; i < _parts.Count; i++)
             {
-                copy.Dispose();
+                _parts[i].Before = gaps[i];
             }
+
+            _end = gaps[^1];
+            Size += gaps.Sum(static gap => gap.Length);
+        }
+
+        IsPrepared = true;
+    }
+
+    /// <summary>Replaces an outline with the whole response, and disposes this object.</summary>
+    internal void Expand(PooledBuffer outline, bool isTxn)
+    {
+        using (this)
+        {
+            Prepare(outline.Written, isTxn);
+            outline.Truncate(0);
+            WriteNext(outline, int.MaxValue);
+        }
+    }
+
+    /// <summary>Does the same as <see cref="Release"/>.</summary>
+    /// <returns>False if an old state is still held.</returns>
+    internal bool TryMoveToNewestState()
+    {
+        lock (_lock)
+        {
+            if (_view is null || TryAcquireNewest() is not { } newest)
+            {
+                return _view is null;
+            }
+
+            bool hasSamePages = newest.State.Snapshot.Pages == _view.State.Snapshot.Pages;
+            if (hasSamePages || _parts.Skip(_next).Any(part => part.Pairs.ReadAt < newest.Compacted))
+            {
+                newest.Release();
+                return hasSamePages;
+            }
+
+            _parts.ForEach(static part => part.Pairs.ForgetLocations());
+            _view.Release();
+            _view = newest;
+            return true;
+        }
+    }
+
+    private MvccView? TryAcquireNewest()
+    {
+        try
+        {
+            return _store.AcquireView();
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
         }
     }
 
     private void LetGo()
     {
-        _pairs.Dispose();
+        _parts.ForEach(static part => part.Pairs.Dispose());
         _view?.Release();
         _view = null;
+    }
+
+    private sealed class Part
+    {
+        public RangePairs Pairs;
+
+        public RangeOrder Order { get; init; }
+
+        /// <summary>The bytes between the previous list and this one.</summary>
+        public byte[] Before { get; set; } = [];
+
+        public long Size { get; set; }
     }
 }

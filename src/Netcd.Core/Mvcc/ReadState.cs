@@ -17,6 +17,9 @@ namespace Netcd.Core.Mvcc;
 /// <param name="Compacted">The last compaction revision, or -1 if there was none.</param>
 internal readonly record struct ReadState(KeyIndex Index, BackendSnapshot Snapshot, long Revision, long Compacted)
 {
+    /// <summary>Whether the latest revision belongs to a transaction that may make further changes.</summary>
+    public bool IsPartial { get; init; }
+
     /// <summary>Checks that a revision can be read. Zero or a negative value means the latest revision.</summary>
     public EtcdError Check(long revision) =>
         revision <= 0 ? EtcdError.None

@@ -120,7 +120,7 @@ public sealed class RevisionReads
         target.Advance(bytes.Length);
     }
 
-    private static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int field)
+    internal static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int field)
     {
         var reader = new ProtoReader(message);
         while (reader.Next())

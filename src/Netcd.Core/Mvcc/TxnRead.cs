@@ -16,8 +16,38 @@ internal static class TxnRead
     private const int SucceededField = 2;
     private const int RevisionField = 3;
 
+    /// <summary>Executes a transaction on one published state. The caller must dispose the result.</summary>
+    /// <param name="store">The store to read.</param>
+    /// <param name="request">The transaction.</param>
+    /// <param name="inlineBytes">The size beyond which the response refers to pairs instead of copying them.</param>
+    public static KvResult Run(MvccStore store, in TxnRequestView request, int inlineBytes)
+    {
+        var body = new PooledBuffer();
+        var pairs = new DeferredPairs(store, inlineBytes);
+        while (true)
+        {
+            var view = store.AcquireView();
+            try
+            {
+                var error = Run(view.State, request, body, ref pairs, store.Metrics);
+                if (view.State.Index.IsReliable(view.Compacted))
+                {
+                    return new KvResult(error, view.Revision, body) { Rest = pairs.Take() };
+                }
+            }
+            finally
+            {
+                pairs.Take()?.Dispose();
+                view.Release();
+            }
+
+            body.Truncate(0);
+        }
+    }
+
     /// <summary>Writes the fields of <c>TxnResponse</c> that follow the header.</summary>
-    public static EtcdError Run(in ReadState state, in TxnRequestView request, PooledBuffer body, MvccMetrics metrics)
+    private static EtcdError Run(
+        in ReadState state, in TxnRequestView request, PooledBuffer body, ref DeferredPairs pairs, MvccMetrics metrics)
     {
         var path = new List<bool>(1);
         int ranges = TxnCompares.Decide(state, request, path);
@@ -35,7 +65,10 @@ internal static class TxnRead
         foreach (var operation in request.Branch(path[0]))
         {
             int start = body.Length;
-            WriteRange(state, operation.Range, body);
+            WriteInnerHeader(body, state.Revision);
+
+            // If this fails, the caller finds that the state is outdated and reads again.
+            pairs.TryWriteRange(state, operation.Range, body);
             body.WrapMessage(start, (int)RequestOpKind.Range);
             body.WrapMessage(start, ResponsesField);
             ranges++;
@@ -87,28 +120,5 @@ internal static class TxnRead
         writer.MessageStart(HeaderField, header);
         writer.VarintField(RevisionField, (ulong)revision);
         body.Advance(writer.Written);
-    }
-
-    /// <summary>
-    /// Writes a nested range response. Returns false if the state is outdated and the transaction must be read again.
-    /// </summary>
-    public static bool WriteRange(in ReadState state, in RangeRequestView request, PooledBuffer body)
-    {
-        var pairs = default(RangePairs);
-        try
-        {
-            WriteInnerHeader(body, state.Revision);
-            if (!pairs.TryFind(state, request))
-            {
-                return false;
-            }
-
-            pairs.WriteTo(state, body);
-            return true;
-        }
-        finally
-        {
-            pairs.Dispose();
-        }
     }
 }

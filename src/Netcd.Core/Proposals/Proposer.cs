@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Netcd.Core.Auth;
 using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
 using Netcd.Core.Requests;
 using Netcd.Core.V2;
 using Netcd.Protocol.Codec;
@@ -55,8 +56,20 @@ public sealed class Proposer
     /// <param name="kind">What it is.</param>
     /// <param name="body">The encoded message.</param>
     /// <param name="caller">On whose behalf; checked here, and again when the entry is applied.</param>
-    public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller = default) =>
-        CheckAndPropose(kind, body, caller, isCaughtUp: false);
+    public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller = default)
+    {
+        ValueTask<ApplyResult> applied = ProposeDeferredAsync(kind, body, caller, weight: 0);
+        bool hasPairs = kind is InternalRequestKind.Range or InternalRequestKind.Put or InternalRequestKind.DeleteRange;
+        return hasPairs || kind == InternalRequestKind.Txn ? ExpandAsync(applied, isTxn: !hasPairs) : applied;
+    }
+
+    /// <summary>
+    /// Proposes a request whose response may be an outline with a <see cref="RangeRest"/>. It counts against the write
+    /// window with its size plus <paramref name="weight"/>.
+    /// </summary>
+    internal ValueTask<ApplyResult> ProposeDeferredAsync(
+        InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, int weight) =>
+        CheckAndPropose(kind, body, caller, isCaughtUp: false, weight);
 
     /// <summary>Proposes a v2 request of a client, within the limits of every client's request.</summary>
     public ValueTask<ApplyResult> ProposeAsync(V2Request request)
@@ -107,14 +120,21 @@ public sealed class Proposer
         return result;
     }
 
+    private static async ValueTask<ApplyResult> ExpandAsync(ValueTask<ApplyResult> applied, bool isTxn)
+    {
+        ApplyResult result = await applied;
+        (result.Response as RangeRest)?.Expand(result.Body!, isTxn);
+        return result with { Response = null };
+    }
+
     private ValueTask<ApplyResult> CheckAndPropose(
-        InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, bool isCaughtUp)
+        InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, bool isCaughtUp, int weight = 0)
     {
         ulong id = _ids.Next();
         byte[] entry = Encode(kind, body, id, caller);
         EtcdError error = Check(new ProposalRequest(kind, body, caller), entry, out bool isFinal);
         return !isFinal && !isCaughtUp ? CatchUpAndProposeAsync(kind, body.ToArray(), caller)
-            : error == EtcdError.None ? Propose(id, entry, kind)
+            : error == EtcdError.None ? Propose(id, entry, kind, weight)
             : new(ApplyResult.Failed(error));
     }
 
@@ -147,9 +167,10 @@ public sealed class Proposer
         return InternalRequestWriter.Encode(kind, body, id, username, caller.Revision);
     }
 
-    private ValueTask<ApplyResult> Propose(ulong id, byte[] entry, InternalRequestKind kind = InternalRequestKind.None)
+    private ValueTask<ApplyResult> Propose(
+        ulong id, byte[] entry, InternalRequestKind kind = InternalRequestKind.None, int weight = 0)
     {
-        ValueTask<ApplyResult> result = _pending.Register(id, kind);
+        ValueTask<ApplyResult> result = _pending.Register(id, kind, entry.Length + weight);
         _raft.Propose(id, entry);
         return result;
     }

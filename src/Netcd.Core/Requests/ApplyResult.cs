@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
@@ -14,4 +15,11 @@ public readonly record struct ApplyResult(EtcdError Error, long Revision, Pooled
 {
     /// <summary>A request that failed without touching the store.</summary>
     public static ApplyResult Failed(EtcdError error, long revision = 0) => new(error, revision);
+
+    /// <summary>Releases a response that will not be sent.</summary>
+    internal void Discard()
+    {
+        Body?.Dispose();
+        (Response as RangeRest)?.Dispose();
+    }
 }

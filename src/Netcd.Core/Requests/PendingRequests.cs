@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -19,13 +20,20 @@ public sealed class PendingRequests(IWorld world)
     /// <summary>Told how long each wait took; null for nobody.</summary>
     public RequestDurations? Durations { get; init; }
 
+    /// <summary>Counts the proposals in flight, or null if they are not limited.</summary>
+    internal WriteWindow? Window { get; init; }
+
     /// <summary>How many callers wait.</summary>
     public int Count => _waiting.ToList().Count;
 
     /// <summary>Starts waiting for an id. Register before the entry can possibly be applied.</summary>
     /// <param name="id">The id.</param>
     /// <param name="kind">What is asked for, if it is a request of the v3 API.</param>
-    public ValueTask<ApplyResult> Register(ulong id, InternalRequestKind kind = InternalRequestKind.None)
+    public ValueTask<ApplyResult> Register(ulong id, InternalRequestKind kind = InternalRequestKind.None) =>
+        Register(id, kind, bytes: 0);
+
+    /// <summary>Starts waiting for an entry that counts against <see cref="Window"/> with a size.</summary>
+    internal ValueTask<ApplyResult> Register(ulong id, InternalRequestKind kind, int bytes)
     {
         if (_stopped)
         {
@@ -34,6 +42,8 @@ public sealed class PendingRequests(IWorld world)
 
         Completion<ApplyResult> request = _pool.Rent();
         request.Tag = (int)kind;
+        int cost = WriteWindow.EntryCost + bytes;
+        request.Share = (cost, Window?.Enter(cost) == true);
         ValueTask<ApplyResult> task = request.Task;
         _waiting.Add(id, request);
         if (_stopped)
@@ -87,11 +97,17 @@ public sealed class PendingRequests(IWorld world)
         if (_waiting.Remove(id) is { } request)
         {
             Durations?.OnProposal((InternalRequestKind)request.Tag, request.StartedAt, isApplied);
+            if (request.Share.WasAlone && isApplied)
+            {
+                Window!.OnIdleWrite(world.Clock.GetElapsedTime(request.StartedAt));
+            }
+
+            Window?.Leave(request.Share.Cost);
             request.Complete(result);
         }
         else
         {
-            result.Body?.Dispose();
+            result.Discard();
         }
     }
 }

@@ -11,11 +11,15 @@ internal sealed class CatchUpScan
     // Bounds the memory used for overlapping ranges, where one event counts once for each range.
     private const int MaxHits = 100_000;
 
+    // The memory of an event apart from its encoded pair.
+    private const int EventOverhead = 128;
+
     private readonly WatcherIndex _index = new();
     private readonly BatchBuilder _batch = new();
     private readonly List<WatcherSet> _found = [];
     private readonly int _maxBytes;
-    private int _bytes;
+    private HistorySlice? _slice;
+    private long _bytes;
     private long _lastRevision;
 
     public CatchUpScan(List<Watcher> group, long to, int maxBytes)
@@ -69,6 +73,12 @@ internal sealed class CatchUpScan
     {
         message = default;
         WatcherSet set = watcher.Set!;
-        return set.Hits.Count > 0 && watcher.TrySelect(_batch.Build(set), revision, set.Hits.Bytes, out message);
+        if (set.Hits.Count == 0 || !watcher.TrySelect(_batch.Build(set), revision, set.Hits.Bytes, out message))
+        {
+            return false;
+        }
+
+        message = message with { Slice = _slice ??= new HistorySlice(_bytes + ((long)_batch.Count * EventOverhead)) };
+        return true;
     }
 }

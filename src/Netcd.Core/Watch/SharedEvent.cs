@@ -16,7 +16,9 @@ internal sealed class SharedEvent(long revision, bool isDelete, bool isCreate, R
     private const int PreviousField = 3;
 
     private readonly Revision _previousChange;
-    private byte[]? _previous;
+
+    // Either the bytes of the previous pair, which are empty if there is none, or a StoredPair.
+    private object? _previous;
 
     public SharedEvent(in KeyChange change)
         : this(change.Revision.Main, change.IsDelete, change.IsCreate, change.KeyValue, change.Key)
@@ -37,21 +39,25 @@ internal sealed class SharedEvent(long revision, bool isDelete, bool isCreate, R
     /// <summary>The encoded size without a previous pair. Queue limits are based on this size.</summary>
     public int PlainBytes => EncodedBytes(withPrevious: false);
 
+    private int PreviousBytes => _previous is byte[] copy ? copy.Length : (_previous as StoredPair)?.Length ?? 0;
+
     /// <summary>
     /// Looks up the previous pair once for all watchers. There is none if the key was created or its history is
     /// compacted.
     /// </summary>
-    public void FindPrevious(IRevisionHistory history)
+    /// <param name="history">The store.</param>
+    /// <param name="keepsCopy">False to keep only the size, and to read the pair again when it is written.</param>
+    /// <returns>The size of the pair.</returns>
+    public int FindPrevious(IRevisionHistory history, bool keepsCopy)
     {
         if (Volatile.Read(ref _previous) is null)
         {
-            // The previous pair is the one before the whole transaction, even if that changed the key twice.
-            byte[]? found = isCreate ? null
-                : _previousChange.Main > 0 && _previousChange.Main < Revision
-                    ? history.GetAt(Key.Span, Revision - 1, _previousChange)
-                    : history.GetAt(Key.Span, Revision - 1);
-            Interlocked.CompareExchange(ref _previous, found ?? [], null);
+            byte[] found = ReadPrevious(history) ?? [];
+            object kept = keepsCopy || found.Length == 0 ? found : new StoredPair(history, found.Length);
+            Interlocked.CompareExchange(ref _previous, kept, null);
         }
+
+        return PreviousBytes;
     }
 
     /// <summary>Returns the encoded size of the event as a field of a response.</summary>
@@ -68,13 +74,24 @@ internal sealed class SharedEvent(long revision, bool isDelete, bool isCreate, R
         writer.Message(KeyValueField, KeyValue.Span);
         if (withPrevious)
         {
-            writer.BytesField(PreviousField, _previous);
+            byte[]? previous = _previous is StoredPair stored
+                ? ReadPrevious(stored.History) ?? throw new WatchResponseLostException()
+                : (byte[]?)_previous;
+            writer.BytesField(PreviousField, previous);
         }
     }
 
     private int BodyBytes(bool withPrevious)
     {
         int bytes = (IsDelete ? 2 : 0) + ProtoSize.Message(KeyValueField, KeyValue.Length);
-        return withPrevious && _previous is { } previous ? bytes + ProtoSize.BytesField(PreviousField, previous.Length) : bytes;
+        return withPrevious ? bytes + ProtoSize.BytesField(PreviousField, PreviousBytes) : bytes;
     }
+
+    // The previous pair is the one before the whole transaction, even if that changed the key twice.
+    private byte[]? ReadPrevious(IRevisionHistory history) => isCreate ? null
+        : _previousChange.Main > 0 && _previousChange.Main < Revision
+            ? history.GetAt(Key.Span, Revision - 1, _previousChange)
+            : history.GetAt(Key.Span, Revision - 1);
+
+    private sealed record StoredPair(IRevisionHistory History, int Length);
 }

@@ -9,7 +9,8 @@ namespace Netcd.Core.Watch;
 /// <summary>
 /// Catches up lagging watchers, reading one slice of history in each turn of the watch loop. Watch loop only.
 /// </summary>
-internal sealed class WatchCatchUp(WatcherTable table, IRevisionHistory history, WatchOptions options)
+internal sealed class WatchCatchUp(
+    WatcherTable table, IRevisionHistory history, WatchOptions options, HistoryMemory memory)
 {
     // These limit the work done each time the table's lock is held, because the apply loop needs that lock too.
     private const int JoinsPerHold = 64;
@@ -78,6 +79,12 @@ internal sealed class WatchCatchUp(WatcherTable table, IRevisionHistory history,
 
             if (watcher.Next < compacted)
             {
+                continue;
+            }
+
+            if (!memory.HasRoomFor(watcher.Stream))
+            {
+                _queue[kept++] = watcher;
                 continue;
             }
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Failpoints;
@@ -17,6 +18,9 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
 {
     // Limits the work done each time the table's lock is held while a closed stream is removed.
     private const int RemovalsPerHold = 256;
+
+    // Further previous pairs of a response stay in the store until they are written.
+    private const int MaxCopiedPreviousBytes = 256 << 10;
 
     private readonly IWorld _world;
     private readonly IRevisionHistory _history;
@@ -55,7 +59,8 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
         _table = new WatcherTable(options);
         _table.Start(history.CurrentRevision);
         _delivery = new RevisionDelivery(_table);
-        _catchUp = new WatchCatchUp(_table, history, options)
+        Memory = new HistoryMemory(new MemoryBudget(world.AvailableMemory).WatchHistory, world.Clock, WakeCatchUp);
+        _catchUp = new WatchCatchUp(_table, history, options, Memory)
         {
             Cancel = (watcher, reason) => Cancel(watcher.Stream, watcher.Id, reason),
         };
@@ -65,6 +70,8 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
     }
 
     internal WatchHeaderIds HeaderIds => _header.Current;
+
+    internal HistoryMemory Memory { get; }
 
     /// <summary>
     /// Opens a client's watch stream. After <see cref="Dispose"/>, the returned stream is already closed. Thread-safe.
@@ -123,6 +130,7 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
     /// <summary>Stops the watch loop and closes every stream.</summary>
     public void Dispose()
     {
+        Memory.Dispose();
         WatchStream[] streams;
         lock (_table.Lock)
         {
@@ -255,9 +263,10 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
     {
         if (message.WithPrevious)
         {
+            long copied = 0;
             foreach (SharedEvent e in message.Events)
             {
-                e.FindPrevious(_history);
+                copied += e.FindPrevious(_history, keepsCopy: copied < MaxCopiedPreviousBytes);
             }
         }
 

@@ -88,11 +88,17 @@ public readonly struct WatchMessage
     public int EventCount { get; }
 
     /// <summary>The exact encoded size of the first response.</summary>
-    public int ByteCount
+    public int ByteCount => checked((int)Size);
+
+    /// <summary>The history that the events were copied for, or null if they come from the apply loop.</summary>
+    internal HistorySlice? Slice { get; init; }
+
+    /// <summary>The same as <see cref="ByteCount"/>, also beyond the largest message that can be sent.</summary>
+    internal long Size
     {
         get
         {
-            int bytes = HeadBytes();
+            long bytes = HeadBytes();
             foreach (SharedEvent e in Events)
             {
                 bytes += e.EncodedBytes(WithPrevious);
@@ -178,6 +184,32 @@ public readonly struct WatchMessage
         }
     }
 
+    /// <summary>Writes about <paramref name="limit"/> bytes of the first response, starting at an event.</summary>
+    /// <returns>The first event that was not written.</returns>
+    internal int WritePiece(IBufferWriter<byte> output, int first, int limit)
+    {
+        int size = first == 0 ? HeadBytes() : 0;
+        int end = first;
+        while (end < EventCount && (end == first || size + Events[end].EncodedBytes(WithPrevious) <= limit))
+        {
+            size += Events[end++].EncodedBytes(WithPrevious);
+        }
+
+        var writer = new ProtoWriter(output.GetSpan(size));
+        if (first == 0)
+        {
+            WriteHead(ref writer);
+        }
+
+        foreach (SharedEvent e in Events[first..end])
+        {
+            e.WriteTo(ref writer, WithPrevious);
+        }
+
+        output.Advance(size);
+        return end;
+    }
+
     internal WatchMessage WithIds(WatchHeaderIds ids) => new(this, _kind, ids, _first, EventCount);
 
     /// <summary>
@@ -189,7 +221,7 @@ public readonly struct WatchMessage
     {
         part = this;
         rest = default;
-        if (EventCount < 2 || ByteCount < limit)
+        if (EventCount < 2 || Size < limit)
         {
             return false;
         }

@@ -11,7 +11,7 @@ public sealed partial class WatchStream
     private readonly StreamSignal _room;
     private int _answers;
     private int _responses;
-    private int _bytes;
+    private long _bytes;
     private long _round = NoRound;
     private volatile bool _isFull;
 
@@ -21,6 +21,9 @@ public sealed partial class WatchStream
 
     // The other watchers that share the response that was read last. Only the writing task uses it.
     private WatchMessage _alike;
+
+    // The history behind the response that was read last. It is in use until the next one is requested.
+    private HistorySlice? _sending;
 
     /// <summary>
     /// Whether this stream's watchers are parked until the client has read enough. Only a rejected offer sets it.
@@ -54,6 +57,7 @@ public sealed partial class WatchStream
 
         lock (Lock)
         {
+            Sending(null);
             return IsClosed ? new(false) : _queue.Count > 0 ? new(true) : _readable.Wait();
         }
     }
@@ -184,6 +188,11 @@ public sealed partial class WatchStream
     {
         _responses++;
         _bytes += message.EventBytes;
+        if (message.Slice is { } slice)
+        {
+            _hub.Memory.Hold(this, slice);
+        }
+
         PendingEvents += message.EventCount * message.Responses;
         Queue(message);
     }
@@ -208,7 +217,9 @@ public sealed partial class WatchStream
         bool hasDrained = false;
         lock (Lock)
         {
-            if (!_queue.TryDequeue(out message))
+            bool isTaken = _queue.TryDequeue(out message);
+            Sending(message.Slice);
+            if (!isTaken)
             {
                 return false;
             }
@@ -240,9 +251,24 @@ public sealed partial class WatchStream
         return true;
     }
 
+    private void Sending(HistorySlice? slice)
+    {
+        if (_sending is not null)
+        {
+            _hub.Memory.Release(this, _sending);
+        }
+
+        _sending = slice;
+    }
+
     private void DropOutput()
     {
-        _queue.Clear();
+        while (_queue.TryDequeue(out WatchMessage message))
+        {
+            Sending(message.Slice);
+        }
+
+        Sending(null);
         PendingEvents = 0;
         _readable.Set(false);
         _room.Set(false);

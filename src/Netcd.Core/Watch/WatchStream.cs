@@ -32,6 +32,12 @@ public sealed partial class WatchStream : IDisposable
 
     internal long Number { get; }
 
+    /// <summary>The client's connection, whose streams share memory. Set it before the first watcher.</summary>
+    internal string Connection { get; set; } = "";
+
+    /// <summary>Called before the stream is closed because it holds scarce memory and is not read.</summary>
+    internal Action? OnStalled { get; set; }
+
     /// <summary>The stream's lock. If the table's lock is needed too, take that one first.</summary>
     internal Lock Lock { get; } = new();
 

@@ -27,6 +27,9 @@ public interface IWorld
     /// <summary>The bytes that the heap may use. Large buffers are limited to a share of them.</summary>
     long AvailableMemory => long.MaxValue;
 
+    /// <summary>The number of threads that can compute at the same time.</summary>
+    int ProcessorCount => 1;
+
     /// <summary>Fills a buffer with bytes that nobody can guess, for tokens and salts. Thread-safe.</summary>
     void FillSecret(Span<byte> buffer);
 

@@ -1,4 +1,5 @@
 using Netcd.Rpc.Connections;
+using Netcd.Rpc.Http2;
 using Netcd.Rpc.Timing;
 using Netcd.Telemetry.Logging;
 
@@ -26,9 +27,16 @@ internal sealed class CallSettings(HttpServerOptions options, int maxReceiveMess
     /// <summary>Asked before the handler of every method; null: every call is admitted.</summary>
     public Func<RpcCall, ValueTask>? Admission { get; private set; }
 
+    /// <summary>Admits large requests, or null to admit all of them.</summary>
+    public IServerResources? Resources { get; private set; }
+
+    public OutputBudget Output { get; } = new();
+
     /// <summary>Completes the settings, before the first call.</summary>
-    public void Open(RpcInterceptor[] interceptors, Func<RpcCall, ValueTask>? admission)
+    public void Open(RpcInterceptor[] interceptors, Func<RpcCall, ValueTask>? admission, IServerResources? resources = null)
     {
+        Resources = resources;
+        Output.Limit = resources?.MaxOutputBytes ?? long.MaxValue;
         Interceptors = interceptors;
         Admission = admission;
     }

@@ -23,6 +23,27 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     /// <summary>The last message until the next read or <see cref="Release"/>; empty when none has arrived.</summary>
     public ReadOnlySequence<byte> Message => _state.HoldsMessage ? _state.Message : default;
 
+    /// <summary>Whether a large message has begun to arrive, and <see cref="ReserveAsync"/> has not run yet.</summary>
+    public bool NeedsMemory =>
+        _state.AnnouncedSize > UploadWindows.NarrowSize - MessageFrame.PrefixSize && !_state.HasMemory;
+
+    /// <summary>Waits until the announced message has memory, and holds the client back meanwhile.</summary>
+    /// <exception cref="RpcException">The request is refused.</exception>
+    public async ValueTask ReserveAsync()
+    {
+        _state.HasMemory = true;
+        if (settings.Resources?.ReserveUploadAsync(call, _state.AnnouncedSize) is { } reserving)
+        {
+            if (!reserving.IsCompleted)
+            {
+                stream.Connection.HoldUpload(stream);
+            }
+
+            _state.Memory = await reserving;
+            stream.Connection.AdmitUpload(stream);
+        }
+    }
+
     /// <summary>Begins the next call.</summary>
     public void Reset() => _state = default;
 
@@ -53,7 +74,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     /// <summary>The one message of a call without a request stream, if it has arrived.</summary>
     public bool TryReadSingle(out ReadOnlySequence<byte> request)
     {
-        while (stream.Input.TryRead(out ReadResult result))
+        while (!NeedsMemory && stream.Input.TryRead(out ReadResult result))
         {
             if (TryTakeSingle(result, out request))
             {
@@ -96,6 +117,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     /// <summary>The call has ended, and nobody uses its last message any more. The bytes of the stream go back with the stream.</summary>
     public void Release()
     {
+        _state.Memory?.Dispose();
         _state.HoldsMessage = false;
         ReturnInflated();
     }
@@ -141,6 +163,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
         {
             if (!result.IsCompleted)
             {
+                _state.AnnouncedSize = (int)length;
                 stream.Input.AdvanceTo(buffer.Start, buffer.End);
                 message = default;
                 return false;
@@ -214,6 +237,9 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     {
         public bool IsCompressed;
         public bool HoldsMessage;
+        public bool HasMemory;
+        public int AnnouncedSize;
+        public IDisposable? Memory;
         public int MessageSize;
         public ReadOnlySequence<byte> Message;
         public SequencePosition MessageEnd;

@@ -7,20 +7,33 @@ namespace Netcd.Rpc.Calls;
 // grpc-go's servers.
 internal sealed partial class ResponseWriter
 {
+    // Compression needs the whole message in memory. gRPC allows any message of a call to be sent uncompressed.
+    private const int MaxCompressedSize = 16 << 20;
+    private const int PiecesPerSlice = 16;
+
     /// <summary>Sends a message that is made while it is sent. On a call that ends meanwhile the rest is not made.</summary>
     /// <exception cref="RpcException">The message is above the send limit.</exception>
     public async ValueTask WriteInPiecesAsync(long size, IMessagePieces pieces)
     {
         CheckSize(size);
-        if (_state.IsCompressed)
+        if (_state.IsCompressed && size <= MaxCompressedSize)
         {
             await WriteCompressedAsync((int)size, pieces);
             return;
         }
 
         long left = MessageFrame.PrefixSize + size;
-        while (left > 0)
+        for (int piece = 0; left > 0; piece++)
         {
+            if (piece > 0 && stream.Connection.Backlog.Wait(isPiece: true) is { } room)
+            {
+                await room;
+            }
+            else if (piece % PiecesPerSlice == PiecesPerSlice - 1)
+            {
+                await Task.Yield();
+            }
+
             if (!TryWritePiece(pieces, (int)size, ref left))
             {
                 return;
@@ -61,7 +74,7 @@ internal sealed partial class ResponseWriter
         if (left == 0)
         {
             _state.IsInPieces = false;
-            Notify(written[prefix..], size, 1);
+            Notify(pieces.Summary.IsEmpty ? written[prefix..] : pieces.Summary, size, 1);
         }
 
         lifetime.Leave();
@@ -88,7 +101,7 @@ internal sealed partial class ResponseWriter
 
         Start();
         WriteFrame(gzip.Finish());
-        Notify(piece.WrittenMemory, size, 1);
+        Notify(pieces.Summary.IsEmpty ? piece.WrittenMemory : pieces.Summary, size, 1);
         lifetime.Leave();
         try
         {

@@ -10,6 +10,9 @@ public sealed partial class RpcCall
     /// <summary>Bytes in front of each message.</summary>
     public const int MessageGap = MessageFrame.PrefixSize;
 
+    /// <summary>The request bytes that have arrived and are still in memory. Other threads get an estimate.</summary>
+    public int BufferedRequestBytes => _stream.Input.Length;
+
     /// <summary>Bytes of the last request message after decompression, for <see cref="RpcInterceptor.OnMessageReceived"/>.</summary>
     public int ReceivedMessageSize => _request.MessageSize;
 
@@ -27,7 +30,7 @@ public sealed partial class RpcCall
 
     /// <summary>
     /// The response message, only while <see cref="RpcInterceptor.OnMessageSent"/> runs; of one written by <see cref="WriteInPiecesAsync"/>
-    /// the last piece.
+    /// its <see cref="IMessagePieces.Summary"/>, or else the last piece.
     /// </summary>
     public ReadOnlySpan<byte> SentMessage => _response.Message;
 
@@ -115,6 +118,12 @@ public sealed partial class RpcCall
     /// <param name="pieces">Makes them, one at a time.</param>
     /// <exception cref="RpcException">The message is above the send limit.</exception>
     public ValueTask WriteInPiecesAsync(long size, IMessagePieces pieces) => _response.WriteInPiecesAsync(size, pieces);
+
+    /// <summary>
+    /// Returns a task that completes when the client has read enough of the responses on its connection, or null if it
+    /// has. Wait for it before you produce a response, so that a slow client cannot fill the memory.
+    /// </summary>
+    public Task? WaitForConnection() => _connection.Backlog.Wait(isPiece: false);
 
     internal void OnMessageReceived()
     {

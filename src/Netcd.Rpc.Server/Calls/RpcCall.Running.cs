@@ -137,9 +137,14 @@ public sealed partial class RpcCall
         try
         {
             ReadOnlySequence<byte> request;
-            while (!_request.TryTakeSingle(await _stream.Input.ReadAsync(), out request))
+            do
             {
+                if (_request.NeedsMemory)
+                {
+                    await _request.ReserveAsync();
+                }
             }
+            while (!_request.TryTakeSingle(await _stream.Input.ReadAsync(), out request));
 
             await handler(this, request);
         }

@@ -83,6 +83,9 @@ public sealed partial class RpcCall : IStreamHandler
     /// </summary>
     public CancellationToken Cancellation => _lifetime.Cancellation;
 
+    /// <summary>Whether the client has left, the deadline has passed or the call was aborted.</summary>
+    public bool IsOver => _lifetime.IsOver || _stream.IsOver;
+
     /// <summary>Whether the connection uses TLS.</summary>
     public bool IsTls => _connection.IsTls;
 

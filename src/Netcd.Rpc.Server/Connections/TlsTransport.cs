@@ -1,7 +1,9 @@
 namespace Netcd.Rpc.Connections;
 
 /// <summary>What lies under a TLS stream. It can be exchanged after the handshake, which tells who serves the connection.</summary>
-internal sealed class TlsTransport(Stream socket) : AsyncStream
+/// <param name="socket">The connection.</param>
+/// <param name="schedule">Waits for a thread for the next step of the handshake, or null to use the thread pool.</param>
+internal sealed class TlsTransport(Stream socket, Func<Task>? schedule = null) : AsyncStream
 {
     private Stream _inner = socket;
     private bool _isInHandshake = true;
@@ -34,6 +36,11 @@ internal sealed class TlsTransport(Stream socket) : AsyncStream
     private async ValueTask<int> ReadOnPoolAsync(Memory<byte> buffer, CancellationToken token)
     {
         int count = await _inner.ReadAsync(buffer, token);
+        if (count > 0 && schedule is not null)
+        {
+            await schedule();
+        }
+
         if (!Thread.CurrentThread.IsThreadPoolThread)
         {
             await Task.Yield();

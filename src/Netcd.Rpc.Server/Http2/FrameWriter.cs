@@ -46,6 +46,10 @@ internal sealed class FrameWriter
         }
     }
 
+    /// <summary>Changes the window of all streams, including the open ones.</summary>
+    public void WriteInitialWindow(uint size) => WriteSetting(
+        _output.AppendFrame(FrameType.Settings, 0, 0, FrameReader.SettingSize), Setting.InitialWindowSize, size);
+
     public void AcknowledgeSettings() => _output.AppendFrame(FrameType.Settings, FrameHeader.Ack, 0, 0);
 
     public void WritePing() => _output.AppendFrame(FrameType.Ping, 0, 0, sizeof(long)).Clear();

@@ -141,6 +141,10 @@ internal sealed partial class Http2Connection
         {
             ReturnCredit(stream, data.Length);
         }
+        else if (stream.Upload == UploadState.Waiting)
+        {
+            ReturnCredit(stream, stream.Input.CreditAll());
+        }
 
         if (isLast)
         {

@@ -78,17 +78,38 @@ internal sealed partial class Http2Connection
         {
             stream.ReceiveWindow.Return(count);
             hasUpdate = ReturnToConnection(count);
-            if (!stream.IsOver && !stream.HasRequestEnded && stream.ReceiveWindow.TakeUpdate() is > 0 and int more)
-            {
-                _frames.WriteWindowUpdate(stream.Id, more);
-                hasUpdate = true;
-            }
+            hasUpdate |= _uploads.Update(stream);
         }
 
         if (hasUpdate)
         {
             RequestFlush();
         }
+    }
+
+    /// <summary>Stops the client from sending a large request, without blocking its other streams.</summary>
+    public void HoldUpload(Http2Stream stream)
+    {
+        lock (_lock)
+        {
+            stream.Upload = UploadState.Waiting;
+            _uploads.Narrow();
+        }
+
+        ReturnCredit(stream, stream.Input.CreditAll());
+        RequestFlush();
+    }
+
+    /// <summary>Lets the client send the rest of a large request.</summary>
+    public void AdmitUpload(Http2Stream stream)
+    {
+        lock (_lock)
+        {
+            stream.Upload = UploadState.Admitted;
+            _uploads.Update(stream);
+        }
+
+        RequestFlush();
     }
 
     /// <summary>Ends a stream at once.</summary>

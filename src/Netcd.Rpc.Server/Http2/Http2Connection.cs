@@ -31,6 +31,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     private readonly FrameWriter _frames = new();
     private readonly StreamTable _streams = new();
     private readonly ResponseSender _responses;
+    private readonly UploadWindows _uploads;
     private readonly TransportWriter _output;
     private readonly KeepAlive _keepAlive;
     private readonly PingPolicy _pings;
@@ -60,7 +61,9 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         _reader = new FrameReader(options.Clock);
         _keepAlive = new KeepAlive(options);
         _pings = new PingPolicy(options.MinPingInterval, options.Clock);
-        _responses = new ResponseSender(_frames, _streams, _pings);
+        Backlog = new OutputBacklog(_lock, dispatcher.Output);
+        _responses = new ResponseSender(_frames, _streams, _pings, Backlog);
+        _uploads = new UploadWindows(_frames, _streams, options.StreamWindowSize);
         _output = new TransportWriter(transport, _lock, _frames, _responses, _streams);
         _receiveWindow = new ReceiveWindow(Math.Max(options.ConnectionWindowSize, ReceiveWindow.DefaultSize), options.ConnectionWindowSize / 2);
         Dispatcher = dispatcher;
@@ -71,6 +74,8 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
 
     public IStreamDispatcher Dispatcher { get; }
 
+    public OutputBacklog Backlog { get; }
+
     public TimeProvider Clock => _options.Clock;
 
     public IPEndPoint? RemoteEndPoint { get; }
@@ -80,7 +85,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     public bool IsTls { get; }
 
     /// <summary>The client's address as text; <c>@</c> for a connection without one, as in Go.</summary>
-    public string Peer => RemoteEndPoint?.ToString() ?? "@";
+    public string Peer => field ??= RemoteEndPoint?.ToString() ?? "@";
 
     /// <summary>Serves the connection until it ends and all its handlers have ended.</summary>
     public async Task RunAsync()
@@ -332,6 +337,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
             }
 
             _output.Break();
+            Backlog.Close();
             _isClosed = true;
             if (!_streams.HasHandlers)
             {

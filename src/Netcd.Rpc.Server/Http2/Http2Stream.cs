@@ -47,6 +47,15 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
     /// <summary>Whether the stream waits for its turn to send.</summary>
     public bool IsQueued { get; set; }
 
+    /// <summary>The bytes that <see cref="OutputBacklog"/> counts for this object, even of an earlier request.</summary>
+    public int BacklogBytes { get; set; }
+
+    /// <inheritdoc cref="UploadState"/>
+    public UploadState Upload { get; set; }
+
+    /// <summary>Whether <see cref="UploadWindows"/> has restored the stream's large window.</summary>
+    public bool IsWidened { get; set; }
+
     /// <summary>Whether the handler is still to be started.</summary>
     public bool IsUnstarted { get; set; }
 
@@ -90,6 +99,7 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
         ReceiveWindow = receiveWindow;
         HasRequestEnded = HasSentHead = IsQueued = IsHandlerDone = IsOrphaned = IsOver = false;
         IsUnstarted = true;
+        (Upload, IsWidened) = (UploadState.Admitted, false);
         ResponseHead = null;
         ResponseTrailers = null;
         Handler = null;

@@ -3,6 +3,9 @@ namespace Netcd.Rpc.Http2;
 /// <summary>What is above an HTTP/2 connection: decides who answers a request and on which thread. One per connection.</summary>
 internal interface IStreamDispatcher
 {
+    /// <summary>The budget that the connection shares with the others of its server.</summary>
+    OutputBudget Output => new();
+
     /// <summary>Ends when all requests are answered. Until then the connection sends nothing, so that its client does not take it for usable.</summary>
     Task Opened { get; }
 

@@ -6,7 +6,7 @@ namespace Netcd.Rpc.Http2;
 /// Turns responses into frames as far as the client's windows allow (RFC 9113, section 5.2). Streams that have to wait for a window take
 /// turns, a frame each. Under the connection's lock.
 /// </summary>
-internal sealed class ResponseSender(FrameWriter frames, StreamTable streams, PingPolicy pings)
+internal sealed class ResponseSender(FrameWriter frames, StreamTable streams, PingPolicy pings, OutputBacklog backlog)
 {
     // Response bytes that may wait for the transport; the rest waits in its stream.
     private const int MaxOutput = 128 * 1024;
@@ -96,16 +96,14 @@ internal sealed class ResponseSender(FrameWriter frames, StreamTable streams, Pi
             stream.IsQueued = false;
             if (stream.IsOver)
             {
+                backlog.Count(stream, 0);
                 continue;
             }
 
             ReadOnlySpan<byte> pending = stream.Output.Pending;
             stream.Output.Sent(WriteData(stream, pending[..Math.Min(pending.Length, FrameReader.MaxFrame)]));
-            if (!stream.Output.Pending.IsEmpty)
-            {
-                Queue(stream);
-            }
-            else if (stream.ResponseTrailers is not null)
+            Queue(stream);
+            if (stream.Output.Pending.IsEmpty && stream.ResponseTrailers is not null)
             {
                 WriteEnd(stream);
             }
@@ -119,6 +117,8 @@ internal sealed class ResponseSender(FrameWriter frames, StreamTable streams, Pi
             stream.IsQueued = true;
             _waiting.Enqueue(stream);
         }
+
+        backlog.Count(stream, stream.IsQueued ? stream.Output.Pending.Length : 0);
     }
 
     private int WriteData(Http2Stream stream, ReadOnlySpan<byte> data)

@@ -67,6 +67,17 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
         return true;
     }
 
+    /// <summary>Counts all received bytes as given back to the client, and returns how many were not yet.</summary>
+    public int CreditAll()
+    {
+        lock (_gate)
+        {
+            int credit = _end - _start - _credited;
+            _credited += credit;
+            return credit;
+        }
+    }
+
     /// <summary>The stream is over: readers fail from now on.</summary>
     public void Abort()
     {

@@ -14,6 +14,9 @@ internal sealed class TransportWriter(Stream transport, Lock gate, FrameWriter f
     // Above this much unsent output no more requests are read.
     private const int MaxBacklog = 512 * 1024;
 
+    // A fast client of a large response would otherwise keep the thread, which may serve many other sockets.
+    private const int MaxWritesInARow = 4;
+
     private readonly FrameBuffer _sending = new();
     private TaskCompletionSource? _backlog;
     private bool _isWriting;
@@ -89,7 +92,7 @@ internal sealed class TransportWriter(Stream transport, Lock gate, FrameWriter f
 
     private void WriteAll()
     {
-        while (TryTakeOutput())
+        for (int writes = 1; TryTakeOutput(); writes++)
         {
             ValueTask write;
             try
@@ -98,7 +101,13 @@ internal sealed class TransportWriter(Stream transport, Lock gate, FrameWriter f
                 if (write.IsCompletedSuccessfully)
                 {
                     write.GetAwaiter().GetResult();
-                    continue;
+                    if (writes < MaxWritesInARow)
+                    {
+                        continue;
+                    }
+
+                    ThreadPool.UnsafeQueueUserWorkItem(static writer => writer.WriteAll(), this, preferLocal: false);
+                    return;
                 }
             }
             catch (Exception e) when (IsLost(e))

@@ -118,7 +118,7 @@ public sealed class RpcServer : IAsyncDisposable
     /// <summary>Answers gRPC calls from now on, by the interceptors, the admission and the method tables that the options have by now.</summary>
     public void Open()
     {
-        Calls.Open([.. _options.Interceptors], _options.Admission);
+        Calls.Open([.. _options.Interceptors], _options.Admission, _options.Resources);
         foreach (RpcListener listener in _options.Listeners)
         {
             listener.Services?.Freeze();

@@ -26,6 +26,9 @@ public sealed class RpcServerOptions : HttpServerOptions
     /// </summary>
     public Func<RpcCall, ValueTask>? Admission { get; set; }
 
+    /// <summary>Schedules large uploads and TLS handshakes. Null lets all of them proceed immediately.</summary>
+    public IServerResources? Resources { get; set; }
+
     /// <summary>Largest request message in bytes, after decompression too. Larger ones end the call with code 8. Default: 2 MiB, etcd's.</summary>
     public int MaxReceiveMessageSize { get; init; } = 2 * 1024 * 1024;
 

@@ -266,7 +266,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
     /// <returns>Whether the connection is Kestrel's now.</returns>
     private async Task<bool> ServeTlsAsync(Socket socket)
     {
-        var transport = new TlsTransport(new NetworkStream(socket, ownsSocket: false));
+        var transport = new TlsTransport(new NetworkStream(socket, ownsSocket: false), _handshake.ScheduleOf(socket));
         var ssl = new SslStream(transport);
         bool isPassed = false;
         try

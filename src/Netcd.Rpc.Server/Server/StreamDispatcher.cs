@@ -23,6 +23,9 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
     /// <inheritdoc/>
     public Task Opened { get; } = services is null ? Task.CompletedTask : opened;
 
+    /// <inheritdoc/>
+    public OutputBudget Output => settings.Output;
+
     /// <summary>Whether the listener has gRPC methods.</summary>
     public bool ServesGrpc => services is not null;
 
@@ -42,6 +45,7 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
 
         RpcMethod? method = stream.IsGrpc ? services?.Find(stream.Head.Path) : null;
         stream.Endpoint = method;
+        stream.Upload = method?.OneRequestHandler is null ? UploadState.Admitted : UploadState.Undecided;
         switch (method?.Kind)
         {
             case RpcMethodKind.Unary when !_slow.TakesPool(method.Index):

@@ -14,6 +14,16 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
     private static readonly List<SslApplicationProtocol> Http1First = [.. Enumerable.Reverse(DefaultProtocols)];
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
+    /// <summary>Returns the wait before each step of a connection's handshake, or null if there is none.</summary>
+    public Func<Task>? ScheduleOf(Socket socket)
+    {
+        // Members must be able to reconnect to each other however many clients do.
+        IPAddress? client = (DualStack.Unmap(socket.RemoteEndPoint) as IPEndPoint)?.Address;
+        return options.Resources is { } resources && listener.Purpose != "peer"
+            ? () => resources.ScheduleHandshakeAsync(client)
+            : null;
+    }
+
     /// <summary>Authenticates a connection, on the thread pool.</summary>
     /// <param name="socket">The accepted socket.</param>
     /// <param name="ssl">The stream over that socket.</param>

@@ -11,6 +11,49 @@ public sealed partial class RpcClientStream
     private SequencePosition _messageEnd;
     private bool _holdsMessage;
     private byte[]? _inflated;
+    private ReadOnlySequence<byte> _peeked;
+
+    /// <summary>
+    /// Waits for the next message. If it has at least a size, the caller must read it with <see cref="PeekAsync"/>.
+    /// </summary>
+    /// <returns>The size of such a message, or 0 if the caller must continue with <see cref="ReadAsync"/>.</returns>
+    internal async ValueTask<long> TryBeginLargeMessageAsync(int minSize)
+    {
+        ReleaseMessage();
+        if (_status is not null)
+        {
+            return 0;
+        }
+
+        await BufferAsync(MessageFrame.PrefixSize).ConfigureAwait(false);
+        bool isLarge = MessageFrame.TryRead(_peeked, minSize - 1, out _, out uint length) == FrameResult.TooLarge
+            && new SequenceReader<byte>(_peeked).IsNext(0);
+        Skip(isLarge ? MessageFrame.PrefixSize : 0);
+        return isLarge ? length : 0;
+    }
+
+    /// <summary>Returns the next bytes of a large message. <see cref="Skip"/> must follow.</summary>
+    internal async ValueTask<ReadOnlySequence<byte>> PeekAsync(int count)
+    {
+        await BufferAsync(count).ConfigureAwait(false);
+        return _peeked.Length >= count ? _peeked.Slice(0, count) : Finish(isWhole: false).Payload;
+    }
+
+    /// <summary>Consumes the first bytes that <see cref="PeekAsync"/> returned.</summary>
+    internal void Skip(int count) => _reader!.AdvanceTo(_peeked.GetPosition(count));
+
+    private async ValueTask BufferAsync(int count)
+    {
+        try
+        {
+            _reader ??= await OpenAsync().ConfigureAwait(false);
+            _peeked = (await _reader.ReadAtLeastAsync(count, _cancellation.Token).ConfigureAwait(false)).Buffer;
+        }
+        catch (Exception e) when (e is not RpcException)
+        {
+            throw Translate(e);
+        }
+    }
 
     private async ValueTask<PipeReader> OpenAsync()
     {

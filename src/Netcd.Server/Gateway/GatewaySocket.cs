@@ -94,6 +94,13 @@ internal sealed class GatewaySocket : IGatewayPeer, IDisposable
     public ValueTask WriteLineAsync(ReadOnlyMemory<byte> json) => _socket.SendAsync(json, WebSocketMessageType.Text, endOfMessage: true, Aborted);
 
     /// <inheritdoc/>
+    public ValueTask WritePartAsync(ReadOnlyMemory<byte> json) =>
+        _socket.SendAsync(json, WebSocketMessageType.Text, endOfMessage: false, Aborted);
+
+    /// <inheritdoc/>
+    public void Abort() => _socket.Abort();
+
+    /// <inheritdoc/>
     public async ValueTask CompleteAsync() => await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, Aborted);
 
     /// <inheritdoc/>

@@ -45,8 +45,30 @@ internal sealed class HttpPeer(HttpExchange exchange) : IGatewayPeer
     }
 
     /// <inheritdoc/>
+    public async ValueTask WritePartAsync(ReadOnlyMemory<byte> json)
+    {
+        if (!exchange.HasStarted)
+        {
+            SayGrpc();
+            exchange.ResponseHeaders.ContentType = Json;
+            await exchange.StartAsync();
+        }
+
+        exchange.ResponseBody.Write(json.Span);
+        await exchange.FlushAsync();
+    }
+
+    /// <inheritdoc/>
+    public void Abort() => exchange.Abort();
+
+    /// <inheritdoc/>
     public ValueTask WriteAnswerAsync(ReadOnlyMemory<byte> json)
     {
+        if (exchange.HasStarted)
+        {
+            return WritePartAsync(json);
+        }
+
         SayGrpc();
         return exchange.WriteAsync(200, Json, json);
     }

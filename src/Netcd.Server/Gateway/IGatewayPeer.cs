@@ -7,6 +7,12 @@ internal interface IGatewayPeer
     /// <exception cref="GatewayException">What came is not JSON.</exception>
     ValueTask<byte[]?> ReadAsync(CancellationToken cancellation);
 
+    /// <summary>Sends the start or the next part of a large response or line, whose end is sent as usual.</summary>
+    ValueTask WritePartAsync(ReadOnlyMemory<byte> json);
+
+    /// <summary>Breaks the connection, because a response that has begun cannot be completed.</summary>
+    void Abort();
+
     /// <summary>The answer of a call with one answer.</summary>
     ValueTask WriteAnswerAsync(ReadOnlyMemory<byte> json);
 

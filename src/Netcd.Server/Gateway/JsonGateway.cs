@@ -106,6 +106,10 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
 
             await (route.GivesStream ? AnswerLinesAsync(route, peer, call) : AnswerAsync(route, peer, call));
         }
+        catch (EndOfStreamException)
+        {
+            peer.Abort();
+        }
         catch (GatewayException e)
         {
             await WriteErrorAsync(peer, new RpcStatus(RpcStatusCode.InvalidArgument, e.Message));
@@ -154,9 +158,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         var json = new ArrayBufferWriter<byte>();
         try
         {
-            RpcMessage message = await call.ReadAsync();
-            new ProtoToJson(json).Write(route.Response, message.Payload.ToArray());
-            await call.ReadAsync();
+            await TryConvertAsync(route, peer, call, json);
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException)
         {
@@ -178,11 +180,15 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         bool hasStarted = false;
         try
         {
-            while (await call.ReadAsync() is { IsEnd: false } message)
+            while (true)
             {
                 json.ResetWrittenCount();
                 json.Write("{\"result\":"u8);
-                new ProtoToJson(json).Write(route.Response, message.Payload.ToArray());
+                if (!await TryConvertAsync(route, peer, call, json))
+                {
+                    break;
+                }
+
                 json.Write("}"u8);
                 hasStarted = true;
                 await peer.WriteLineAsync(json.WrittenMemory);
@@ -195,6 +201,36 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
             RpcStatus status = StatusOf(e);
             byte[] line = GatewayErrors.Line(status);
             await (hasStarted ? peer.WriteLineAsync(line) : peer.WriteErrorLineAsync(GatewayErrors.HttpStatusOf(status.Code), line));
+        }
+    }
+
+    /// <summary>Converts the next response. Of a large one, all but the last part is sent immediately.</summary>
+    /// <returns>False if the call has ended.</returns>
+    /// <exception cref="EndOfStreamException">The call failed in the middle of a large response.</exception>
+    private static async ValueTask<bool> TryConvertAsync(
+        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, ArrayBufferWriter<byte> json)
+    {
+        long large = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
+        try
+        {
+            if (large > 0)
+            {
+                await new StreamingJson(call, json, peer).WriteAsync(route.Response, large);
+            }
+            else if (await call.ReadAsync() is { IsEnd: false } message)
+            {
+                new ProtoToJson(json).Write(route.Response, message.Payload.ToArray());
+            }
+            else
+            {
+                return false;
+            }
+
+            return route.GivesStream || (await call.ReadAsync()).IsEnd;
+        }
+        catch (Exception e) when (large > 0 && e is RpcException or OperationCanceledException)
+        {
+            throw new EndOfStreamException("a large response could not be completed", e);
         }
     }
 

@@ -28,6 +28,21 @@ internal readonly struct ProtoToJson(IBufferWriter<byte> target)
         target.Write("}"u8);
     }
 
+    /// <summary>Writes the value of one encoded field, or one element of a repeated field, without its name.</summary>
+    public void WriteValue(FieldDescriptor field, ReadOnlySpan<byte> encoded)
+    {
+        var reader = new ProtoReader(encoded);
+        reader.Next();
+        if (reader.Wire == ProtoReader.WireType.Bytes)
+        {
+            WriteBytes(field, reader.Bytes());
+        }
+        else
+        {
+            WriteNumber(field, reader.Varint());
+        }
+    }
+
     private void WriteField(FieldDescriptor field, ReadOnlySpan<byte> message, ref bool isFirst)
     {
         if (field.IsRepeated)

@@ -9,11 +9,14 @@ using Netcd.Rpc.Calls;
 namespace Netcd.Server.Grpc;
 
 /// <summary><c>etcdserverpb.Auth</c>.</summary>
-internal sealed class AuthService(AuthApi auth, CallerAuthenticator callers, ResponseWriter responses)
+internal sealed class AuthService(
+    AuthApi auth, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling)
 {
     public void Register(RpcServiceTable table)
     {
-        Add<AuthenticateRequest, AuthenticateResponse>(table, "Authenticate", AuthenticateRequest.Parser, (_, request) => auth.LogInAsync(request), static (r, h) => r.Header = h);
+        table.Unary("/etcdserverpb.Auth/Authenticate", AuthenticateRequest.Parser, (call, request) =>
+            responses.CompleteAsync<AuthenticateResponse>(
+                call, auth.LogInAsync(request, scheduling.OriginOf(call)), static (r, h) => r.Header = h));
         Add<AuthStatusRequest, AuthStatusResponse>(table, "AuthStatus", AuthStatusRequest.Parser, (credentials, _) => auth.StatusAsync(credentials), static (r, h) => r.Header = h);
         Add<AuthUserAddRequest, AuthUserAddResponse>(table, "UserAdd", AuthUserAddRequest.Parser, (credentials, request) => auth.AddUserAsync(credentials, request), static (r, h) => r.Header = h);
         Add<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>(table, "UserChangePassword", AuthUserChangePasswordRequest.Parser, (credentials, request) => auth.ChangePasswordAsync(credentials, request), static (r, h) => r.Header = h);

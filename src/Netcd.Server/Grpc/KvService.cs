@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Core.Api;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
@@ -8,7 +9,8 @@ using Netcd.Rpc.Calls;
 namespace Netcd.Server.Grpc;
 
 /// <summary><c>etcdserverpb.KV</c>: requests go to the API as the bytes they arrived in, and come back encoded.</summary>
-internal sealed class KvService(KvApi kv, CallerAuthenticator callers, ResponseWriter responses)
+internal sealed class KvService(
+    KvApi kv, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling)
 {
     public void Register(RpcServiceTable table)
     {
@@ -21,16 +23,18 @@ internal sealed class KvService(KvApi kv, CallerAuthenticator callers, ResponseW
     }
 
     private ValueTask Range(RpcCall call, ReadOnlySequence<byte> request) =>
-        responses.WriteAsync(call, kv.RangeAsync(callers.CredentialsOf(call), request, call.StartTimestamp));
+        responses.WriteAsync(
+            call, kv.RangeAsync(callers.CredentialsOf(call), request, call.StartTimestamp, scheduling.OriginOf(call)));
 
     private ValueTask Put(RpcCall call, ReadOnlySequence<byte> request) =>
-        responses.WriteAsync(call, kv.PutAsync(callers.CredentialsOf(call), request));
+        responses.WriteAsync(call, kv.PutAsync(callers.CredentialsOf(call), request, scheduling.OriginOf(call)));
 
     private ValueTask DeleteRange(RpcCall call, ReadOnlySequence<byte> request) =>
-        responses.WriteAsync(call, kv.DeleteRangeAsync(callers.CredentialsOf(call), request));
+        responses.WriteAsync(call, kv.DeleteRangeAsync(callers.CredentialsOf(call), request, scheduling.OriginOf(call)));
 
     private ValueTask Txn(RpcCall call, ReadOnlySequence<byte> request) =>
-        responses.WriteAsync(call, kv.TxnAsync(callers.CredentialsOf(call), request, call.StartTimestamp));
+        responses.WriteAsync(
+            call, kv.TxnAsync(callers.CredentialsOf(call), request, call.StartTimestamp, scheduling.OriginOf(call)));
 
     private ValueTask Compact(RpcCall call, ReadOnlySequence<byte> request) =>
         responses.WriteAsync(call, kv.CompactAsync(callers.CredentialsOf(call), request));
@@ -47,6 +51,19 @@ internal sealed class KvService(KvApi kv, CallerAuthenticator callers, ResponseW
 
             responses.WritePart(call, part.Revision, part.Body!);
             await call.FlushAsync();
+            if (part.Revision == 0 && await WaitForNextPartAsync(call, request) is not EtcdError.None and var error)
+            {
+                responses.Fail(call, error);
+                return;
+            }
         }
+    }
+
+    private async ValueTask<EtcdError> WaitForNextPartAsync(RpcCall call, RangeRequest request)
+    {
+        RequestOrigin origin = scheduling.OriginOf(call);
+        EtcdError error = await scheduling.Work.WaitAsync(origin, origin.FlowOf(request.Key.Span));
+        await (call.WaitForConnection() ?? Task.CompletedTask);
+        return error;
     }
 }

@@ -1,5 +1,7 @@
 using Netcd.Core.Api;
 using Netcd.Core.Auth;
+using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -8,7 +10,8 @@ using Netcd.Rpc.Calls;
 namespace Netcd.Server.Grpc;
 
 /// <summary><c>etcdserverpb.Lease</c>.</summary>
-internal sealed class LeaseService(LeaseApi leases, CallerAuthenticator callers, ResponseWriter responses)
+internal sealed class LeaseService(
+    LeaseApi leases, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling)
 {
     private const int ResponsesPerFlush = 1024;
 
@@ -22,7 +25,19 @@ internal sealed class LeaseService(LeaseApi leases, CallerAuthenticator callers,
     }
 
     private ValueTask<LeaseGrantResponse?> Grant(RpcCall call, LeaseGrantRequest request) =>
-        responses.CompleteAsync<LeaseGrantResponse>(call, leases.GrantAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);
+        responses.CompleteAsync<LeaseGrantResponse>(
+            call,
+            scheduling.Writes.IsOpen ? leases.GrantAsync(callers.CredentialsOf(call), request) : GrantLaterAsync(call, request),
+            static (response, header) => response.Header = header);
+
+    private async ValueTask<ApplyResult> GrantLaterAsync(RpcCall call, LeaseGrantRequest request)
+    {
+        RequestOrigin origin = scheduling.OriginOf(call);
+        EtcdError error = await scheduling.Writes.WaitAsync(origin, origin.FlowOf(), WriteWindow.EntryCost);
+        return error == EtcdError.None
+            ? await leases.GrantAsync(callers.CredentialsOf(call), request)
+            : ApplyResult.Failed(error);
+    }
 
     private ValueTask<LeaseRevokeResponse?> Revoke(RpcCall call, LeaseRevokeRequest request) =>
         responses.CompleteAsync<LeaseRevokeResponse>(call, leases.RevokeAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);

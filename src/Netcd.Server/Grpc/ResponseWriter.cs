@@ -13,8 +13,8 @@ namespace Netcd.Server.Grpc;
 /// <summary>Writes what the API has answered: an error with its code and text, or the header and then the response.</summary>
 /// <param name="source">What headers say of this member.</param>
 /// <param name="errors">Ends calls that have failed.</param>
-/// <param name="inflight">Bounds large answers; null for no bound.</param>
-internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, InflightLimiter? inflight)
+/// <param name="large">Sends the responses that are written piece by piece.</param>
+internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, LargeResponseSender large)
 {
     /// <summary>Writes a result that is encoded but for its header, as soon as it is there.</summary>
     public ValueTask WriteAsync(RpcCall call, ValueTask<ApplyResult> result) =>
@@ -81,14 +81,14 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Inf
     {
         if (result.Error != EtcdError.None)
         {
-            result.Body?.Dispose();
+            result.Discard();
             Fail(call, result.Error);
             return Task.CompletedTask;
         }
 
         if (result.Response is RangeRest rest)
         {
-            return WriteLargeAsync(call, result.Revision, result.Body!, rest);
+            return large.SendAsync(call, result.Revision, result.Body!, rest);
         }
 
         ReadOnlySpan<byte> body = result.Body is null ? default : result.Body.Written;
@@ -98,21 +98,5 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Inf
         call.EndMessage(header + body.Length);
         result.Body?.Dispose();
         return Task.CompletedTask;
-    }
-
-    private async Task WriteLargeAsync(RpcCall call, long revision, PooledBuffer start, RangeRest rest)
-    {
-        byte[] header = new byte[ResponseHeaderWriter.MaxSize];
-        int length = ResponseHeaderWriter.Write(header, source.ClusterId, source.MemberId, revision, source.Term);
-        using var pieces = new LargeRange(header.AsMemory(0, length), start, rest, TimeProvider.System);
-        try
-        {
-            inflight?.Take(call, pieces.Size);
-            await call.WriteInPiecesAsync(pieces.Size, pieces);
-        }
-        finally
-        {
-            inflight?.Release(pieces.Size);
-        }
     }
 }

@@ -19,11 +19,16 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
     /// <summary>Written at most without asking whether the client has room.</summary>
     private const int FlushBytes = 64 << 10;
 
+    /// <summary>A larger response is encoded piece by piece.</summary>
+    private const int LargeBytes = 128 << 10;
+
     public void Register(RpcServiceTable table) => table.BidiStream("/etcdserverpb.Watch/Watch", Watch);
 
     private async ValueTask Watch(RpcCall call)
     {
         WatchStream stream = watches.Open();
+        stream.Connection = ClientAddress.Of(call);
+        stream.OnStalled = () => call.Abort(RpcStatusCode.Unavailable, "etcdserver: the watch stream is not being read");
         Task writing = WriteAndCloseAsync(call, stream);
         try
         {
@@ -75,34 +80,69 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
 
     private async Task WriteAsync(RpcCall call, WatchStream stream)
     {
-        int unsent = 0;
-        while (await stream.WaitToReadAsync())
+        try
         {
-            WatchSendTurn turn = durations?.Begin() ?? default;
-            while (stream.TryReadAlike(out WatchMessage message))
+            while (await stream.WaitToReadAsync())
             {
-                turn.Add(message);
-                for (; message.Responses > 0; message = Write(call, message, ref unsent))
+                WatchSendTurn turn = durations?.Begin() ?? default;
+                WatchMessage message = default;
+                bool isEmpty;
+                do
                 {
-                    if (unsent >= FlushBytes)
+                    await (call.WaitForConnection() ?? Task.CompletedTask);
+                    int written = WriteSmall(call, stream, ref message, ref turn, out isEmpty);
+                    if (written > 0 || isEmpty)
                     {
-                        unsent = 0;
                         await call.FlushAsync();
+                        continue;
                     }
+
+                    Failpoint.Reach("beforeSendWatchResponse");
+                    await call.WriteInPiecesAsync(message.Size, new LargeWatchResponse(message));
+                    call.Cancellation.ThrowIfCancellationRequested();
+                    message = message.Skip(1);
                 }
+                while (!isEmpty);
+                durations?.End(turn);
+            }
+        }
+        catch (WatchResponseLostException e)
+        {
+            // Clients resume their watches after this code.
+            throw new RpcException(RpcStatusCode.Internal, e.Message);
+        }
+    }
+
+    /// <summary>Writes responses until a flush is due, the queue is empty, or the next response is large.</summary>
+    /// <returns>The number of bytes written.</returns>
+    private static int WriteSmall(
+        RpcCall call, WatchStream stream, ref WatchMessage message, ref WatchSendTurn turn, out bool isEmpty)
+    {
+        int written = 0;
+        isEmpty = false;
+        while (written < FlushBytes)
+        {
+            if (message.Responses == 0)
+            {
+                isEmpty = !stream.TryReadAlike(out message);
+                turn.Add(message);
             }
 
-            unsent = 0;
-            await call.FlushAsync();
-            durations?.End(turn);
+            if (isEmpty || message.Size is var size && size > LargeBytes)
+            {
+                break;
+            }
+
+            message = Write(call, message, (int)size, ref written);
         }
+
+        return written;
     }
 
     /// <summary>Writes the first of several responses, those that are of one size and fit into one flush.</summary>
     /// <returns>The others.</returns>
-    private static WatchMessage Write(RpcCall call, in WatchMessage message, ref int unsent)
+    private static WatchMessage Write(RpcCall call, in WatchMessage message, int size, ref int unsent)
     {
-        int size = message.ByteCount;
         int count = message.CountOfSameSize(1 + (FlushBytes / size));
         Failpoint.Reach("beforeSendWatchResponse");
         message.Take(count).WriteAlike(call.BeginMessages(count, size), RpcCall.MessageGap);

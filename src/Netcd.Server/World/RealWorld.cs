@@ -55,6 +55,9 @@ public sealed class RealWorld : IWorld, IDisposable
     public long AvailableMemory { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <inheritdoc/>
+    public int ProcessorCount => Environment.ProcessorCount;
+
+    /// <inheritdoc/>
     public void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
 
     /// <inheritdoc/>

@@ -15,8 +15,9 @@ namespace Netcd.Core.Tests.Watch;
 /// <summary>A hub over a model store in a world that moves step by step.</summary>
 public sealed class WatchFixture : IWatchHeaderSource, IDisposable
 {
-    public WatchFixture(WatchOptions? options = null, Action<ModelHistory>? prepare = null)
+    public WatchFixture(WatchOptions? options = null, Action<ModelHistory>? prepare = null, long memory = long.MaxValue)
     {
+        World.AvailableMemory = memory;
         prepare?.Invoke(History);
         Hub = new WatchHub(World, History, this, options ?? new WatchOptions(), Metrics, NullLog.Instance, e => throw e);
     }

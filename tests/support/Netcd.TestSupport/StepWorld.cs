@@ -20,6 +20,9 @@ public sealed class StepWorld : IWorld
 
     public Random Random { get; init; } = new(1);
 
+    /// <inheritdoc/>
+    public long AvailableMemory { get; set; } = long.MaxValue;
+
     public void FillSecret(Span<byte> buffer) => Random.NextBytes(buffer);
 
     public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never)

@@ -50,7 +50,13 @@ BUGS = [
         (CORE + "Mvcc/CompactionJob.cs", "return key.Exists && key.Revision == revision;", "return key.Exists && key.Revision == revision && !($BUG && revision.Main == _revision);"),
         (CORE + "Mvcc/CompactionJob.cs", "return !isSuperseded;", "return !isSuperseded && !($BUG && revision.Main == _revision);")]),
     ("range-more", "a limited range does not report that there are more keys", "calm,kubernetes", [
-        (CORE + "Mvcc/RangePairs.cs", "            _more = true;", "            _more = !$BUG;")]),
+        (CORE + "Mvcc/RangeOrder.cs", "        return hasMore;", "        return hasMore && !$BUG;")]),
+
+    # Overload
+    ("writes-never-wait", "writes are proposed although the window is full", "overload", [
+        (CORE + "Api/ClientWrites.cs", "&& scheduler.Writes.IsOpen)", "&& ($BUG || scheduler.Writes.IsOpen))")]),
+    ("refuses-the-modest", "a full queue refuses its shortest flow", "overload", [
+        (CORE + "Scheduling/FairQueue.cs", "(other.Count, other.Arrival)", "($BUG ? -other.Count : other.Count, other.Arrival)")]),
 
     # Elections and replication
     ("vote-without-log-check", "a candidate with an outdated log gets votes", "crash-disk,partition", [

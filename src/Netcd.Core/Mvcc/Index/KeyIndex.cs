@@ -39,6 +39,9 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
         return revision >= PrunedThrough;
     }
 
+    /// <summary>Reader: roughly how many entries a scan of a range visits.</summary>
+    public long Estimate(KeyRange range) => RangeEstimate.Of(Volatile.Read(ref _root), range);
+
     /// <summary>Reader: one key as of a revision.</summary>
     public KeyAt Find(ReadOnlySpan<byte> key, long revision)
     {

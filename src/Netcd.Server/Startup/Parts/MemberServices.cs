@@ -18,20 +18,22 @@ internal static class MemberServices
     /// <param name="table">The table to fill.</param>
     /// <param name="member">The member that serves the calls.</param>
     /// <param name="callers">Identifies the caller.</param>
+    /// <param name="scheduling">Connects calls to the member's queues.</param>
     /// <param name="inflight">Limits the memory of large responses, or null for no limit.</param>
     /// <param name="health">The health service.</param>
     /// <param name="options">The server's settings.</param>
     /// <param name="metrics">The registry for watch metrics.</param>
     /// <param name="log">The log for maintenance operations.</param>
-    public static void Register(RpcServiceTable table, EtcdMember member, CallerAuthenticator callers, InflightLimiter? inflight, HealthService health, EtcdOptions options, MetricRegistry metrics, ILog log)
+    public static void Register(RpcServiceTable table, EtcdMember member, CallerAuthenticator callers, CallScheduling scheduling, InflightLimiter? inflight, HealthService health, EtcdOptions options, MetricRegistry metrics, ILog log)
     {
-        var responses = new ResponseWriter(member.Header, new CallErrors(member.Members.Release), inflight);
-        new KvService(member.Kv, callers, responses).Register(table);
+        var large = new LargeResponseSender(member.Header, member.Kv, scheduling, inflight);
+        var responses = new ResponseWriter(member.Header, new CallErrors(member.Members.Release), large);
+        new KvService(member.Kv, callers, responses, scheduling).Register(table);
         new WatchService(member.Watches, callers, member.Members.Release.IsSince(EtcdRelease.V37.Line) ? new WatchSendMetrics(metrics, TimeProvider.System) : null).Register(table);
-        new LeaseService(member.Leases, callers, responses).Register(table);
+        new LeaseService(member.Leases, callers, responses, scheduling).Register(table);
         new ClusterService(member.Members, callers, responses).Register(table);
         new MaintenanceService(member.Maintenance, callers, responses, BackupStatus.LastBackupIn(metrics), log).Register(table);
-        new AuthService(member.Auth, callers, responses).Register(table);
+        new AuthService(member.Auth, callers, responses, scheduling).Register(table);
         var coordination = new CoordinationApis(member.Kv, member.Leases, member.Watches, callers, responses);
         new LockService(coordination).Register(table);
         new ElectionService(coordination).Register(table);

@@ -43,12 +43,14 @@ internal sealed class ServerApi : IAsyncDisposable
         _consoleHasOwnUrl = options.Urls.ListenConsole.Count > 0;
         _log = log;
         var callers = new CallerAuthenticator(member.Auth, options.Tls.Client.ClientCertAuth);
+        var scheduling = new CallScheduling(member.Scheduler, callers);
+        listeners.ClientOptions.Resources = listeners.PeerOptions.Resources = scheduling;
         RateLimiter? rates = options.Limits is { MaxUserRate: > 0 } or { MaxConnectionRate: > 0 } ? new(options.Limits, callers, TimeProvider.System, metrics) : null;
         InflightLimiter? inflight = options.Limits.MaxInflightBytes > 0 ? new(options.Limits.MaxInflightBytes, metrics) : null;
         var stages = new SlowStages(metrics, TimeProvider.System);
         member.Raft.ViewChanged += stages.OnViewChanged;
         member.Raft.Disk.RefusingChanged += refuses => listeners.Clients.RefuseHttp2(refuses || member.IsRepairing);
-        MemberServices.Register(listeners.Services, member, callers, inflight, new HealthService(), options, metrics, log);
+        MemberServices.Register(listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log);
         _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions { Dial = (_, _) => listeners.Clients.DialAsync(listeners.InProcess), MaxSendMessageSize = int.MaxValue });
         RecentCalls? recent = null;
         if (options.Http.EnableConsole)

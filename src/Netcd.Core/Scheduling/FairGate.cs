@@ -1,0 +1,201 @@
+using System.Runtime.CompilerServices;
+using Netcd.Protocol.Errors;
+
+namespace Netcd.Core.Scheduling;
+
+/// <summary>
+/// Holds requests back while a resource is exhausted, and resumes them in a fair order. Thread-safe.
+/// </summary>
+/// <remarks>
+/// <para>
+/// A worker resumes one request at a time and runs it until its next wait. A request has therefore taken its part of
+/// the resource before the worker checks <see cref="HasRoom"/> again.
+/// </para>
+/// <para>
+/// Invariants: every waiting request is resumed exactly once, and never under the lock. While requests wait and there
+/// is room, a worker runs, so a subclass must call <see cref="Wake"/> after it has made room. The waiting requests
+/// hold a bounded amount of memory, and only the longest flow is refused to keep that bound.
+/// </para>
+/// </remarks>
+internal abstract class FairGate(GateContext context)
+{
+    /// <summary>The approximate memory of a call, apart from its request.</summary>
+    private const int CallBytes = 4 << 10;
+
+    /// <summary>The rest of a larger request is covered by the budget for uploads.</summary>
+    private const int MaxRequestBytes = 64 << 10;
+
+    private readonly Lock _lock = new();
+    private readonly FairQueue<Ticket> _queue = new();
+    private long _waitingBytes;
+    private int _waiting;
+    private int _workers;
+
+    /// <summary>The number of waiting requests.</summary>
+    public int Waiting => Volatile.Read(ref _waiting);
+
+    /// <summary>Whether a request may proceed without waiting.</summary>
+    public bool IsOpen => Waiting == 0 && HasRoom;
+
+    protected GateContext Context => context;
+
+    protected abstract bool HasRoom { get; }
+
+    protected virtual int MaxWorkers => 1;
+
+    /// <summary>Whether a flow's only request may start a worker beyond <see cref="MaxWorkers"/>.</summary>
+    protected virtual bool HasSpareWorker(int workers) => false;
+
+    /// <summary>Queues a request. Await the result exactly once.</summary>
+    /// <param name="origin">The call, which is dropped if its caller leaves.</param>
+    /// <param name="flow">The flow that the request belongs to.</param>
+    /// <param name="cost">The part of the resource that it needs.</param>
+    /// <param name="requestBytes">The size of the request, which stays in memory meanwhile.</param>
+    public Ticket WaitAsync(in RequestOrigin origin, in Flow flow, long cost = 1, int requestBytes = 0) =>
+        new(this, origin, flow, cost, CallBytes + Math.Min(requestBytes, MaxRequestBytes));
+
+    /// <summary>Resumes waiting requests. Call it after an interlocked operation that may have made room.</summary>
+    protected void Wake()
+    {
+        if (Waiting > 0 && HasRoom)
+        {
+            StartWorker(isNewFlow: false);
+        }
+    }
+
+    /// <summary>Resumes an admitted request.</summary>
+    protected virtual void Run(Ticket ticket) => ticket.Resume(EtcdError.None);
+
+    protected void Charge(in Flow flow, long cost)
+    {
+        lock (_lock)
+        {
+            _queue.Charge(context.QueueOf(flow), cost);
+        }
+    }
+
+    private void Enqueue(Ticket ticket)
+    {
+        List<Ticket>? refused = null;
+        bool isNewFlow;
+        lock (_lock)
+        {
+            isNewFlow = _queue.Enqueue(context.QueueOf(ticket.Flow), ticket, ticket.Cost) == 1;
+            _waitingBytes += ticket.Bytes;
+            while (_waitingBytes > context.MaxWaitingBytes && _queue.Count > 1)
+            {
+                (refused ??= []).Add(_queue.DropFromLongest());
+                _waitingBytes -= refused[^1].Bytes;
+            }
+
+            // The fence pairs with the one before Wake, so that one side always sees the other.
+            Interlocked.Exchange(ref _waiting, _queue.Count);
+        }
+
+        StartWorker(isNewFlow);
+        refused?.ForEach(Refuse);
+    }
+
+    private void Refuse(Ticket ticket)
+    {
+        context.OnRefused(ticket.Flow);
+        ticket.Resume(EtcdError.TooManyRequests);
+    }
+
+    private void StartWorker(bool isNewFlow)
+    {
+        lock (_lock)
+        {
+            if (_queue.Count == 0 || !HasRoom || (_workers >= MaxWorkers && !(isNewFlow && HasSpareWorker(_workers))))
+            {
+                return;
+            }
+
+            _workers++;
+        }
+
+        _ = WorkAsync();
+    }
+
+    private async Task WorkAsync()
+    {
+        await Task.Yield();
+        try
+        {
+            for (bool isFirst = true; TryTake(isFirst) is { } ticket; isFirst = false)
+            {
+                context.OnWaited(ticket.Flow, ticket.QueuedAt);
+                if (ticket.Origin.IsGone)
+                {
+                    ticket.Resume(EtcdError.RequestCanceled);
+                }
+                else
+                {
+                    Run(ticket);
+                }
+            }
+        }
+        catch (Exception e)
+        {
+            context.OnFault(e);
+        }
+    }
+
+    private Ticket? TryTake(bool isFirst)
+    {
+        lock (_lock)
+        {
+            if (_queue.Count == 0 || !HasRoom || (!isFirst && _workers > MaxWorkers))
+            {
+                _workers--;
+                return null;
+            }
+
+            Ticket ticket = _queue.Dequeue();
+            _waitingBytes -= ticket.Bytes;
+            Volatile.Write(ref _waiting, _queue.Count);
+            return ticket;
+        }
+    }
+
+    /// <summary>
+    /// A request's place in the queue. Awaiting it yields an error if the request was refused or its caller has left.
+    /// It is queued only once its continuation is known, so an admitted request always continues on a worker.
+    /// </summary>
+    internal sealed class Ticket(FairGate gate, RequestOrigin origin, Flow flow, long cost, int bytes)
+        : ICriticalNotifyCompletion
+    {
+        private Action? _continuation;
+        private EtcdError _result;
+
+        public RequestOrigin Origin => origin;
+
+        public Flow Flow => flow;
+
+        public long Cost => cost;
+
+        public int Bytes => bytes;
+
+        public long QueuedAt { get; } = gate.Context.Clock.GetTimestamp();
+
+        public bool IsCompleted => false;
+
+        public Ticket GetAwaiter() => this;
+
+        public EtcdError GetResult() => _result;
+
+        public void OnCompleted(Action continuation) => UnsafeOnCompleted(continuation);
+
+        public void UnsafeOnCompleted(Action continuation)
+        {
+            _continuation = continuation;
+            gate.Enqueue(this);
+        }
+
+        public void Resume(EtcdError result)
+        {
+            _result = result;
+            _continuation!();
+        }
+    }
+}

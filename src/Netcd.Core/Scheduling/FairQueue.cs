@@ -1,0 +1,150 @@
+using Netcd.Primitives;
+
+namespace Netcd.Core.Scheduling;
+
+/// <summary>
+/// A queue that shares service equally among clients, then among a client's connections, and then among a connection's
+/// key prefixes. Items of one flow stay in order. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// This is start-time fair queuing on each level of a tree. A node's tag is the cost that it has been served, and the
+/// child with the lowest tag is next. A new child starts at the tag that was served last, so it neither waits behind a
+/// backlog nor gains credit from having been idle. A node exists only while it has items, which bounds the memory.
+/// </remarks>
+internal sealed class FairQueue<T>
+{
+    private const int Levels = 3;
+
+    private readonly Node _root = new("");
+    private long _arrivals;
+
+    /// <summary>The number of items.</summary>
+    public int Count => _root.Count;
+
+    /// <summary>Adds an item, whose flow is charged <paramref name="cost"/> when the item is taken.</summary>
+    /// <returns>The number of items that the flow now has.</returns>
+    public int Enqueue(in Flow flow, T item, long cost)
+    {
+        Node node = _root;
+        node.Count++;
+        for (int level = 0; level < Levels; level++)
+        {
+            string key = KeyOf(flow, level);
+            if (!node.Children.TryGetValue(key, out Node? child))
+            {
+                node.Children[key] = child = new Node(key) { Tag = node.Time, Arrival = _arrivals++ };
+                node.Order.Enqueue(child, child.Rank);
+            }
+
+            node = child;
+            node.Count++;
+        }
+
+        node.Items.AddLast((item, cost));
+        return node.Count;
+    }
+
+    /// <summary>Takes the oldest item of the flow that is next. The queue must not be empty.</summary>
+    public T Dequeue()
+    {
+        Invariant.That(Count > 0, "an item is taken from an empty fair queue");
+        return Dequeue(_root, 0).Item;
+    }
+
+    /// <summary>Takes the newest item of the flow that has the most. The queue must not be empty.</summary>
+    public T DropFromLongest()
+    {
+        Node node = _root;
+        node.Count--;
+        for (int level = 0; level < Levels; level++)
+        {
+            Node child = node.Children.Values.MaxBy(static other => (other.Count, other.Arrival))!;
+            if (--child.Count == 0)
+            {
+                node.Children.Remove(child.Key);
+                node.Order.Remove(child, out _, out _);
+            }
+
+            node = child;
+        }
+
+        T item = node.Items.Last!.Value.Item;
+        node.Items.RemoveLast();
+        return item;
+    }
+
+    /// <summary>Charges a flow for a cost that became known after its item was taken.</summary>
+    public void Charge(in Flow flow, long cost)
+    {
+        Node node = _root;
+        for (int level = 0; level < Levels; level++)
+        {
+            if (!node.Children.TryGetValue(KeyOf(flow, level), out Node? child))
+            {
+                node.ChargeDeparted(cost);
+                return;
+            }
+
+            child.Tag += cost;
+            node = child;
+        }
+    }
+
+    private static string KeyOf(in Flow flow, int level) =>
+        level == 0 ? flow.Client : level == 1 ? flow.Connection : flow.Prefix;
+
+    private static (T Item, long Cost) Dequeue(Node node, int level)
+    {
+        node.Count--;
+        if (level == Levels)
+        {
+            (T, long) first = node.Items.First!.Value;
+            node.Items.RemoveFirst();
+            return first;
+        }
+
+        // A charge does not reorder the heap, so a child may have to be put back with its current rank.
+        Node? child;
+        while (node.Order.TryPeek(out child, out (long, long) rank) && rank != child.Rank)
+        {
+            node.Order.DequeueEnqueue(child, child.Rank);
+        }
+
+        node.Time = Math.Max(node.Time, child!.Tag);
+        (T item, long cost) = Dequeue(child, level + 1);
+        child.Tag += cost;
+        if (child.Count == 0)
+        {
+            node.Order.Dequeue();
+            node.Children.Remove(child.Key);
+            node.ChargeDeparted(cost);
+        }
+
+        return (item, cost);
+    }
+
+    private sealed class Node(string key)
+    {
+        public string Key => key;
+
+        public int Count { get; set; }
+
+        public long Tag { get; set; }
+
+        public long Arrival { get; init; }
+
+        /// <summary>The tag at which a new child starts.</summary>
+        public long Time { get; set; }
+
+        public (long, long) Rank => (Tag, Arrival);
+
+        public Dictionary<string, Node> Children => field ??= new(StringComparer.Ordinal);
+
+        public PriorityQueue<Node, (long, long)> Order => field ??= new();
+
+        public LinkedList<(T Item, long Cost)> Items => field ??= new();
+
+        /// <summary>Advances the time, because a stream of new children would otherwise starve the old ones.</summary>
+        public void ChargeDeparted(long cost) => Time += 1 + (cost / (Children.Count + 1));
+    }
+}

@@ -1,0 +1,37 @@
+using Netcd.Telemetry.Metrics;
+
+namespace Netcd.Core.Scheduling;
+
+/// <summary>The settings of one <see cref="FairGate"/>, and the places that it reports to.</summary>
+/// <param name="Clock">Measures waits and work.</param>
+/// <param name="IsFair">False to serve requests in the order of their arrival.</param>
+/// <param name="MaxWaitingBytes">The memory that waiting requests may hold.</param>
+/// <param name="Waits">Receives the duration of each wait in seconds.</param>
+/// <param name="Refusals">Counts the refused requests.</param>
+/// <param name="Totals">Receives the cost of each flow.</param>
+/// <param name="OnFault">Called if a worker fails. The member must then stop.</param>
+internal sealed record GateContext(
+    TimeProvider Clock,
+    bool IsFair,
+    long MaxWaitingBytes,
+    Histogram Waits,
+    Counter Refusals,
+    FlowTotals Totals,
+    Action<Exception> OnFault)
+{
+    /// <summary>Returns the flow under which a request is queued.</summary>
+    public Flow QueueOf(in Flow flow) => IsFair ? flow : new Flow("", "", "");
+
+    public void OnWaited(in Flow flow, long since)
+    {
+        TimeSpan wait = Clock.GetElapsedTime(since);
+        Waits.Observe(wait.TotalSeconds);
+        Totals.Add(flow, new FlowCost { Waited = wait });
+    }
+
+    public void OnRefused(in Flow flow)
+    {
+        Refusals.Add();
+        Totals.Add(flow, new FlowCost { Refused = 1 });
+    }
+}

@@ -1,0 +1,16 @@
+namespace Netcd.Core.Scheduling;
+
+/// <summary>Describes the calls of a transport to the scheduler. Thread-safe.</summary>
+internal interface ICallInspector
+{
+    /// <summary>Returns the flow of a call, without a prefix.</summary>
+    Flow FlowOf(object call);
+
+    /// <summary>Returns whether the caller no longer waits for the response.</summary>
+    bool IsGone(object call);
+
+    /// <summary>
+    /// Returns a task that completes when the caller has read enough of its earlier responses, or null if it has.
+    /// </summary>
+    Task? WaitForReader(object call);
+}

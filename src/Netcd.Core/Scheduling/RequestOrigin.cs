@@ -1,0 +1,21 @@
+namespace Netcd.Core.Scheduling;
+
+/// <summary>
+/// The call behind a request. Its flow is looked up only if the request has to wait. The default value stands for a
+/// caller inside the process, which gets its response in one piece.
+/// </summary>
+internal readonly struct RequestOrigin(ICallInspector? inspector, object call)
+{
+    /// <summary>Whether the request does not come from a client connection.</summary>
+    public bool IsLocal => inspector is null;
+
+    /// <inheritdoc cref="ICallInspector.IsGone"/>
+    public bool IsGone => inspector?.IsGone(call) == true;
+
+    /// <summary>Returns the flow of a request for a key.</summary>
+    public Flow FlowOf(ReadOnlySpan<byte> key = default) =>
+        (inspector?.FlowOf(call) ?? new Flow("", "", "")) with { Prefix = Flow.PrefixOf(key) };
+
+    /// <inheritdoc cref="ICallInspector.WaitForReader"/>
+    public Task? WaitForReader() => inspector?.WaitForReader(call);
+}

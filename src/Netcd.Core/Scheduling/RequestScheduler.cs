@@ -1,0 +1,62 @@
+using Netcd.Core.World;
+using Netcd.Telemetry.Metrics;
+
+namespace Netcd.Core.Scheduling;
+
+/// <summary>The queues in which requests wait for a member's resources. Thread-safe.</summary>
+internal sealed class RequestScheduler
+{
+    /// <summary>Creates the queues and registers their metrics.</summary>
+    /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
+    /// <param name="isFair">False to keep only the bounds on memory.</param>
+    /// <param name="passwordThreads">The number of passwords that are checked at the same time.</param>
+    /// <param name="metrics">The registry for the metrics.</param>
+    /// <param name="onFault">Called if a queue fails. The member must then stop.</param>
+    public RequestScheduler(
+        IWorld world, bool isFair, int passwordThreads, MetricRegistry metrics, Action<Exception> onFault)
+    {
+        Budget = new MemoryBudget(world.AvailableMemory);
+        MetricFamilyOf<Histogram> waits = metrics.Histograms(
+            "netcd_queue_wait_seconds",
+            "Time in seconds that queued requests waited for a resource.",
+            Histogram.ExponentialBounds(0.001, 10, 5),
+            "queue");
+        MetricFamilyOf<Counter> refusals = metrics.Counters(
+            "netcd_queue_refused_requests_total",
+            "Total number of requests rejected because their queue was full.",
+            "queue");
+        GateContext ContextOf(string queue) =>
+            new(world.Clock, isFair, Budget.Queue, waits.With(queue), refusals.With(queue), Totals, onFault);
+
+        Writes = new WriteWindow(ContextOf("writes"), Budget.Proposals);
+        Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
+        Logins = new ResourcePool(ContextOf("logins"), passwordThreads * 4 / 3);
+        Uploads = new ResourcePool(ContextOf("uploads"), Budget.Uploads);
+        Responses = new ResourcePool(ContextOf("responses"), Budget.Responses);
+        metrics.GaugesFrom("netcd_queued_requests", "The number of requests that wait for a resource.", ["queue"], () =>
+        [
+            new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
+            new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting),
+        ]);
+        metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
+            () => [new(["responses"], Responses.Used), new(["uploads"], Uploads.Used), new(["writes"], Writes.Used)]);
+    }
+
+    public MemoryBudget Budget { get; }
+
+    public FlowTotals Totals { get; } = new();
+
+    public WriteWindow Writes { get; }
+
+    /// <summary>Runs scans, sorts and TLS handshakes.</summary>
+    public HeavyWork Work { get; }
+
+    /// <summary>The threads that check passwords.</summary>
+    public ResourcePool Logins { get; }
+
+    /// <inheritdoc cref="MemoryBudget.Uploads"/>
+    public ResourcePool Uploads { get; }
+
+    /// <inheritdoc cref="MemoryBudget.Responses"/>
+    public ResourcePool Responses { get; }
+}

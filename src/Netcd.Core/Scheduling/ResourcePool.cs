@@ -1,0 +1,80 @@
+using Netcd.Primitives;
+using Netcd.Protocol.Errors;
+
+namespace Netcd.Core.Scheduling;
+
+/// <summary>
+/// Hands out a limited resource, such as bytes of memory, which a request reserves before it uses it. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A reservation is granted while anything is free, so the capacity can be exceeded by one request, and no request is
+/// too large to ever run. Slow clients can hold reservations for long. The last quarter is therefore kept for flows
+/// that neither hold nor wait for anything.
+/// </remarks>
+internal sealed class ResourcePool(GateContext context, long capacity) : FairGate(context)
+{
+    private readonly Lock _lock = new();
+
+    // The number of reservations that each flow holds or waits for.
+    private readonly Dictionary<Flow, int> _flows = [];
+    private long _used;
+
+    /// <summary>The amount that is reserved.</summary>
+    public long Used => Volatile.Read(ref _used);
+
+    protected override bool HasRoom => Used < capacity - (capacity / 4);
+
+    /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
+    public async ValueTask<Reservation> ReserveAsync(RequestOrigin origin, Flow flow, long amount, int requestBytes = 0)
+    {
+        lock (_lock)
+        {
+            int others = _flows.GetValueOrDefault(flow);
+            _flows[flow] = others + 1;
+            if (IsOpen || (others == 0 && !HasRoom && Used + amount <= capacity))
+            {
+                Interlocked.Add(ref _used, amount);
+                return new Reservation(this, flow, amount, EtcdError.None);
+            }
+        }
+
+        EtcdError error = await WaitAsync(origin, flow, amount, requestBytes);
+        amount = error == EtcdError.None ? amount : 0;
+        Interlocked.Add(ref _used, amount);
+        return new Reservation(this, flow, amount, error);
+    }
+
+    private void Release(in Flow flow, long amount)
+    {
+        lock (_lock)
+        {
+            if (--_flows[flow] == 0)
+            {
+                _flows.Remove(flow);
+            }
+        }
+
+        Invariant.That(Interlocked.Add(ref _used, -amount) >= 0, "more was released than was reserved");
+        Wake();
+    }
+
+    /// <summary>A part of the resource, which is held until it is disposed.</summary>
+    internal sealed class Reservation(ResourcePool pool, Flow flow, long amount, EtcdError error) : IDisposable
+    {
+        private int _isDisposed;
+
+        /// <summary>The reason why nothing was reserved, or <see cref="EtcdError.None"/>.</summary>
+        public EtcdError Error => error;
+
+        /// <summary>Whether other requests wait for the resource.</summary>
+        public bool IsContended => pool.Waiting > 0;
+
+        public void Dispose()
+        {
+            if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
+            {
+                pool.Release(flow, amount);
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+namespace Netcd.Core.Scheduling;
+
+/// <summary>
+/// Bounds the writes that are proposed but not yet applied. The log is strictly ordered, so a queue can only be fair
+/// before it. Thread-safe.
+/// </summary>
+/// <remarks>
+/// Every proposal counts, but only the writes of clients wait. The window grows with the time that a write takes on an
+/// idle member, so that slow disks and distant members do not limit the throughput of a client that is alone.
+/// </remarks>
+/// <param name="context">The settings of the gate.</param>
+/// <param name="maxBytes">The largest window.</param>
+internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate(context)
+{
+    /// <summary>Each write counts this much in addition to its size.</summary>
+    public const int EntryCost = 1 << 10;
+
+    private const long MinBytes = 2 << 20;
+    private const double BytesPerSecond = 400e6;
+
+    private long _size = context.IsFair ? Math.Min(MinBytes, maxBytes) : maxBytes;
+    private long _used;
+
+    /// <summary>The cost of the proposals in flight.</summary>
+    public long Used => Volatile.Read(ref _used);
+
+    protected override bool HasRoom => Used < Volatile.Read(ref _size);
+
+    /// <summary>Counts a proposal until <see cref="Leave"/>.</summary>
+    /// <returns>True if no other proposal is in flight.</returns>
+    public bool Enter(int cost) => Interlocked.Add(ref _used, cost) == cost;
+
+    public void Leave(int cost)
+    {
+        Interlocked.Add(ref _used, -cost);
+        Wake();
+    }
+
+    /// <summary>Adapts the window to the duration of a write that did not queue behind others.</summary>
+    public void OnIdleWrite(TimeSpan took)
+    {
+        if (Context.IsFair)
+        {
+            // One slow write may be an accident, so the window grows in steps.
+            long wanted = Math.Max(MinBytes, (long)(took.TotalSeconds * BytesPerSecond));
+            Volatile.Write(ref _size, Math.Min(Math.Min(wanted, 2 * _size), maxBytes));
+        }
+    }
+}

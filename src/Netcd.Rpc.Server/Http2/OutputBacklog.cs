@@ -1,0 +1,114 @@
+namespace Netcd.Rpc.Http2;
+
+/// <summary>
+/// Counts the response bytes that wait for one connection, and holds handlers back while there are too many.
+/// </summary>
+/// <remarks>
+/// Streams that wait for their own window are not counted, because a stream that the client ignores must not block the
+/// others. Pieces of large messages have a lower limit than whole responses, so they do not make small calls wait.
+/// Handlers resume one after another on one thread, so each has normally written before the limit is checked again.
+/// </remarks>
+/// <param name="gate">The connection's lock.</param>
+/// <param name="budget">The total of all connections. While it is exceeded, the limits are much lower.</param>
+internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoolWorkItem
+{
+    private const int PieceLimit = 1 << 20;
+    private const int CallLimit = 8 << 20;
+    private const int ScarceLimit = 32 << 10;
+    private const int HandlersPerRun = 16;
+
+    private readonly Queue<TaskCompletionSource> _pieces = new();
+    private readonly Queue<TaskCompletionSource> _calls = new();
+    private long _bytes;
+    private bool _isResuming;
+    private bool _isTurnOfPiece;
+    private bool _isClosed;
+
+    private bool CanResumeCall => _calls.Count > 0 && HasRoom(CallLimit);
+
+    private bool CanResumePiece => _pieces.Count > 0 && HasRoom(PieceLimit);
+
+    /// <summary>Sets the bytes that are counted for a stream. Requires the lock.</summary>
+    public void Count(Http2Stream stream, int bytes)
+    {
+        int change = bytes - stream.BacklogBytes;
+        if (change != 0 && !_isClosed)
+        {
+            stream.BacklogBytes = bytes;
+            Add(change);
+        }
+    }
+
+    /// <summary>Resumes all handlers, because nothing is sent anymore. Requires the lock.</summary>
+    public void Close()
+    {
+        _isClosed = true;
+        Add(-_bytes);
+    }
+
+    /// <summary>Returns a task that completes when a handler may write, or null if it may now. Thread-safe.</summary>
+    public Task? Wait(bool isPiece)
+    {
+        Queue<TaskCompletionSource> queue = isPiece ? _pieces : _calls;
+        if (queue.Count == 0 && HasRoom(isPiece ? PieceLimit : CallLimit))
+        {
+            return null;
+        }
+
+        lock (gate)
+        {
+            var waiter = new TaskCompletionSource();
+            queue.Enqueue(waiter);
+            ResumeIfPossible();
+            return waiter.Task;
+        }
+    }
+
+    void IThreadPoolWorkItem.Execute()
+    {
+        for (int i = 0; i < HandlersPerRun && TakeNext() is { } waiter; i++)
+        {
+            waiter.SetResult();
+        }
+
+        lock (gate)
+        {
+            _isResuming = false;
+            ResumeIfPossible();
+        }
+    }
+
+    private bool HasRoom(int limit) =>
+        Volatile.Read(ref _bytes) is var bytes && (bytes < ScarceLimit || (bytes < limit && !budget.IsExceeded));
+
+    private void Add(long bytes)
+    {
+        _bytes += bytes;
+        budget.Add(bytes);
+        ResumeIfPossible();
+    }
+
+    private void ResumeIfPossible()
+    {
+        if (!_isResuming && (CanResumeCall || CanResumePiece))
+        {
+            _isResuming = true;
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+    }
+
+    private TaskCompletionSource? TakeNext()
+    {
+        lock (gate)
+        {
+            if (!CanResumeCall)
+            {
+                return CanResumePiece ? _pieces.Dequeue() : null;
+            }
+
+            // Calls can keep the backlog above the limit for pieces, so the two take turns.
+            _isTurnOfPiece = !_isTurnOfPiece && _pieces.Count > 0;
+            return (_isTurnOfPiece ? _pieces : _calls).Dequeue();
+        }
+    }
+}

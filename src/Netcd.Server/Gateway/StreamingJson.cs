@@ -1,0 +1,84 @@
+using System.Buffers;
+using System.Text;
+using Google.Protobuf.Reflection;
+using Netcd.Primitives.Protobuf;
+using Netcd.Rpc.Client;
+
+namespace Netcd.Server.Gateway;
+
+/// <summary>
+/// Converts a large response to JSON while it arrives, so that neither form is ever in memory as a whole. The result
+/// equals that of <see cref="ProtoToJson"/>, because this server writes the fields of a message in their order.
+/// </summary>
+/// <param name="call">The call, which is positioned at the first field of the response.</param>
+/// <param name="json">Collects the output. Its last part is left for the caller to send.</param>
+/// <param name="peer">Receives the earlier parts.</param>
+internal sealed class StreamingJson(RpcClientStream call, ArrayBufferWriter<byte> json, IGatewayPeer peer)
+{
+    /// <summary>The size from which a message is converted field by field.</summary>
+    public const int LargeMessage = 256 << 10;
+
+    private const int PartBytes = 64 << 10;
+    private const int MaxFieldStart = 15;
+
+    /// <summary>Converts the next bytes of the response, which are one message.</summary>
+    public async ValueTask WriteAsync(MessageDescriptor type, long length)
+    {
+        json.Write("{"u8);
+        FieldDescriptor? last = null;
+        while (length > 0)
+        {
+            (int number, int start, int content) = Parse(await call.PeekAsync((int)Math.Min(length, MaxFieldStart)));
+            FieldDescriptor field = type.FindFieldByNumber(number);
+            WriteSeparator(last, field);
+            if (field.FieldType == FieldType.Message && content >= LargeMessage)
+            {
+                call.Skip(start);
+                await WriteAsync(field.MessageType, content);
+            }
+            else
+            {
+                call.Skip(0);
+                ReadOnlySequence<byte> whole = await call.PeekAsync(start + content);
+                new ProtoToJson(json).WriteValue(field, whole.IsSingleSegment ? whole.FirstSpan : whole.ToArray());
+                call.Skip(start + content);
+            }
+
+            (last, length) = (field, length - start - content);
+            if (json.WrittenCount >= PartBytes)
+            {
+                await peer.WritePartAsync(json.WrittenMemory);
+                json.ResetWrittenCount();
+            }
+        }
+
+        json.Write(last is { IsRepeated: true } ? "]}"u8 : "}"u8);
+    }
+
+    /// <summary>Returns a field's number, the size of its tag and first varint, and the bytes that follow.</summary>
+    private static (int Number, int Start, int Content) Parse(ReadOnlySequence<byte> bytes)
+    {
+        Span<byte> copy = stackalloc byte[(int)bytes.Length];
+        bytes.CopyTo(copy);
+        ReadOnlySpan<byte> rest = copy;
+        if (!ProtoReader.TryVarint(ref rest, out ulong tag) || !ProtoReader.TryVarint(ref rest, out ulong value))
+        {
+            throw new InvalidDataException("the response is not a valid message");
+        }
+
+        bool hasContent = (ProtoReader.WireType)(tag & 7) == ProtoReader.WireType.Bytes;
+        return ((int)(tag >> 3), copy.Length - rest.Length, hasContent ? (int)value : 0);
+    }
+
+    private void WriteSeparator(FieldDescriptor? last, FieldDescriptor field)
+    {
+        if (last == field)
+        {
+            json.Write(","u8);
+            return;
+        }
+
+        json.Write(last is null ? [] : last.IsRepeated ? "],"u8 : ","u8);
+        Encoding.UTF8.GetBytes($"\"{field.Name}\":{(field.IsRepeated ? "[" : "")}", json);
+    }
+}

@@ -1,0 +1,83 @@
+using Netcd.Core.Api;
+using Netcd.Core.Mvcc;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
+using Netcd.Rpc;
+using Netcd.Rpc.Calls;
+using Netcd.Storage;
+
+namespace Netcd.Server.Grpc;
+
+/// <summary>Sends the key-value responses that refer to stored pairs. Thread-safe.</summary>
+/// <param name="source">Provides the fields of the header.</param>
+/// <param name="kv">Provides the error for a damaged page.</param>
+/// <param name="scheduling">Runs the sorts and lookups that the apply loop has left.</param>
+/// <param name="inflight">Enforces <c>--max-inflight-bytes</c>, or null if that is not set.</param>
+internal sealed class LargeResponseSender(
+    HeaderSource source, KvApi kv, CallScheduling scheduling, InflightLimiter? inflight)
+{
+    /// <summary>Sends a response or fails the call, and disposes both parts.</summary>
+    public async Task SendAsync(RpcCall call, long revision, PooledBuffer body, RangeRest rest)
+    {
+        byte[] header = new byte[ResponseHeaderWriter.MaxSize];
+        header = header[..ResponseHeaderWriter.Write(header, source.ClusterId, source.MemberId, revision, source.Term)];
+        try
+        {
+            await (rest.IsPrepared ? SendRangeAsync(call, header, body, rest) : ExpandAsync(call, header, body, rest));
+        }
+        catch (Exception e) when (e is RpcException or InvalidDatabaseException or InsufficientMemoryException)
+        {
+            RpcStatus status = e switch
+            {
+                RpcException known => known.Status,
+                InvalidDatabaseException => StatusOf(kv.DamageError),
+                _ => new RpcStatus(RpcStatusCode.ResourceExhausted, "etcdserver: " + e.Message),
+            };
+
+            // Clients take the usual codes to mean that nothing has happened, and may repeat the request.
+            call.Fail(!rest.IsOfWrite ? status : new RpcStatus(
+                RpcStatusCode.Unknown,
+                $"etcdserver: the request was applied at revision {revision}, but its response cannot be sent "
+                + $"({status.Message})"));
+        }
+        finally
+        {
+            rest.Dispose();
+            body.Dispose();
+        }
+    }
+
+    private static RpcStatus StatusOf(EtcdError error) => new((RpcStatusCode)error.Code(), error.Message());
+
+    private async Task SendRangeAsync(RpcCall call, byte[] header, PooledBuffer start, RangeRest rest)
+    {
+        using var pieces = new LargeResponse(call, header, start, rest, TimeProvider.System);
+        try
+        {
+            inflight?.Take(call, pieces.Size);
+            await call.WriteInPiecesAsync(pieces.Size, pieces);
+        }
+        finally
+        {
+            inflight?.Release(pieces.Size);
+        }
+    }
+
+    private async Task ExpandAsync(RpcCall call, byte[] header, PooledBuffer outline, RangeRest rest)
+    {
+        bool isTxn = call.Method.Name == "Txn";
+        RequestOrigin origin = scheduling.OriginOf(call);
+        Flow flow = origin.FlowOf(RequestCost.FirstKey(call.ReceivedMessage.FirstSpan, isTxn));
+        if (await scheduling.Work.WaitAsync(origin, flow) is not EtcdError.None and var error)
+        {
+            throw new RpcException(StatusOf(error));
+        }
+
+        rest.Prepare(outline.Written, isTxn);
+        byte[] summary = [.. header, .. outline.Written];
+        outline.Truncate(0);
+        using var pieces = new LargeResponse(call, header, outline, rest, TimeProvider.System) { Summary = summary };
+        await call.WriteInPiecesAsync(pieces.Size, pieces);
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text;
+using Netcd.Core.Scheduling;
+
+namespace Netcd.Core.Tests.Scheduling;
+
+public sealed class FairQueueTests
+{
+    private readonly FairQueue<string> _queue = new();
+
+    [Fact]
+    public void More_connections_do_not_buy_a_larger_share()
+    {
+        for (int i = 0; i < 100; i++)
+        {
+            Add(new("greedy", $"{i}", ""), "greedy", 10);
+        }
+
+        Add(new("modest", "1", ""), "modest", 100);
+
+        Assert.Equal(50, Take(100).Count(item => item == "modest"));
+    }
+
+    [Theory]
+    [InlineData("other", "1", "/a/")]
+    [InlineData("user", "2", "/a/")]
+    [InlineData("user", "1", "/b/")]
+    public void New_flow_does_not_wait_behind_a_backlog(string client, string connection, string prefix)
+    {
+        Add(new("user", "1", "/a/"), "old", 1000);
+        Take(10);
+
+        Add(new(client, connection, prefix), "new", 1);
+
+        Assert.Equal("new", _queue.Dequeue());
+    }
+
+    [Fact]
+    public void Flows_share_by_measured_cost()
+    {
+        Add(new("slow", "", ""), "slow", 200, cost: 0);
+        Add(new("fast", "", ""), "fast", 200, cost: 0);
+        int slow = 0;
+
+        for (int i = 0; i < 110; i++)
+        {
+            string client = _queue.Dequeue();
+            _queue.Charge(new(client, "", ""), client == "slow" ? 1000 : 100);
+            slow += client == "slow" ? 1 : 0;
+        }
+
+        Assert.Equal(10, slow);
+    }
+
+    [Fact]
+    public void Stream_of_new_flows_does_not_starve_an_old_one()
+    {
+        Add(new("old", "", ""), "old", 100);
+        int served = 0;
+
+        for (int i = 0; i < 100; i++)
+        {
+            Add(new($"{i}", "", ""), "new", 1);
+            served += _queue.Dequeue() == "old" ? 1 : 0;
+        }
+
+        Assert.InRange(served, 5, 50);
+    }
+
+    [Fact]
+    public void Every_item_leaves_once_and_in_the_order_of_its_flow()
+    {
+        var random = new Random(1);
+        var queue = new FairQueue<(Flow Flow, int Number)>();
+        var model = new List<(Flow Flow, int Number)>();
+        for (int i = 0; i < 20_000; i++)
+        {
+            if (model.Count == 0 || random.Next(2) == 0)
+            {
+                var flow = new Flow($"{random.Next(3)}", $"{random.Next(3)}", $"{random.Next(2)}");
+                queue.Enqueue(flow, (flow, i), random.Next(100));
+                model.Add((flow, i));
+                continue;
+            }
+
+            bool drops = random.Next(4) == 0;
+            var item = drops ? queue.DropFromLongest() : queue.Dequeue();
+            var ofFlow = model.Where(other => other.Flow == item.Flow);
+            var lengths = model.CountBy(other => other.Flow.Client).ToDictionary();
+            Assert.Equal(drops ? ofFlow.Last() : ofFlow.First(), item);
+            Assert.True(!drops || lengths[item.Flow.Client] == lengths.Values.Max());
+            queue.Charge(item.Flow, random.Next(100));
+            model.Remove(item);
+            Assert.Equal(model.Count, queue.Count);
+        }
+    }
+
+    [Theory]
+    [InlineData("/registry/pods/default/web", "/registry/pods/")]
+    [InlineData("jobs/17", "jobs/")]
+    [InlineData("/flat", "")]
+    public void Prefix_has_at_most_two_directories(string key, string prefix) =>
+        Assert.Equal(prefix, Flow.PrefixOf(Encoding.UTF8.GetBytes(key)));
+
+    private void Add(Flow flow, string item, int count, long cost = 100)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            _queue.Enqueue(flow, item, cost);
+        }
+    }
+
+    private string[] Take(int count) => [.. Enumerable.Range(0, count).Select(_ => _queue.Dequeue())];
+}
