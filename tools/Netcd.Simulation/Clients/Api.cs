@@ -1,8 +1,11 @@
+using System.Buffers;
 using Google.Protobuf;
+using Netcd.Core.Api;
 using Netcd.Core.Auth;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -14,12 +17,11 @@ namespace Netcd.Simulation.Clients;
 /// </summary>
 internal static class Api
 {
-    public static ValueTask<Answer> CallAsync(EtcdMember member, string user, OperationKind kind, IMessage request) => kind switch
+    public static ValueTask<Answer> CallAsync(
+        EtcdMember member, string user, OperationKind kind, IMessage request, string client = "") => kind switch
     {
-        OperationKind.Range => RangeAsync(member, user, (RangeRequest)request),
-        OperationKind.Put => PutAsync(member, user, (PutRequest)request),
-        OperationKind.Delete => DeleteAsync(member, user, (DeleteRangeRequest)request),
-        OperationKind.Txn => TxnAsync(member, user, (TxnRequest)request),
+        OperationKind.Range or OperationKind.Put or OperationKind.Delete or OperationKind.Txn =>
+            KvAsync(member.Kv, Credentials(user), request, SimCalls.OriginOf(client)),
         OperationKind.Compact => CompactAsync(member, user, (CompactionRequest)request),
         OperationKind.Grant => GrantAsync(member, user, ((LeaseGrantRequest)request).Clone()),
         OperationKind.Revoke => RevokeAsync(member, user, (LeaseRevokeRequest)request),
@@ -27,17 +29,17 @@ internal static class Api
         _ => DefragmentAsync(member),
     };
 
-    private static async ValueTask<Answer> RangeAsync(EtcdMember member, string user, RangeRequest request) =>
-        From(await member.Kv.RangeAsync(Credentials(user), new(request.ToByteArray())), RangeResponse.Parser);
-
-    private static async ValueTask<Answer> PutAsync(EtcdMember member, string user, PutRequest request) =>
-        From(await member.Kv.PutAsync(request.ToByteArray(), Caller(member, user)), PutResponse.Parser);
-
-    private static async ValueTask<Answer> DeleteAsync(EtcdMember member, string user, DeleteRangeRequest request) =>
-        From(await member.Kv.DeleteRangeAsync(request.ToByteArray(), Caller(member, user)), DeleteRangeResponse.Parser);
-
-    private static async ValueTask<Answer> TxnAsync(EtcdMember member, string user, TxnRequest request) =>
-        From(await member.Kv.TxnAsync(Credentials(user), new(request.ToByteArray())), TxnResponse.Parser);
+    private static async ValueTask<Answer> KvAsync(KvApi kv, Credentials user, IMessage request, RequestOrigin origin)
+    {
+        var bytes = new ReadOnlySequence<byte>(request.ToByteArray());
+        return request switch
+        {
+            RangeRequest => From(await kv.RangeAsync(user, bytes, null, origin), RangeResponse.Parser),
+            PutRequest => From(await kv.PutAsync(user, bytes, origin), PutResponse.Parser),
+            DeleteRangeRequest => From(await kv.DeleteRangeAsync(user, bytes, origin), DeleteRangeResponse.Parser),
+            _ => From(await kv.TxnAsync(user, bytes, null, origin), TxnResponse.Parser),
+        };
+    }
 
     private static async ValueTask<Answer> CompactAsync(EtcdMember member, string user, CompactionRequest request) =>
         From(await member.Kv.CompactAsync(request.ToByteArray(), Caller(member, user)), CompactionResponse.Parser);
@@ -93,6 +95,11 @@ internal static class Api
     {
         using PooledBuffer? body = result.Body;
         using var rest = result.Response as RangeRest;
+        if (rest is { IsPrepared: false })
+        {
+            rest.Expand(body!, isTxn: parser == TxnResponse.Parser);
+        }
+
         rest?.WriteNext(body!, int.MaxValue);
         return new Answer(result.Error, result.Revision, result.Error != EtcdError.None ? null : parser.ParseFrom(body is null ? default : body.Written));
     }

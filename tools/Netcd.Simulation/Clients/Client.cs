@@ -26,6 +26,7 @@ public class Client
         Name = name;
         Random = random;
         Connection = target.Connect(random);
+        (Connection as Connection)?.Client = name;
     }
 
     /// <summary>Who it is.</summary>

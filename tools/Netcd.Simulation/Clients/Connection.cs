@@ -11,11 +11,14 @@ namespace Netcd.Simulation.Clients;
 /// <param name="random">Delays.</param>
 public sealed class Connection(SimCluster cluster, Random random) : IConnection
 {
+    /// <summary>The name under which members queue the requests.</summary>
+    internal string Client { get; set; } = "";
+
     private SimSchedule Schedule => cluster.Schedule;
 
     /// <inheritdoc/>
     public Task<(CallStatus Status, Answer Answer)> CallAsync(int member, string user, OperationKind kind, IMessage request, TimeSpan timeout) =>
-        CallAsync(cluster.Machines[member], m => Api.CallAsync(m, user, kind, request), timeout);
+        CallAsync(cluster.Machines[member], m => Api.CallAsync(m, user, kind, request, Client), timeout);
 
     /// <inheritdoc/>
     public IWatchSession Watch(int member, Action<WatchResponse> receive, TimeSpan readingPause) =>

@@ -6,6 +6,9 @@ namespace Netcd.Simulation.Cluster;
 /// <summary>The settings of a simulated cluster, drawn from the seed. Small numbers make rare paths frequent.</summary>
 public sealed record ClusterSettings
 {
+    /// <summary>The bytes that each member's heap may use.</summary>
+    public long Memory { get; init; } = long.MaxValue;
+
     /// <summary>Voters at the start.</summary>
     public int Members { get; init; } = 3;
 

@@ -120,6 +120,7 @@ public sealed partial class SimMachine
             TurnDelay = (loop, blocks) => TurnDelay + (loop == SlowLoop.Name ? SlowLoop.Delay : TimeSpan.Zero) + (blocks ? Faults.SyncDelay(_cluster.Settings.SyncLatency) : TimeSpan.Zero),
             CalendarOffset = CalendarOffset,
             ClockRate = ClockRate,
+            AvailableMemory = _cluster.Settings.Memory,
         };
         process.PowerLost = () =>
         {

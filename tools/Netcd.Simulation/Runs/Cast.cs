@@ -47,6 +47,8 @@ internal sealed class Cast(Profile profile, Stage stage)
         Add(profile.AuthClients, _ => new AuthUserWorkload(simulated, simulated.NewSimClient("user")).RunAsync());
         Add(profile.NewerMembers, _ => new NewerRequestsWorkload(simulated, simulated.NewSimClient("newer")).RunAsync());
         Add(profile.ReleaseOperators, _ => new ReleaseWorkload(simulated, simulated.NewSimClient("release")).RunAsync());
+        Add(Math.Sign(profile.GreedyConnections), _ =>
+            new GreedyWorkload(simulated, stage.NewClient("pacer", pinned: false), profile.GreedyConnections).RunAsync());
         int v2Clients = simulated.Cluster.Settings.Releases.ServesV2 ? profile.V2Clients : 0;
         Add(v2Clients, _ => new V2WaitWorkload(simulated, simulated.NewSimClient("wait")).RunAsync());
         Add(v2Clients, i => new V2Workload(simulated, simulated.NewSimClient("v2"), i).RunAsync());

@@ -19,6 +19,12 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Clients that send every kind of key-value request.</summary>
     public int KvClients { get; init; } = 4;
 
+    /// <summary>The connections of a client that floods one member, or 0 for no such client.</summary>
+    public int GreedyConnections { get; init; }
+
+    /// <summary>The bytes that each member's heap may use.</summary>
+    public long Memory { get; init; } = long.MaxValue;
+
     /// <summary>Streams of watchers.</summary>
     public int WatchClients { get; init; } = 1;
 

@@ -73,6 +73,17 @@ public static class Profiles
             Length = TimeSpan.FromSeconds(6),
             KvClients = 1,
         },
+        new(
+            "overload",
+            "a greedy client floods members that have little memory, while they crash",
+            Many,
+            [Kill])
+        {
+            Memory = 512 << 10,
+            GreedyConnections = 80,
+            FaultRate = 0.3,
+            Length = TimeSpan.FromSeconds(5),
+        },
         Distant("distant", "members are 1 to 500 ms apart, and every call must succeed", DistanceKind.Steady),
         Distant(
             "congested",

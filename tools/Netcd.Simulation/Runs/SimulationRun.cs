@@ -46,6 +46,7 @@ public sealed class SimulationRun
         bool servesV2 = profile.V2Clients > 1 || (profile.V2Clients == 1 && releases.Next(2) == 0);
         ClusterSettings settings = ClusterSettings.Draw(draw, members) with
         {
+            Memory = profile.Memory,
             Releases = ReleaseMix.Draw(releases, members, servesV2, profile.ReleaseOperators > 0),
             Heals = profile.Faults.Contains(FaultKind.WipeDisk) || profile.Faults.Contains(FaultKind.WipeInOutage),
         };
