@@ -85,6 +85,16 @@ groups:
           description: >-
             The member logs the cause. The backup catches up automatically once the backup location is available again.
 
+      - alert: EtcdOverloaded
+        expr: >-
+          rate(netcd_queue_wait_seconds_sum{job="etcd"}[5m]) > 10
+          or rate(netcd_queue_refused_requests_total{job="etcd"}[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Requests keep waiting in the {{ $labels.queue }} queue of etcd member {{ $labels.instance }}"
+          description: "The heaviest clients are being delayed. Reduce their load, or give the member more resources."
+
       - alert: EtcdDamagedData
         expr: >-
           netcd_database_damaged_pages{job="etcd"} > 0 or netcd_database_repairing{job="etcd"} == 1
