@@ -14,7 +14,8 @@ public sealed class HttpTransferTests
         byte[] body = new byte[1 << 20];
         new Random(1).NextBytes(body);
 
-        using HttpResponseMessage response = await EchoAsync(body, HttpTransfer.StallLimit / 2, TimeSpan.FromSeconds(9));
+        using HttpResponseMessage response =
+            await EchoAsync(body, HttpTransfer.StallLimit / 2, TimeSpan.FromSeconds(9));
 
         Assert.Equal(body, await response.Content.ReadAsByteArrayAsync());
         Assert.InRange(_clock.GetElapsedTime(0), 10 * HttpTransfer.StallLimit, TimeSpan.MaxValue);

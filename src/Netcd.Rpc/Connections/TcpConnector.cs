@@ -50,7 +50,9 @@ public static class TcpConnector
         .OrderBy(static candidate => candidate.Rank)
         .Select(static candidate => candidate.Address);
 
-    /// <summary>Starts the next attempt when one has failed or has used its head start. The first success wins.</summary>
+    /// <summary>
+    /// Starts the next attempt when one has failed or has used its head start. The first success wins.
+    /// </summary>
     internal static async Task<Socket> RaceAsync(
         IPEndPoint[] targets, Action<Socket>? configure, CancellationToken cancellation)
     {
@@ -66,7 +68,8 @@ public static class TcpConnector
                     attempts.Add(AttemptAsync(targets[next++], configure, race.Token));
                 }
 
-                Task[] events = next < targets.Length ? [.. attempts, Task.Delay(HeadStart, race.Token)] : [.. attempts];
+                Task[] events =
+                    next < targets.Length ? [.. attempts, Task.Delay(HeadStart, race.Token)] : [.. attempts];
                 Task first = await Task.WhenAny(events).ConfigureAwait(false);
                 cancellation.ThrowIfCancellationRequested();
                 try
