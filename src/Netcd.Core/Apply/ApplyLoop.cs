@@ -258,7 +258,7 @@ internal sealed class ApplyLoop : IApplier
         ConfState configuration = _confChanges.ConfState;
         FirstElection.OnBatchApplied(_index, configuration);
         Snapshots.OnBatchApplied(_index, _term, configuration, _bytes, early: _world.Buggify(BuggifyPoint.SnapshotEarly));
+        MemoryLog.OnBatchApplied(_index, configuration, _bytes);
         _bytes = 0;
-        MemoryLog.OnBatchApplied(_index, configuration);
     }
 }

@@ -125,7 +125,7 @@ public sealed partial class EtcdMember
             (files.SnapshotTerm, files.SnapshotIndex),
             new SnapshotTakerOptions(
                 _environment.Options.SnapshotCount is > 0 and var count ? count : Membership.Release.SnapshotCount,
-                _environment.World.ShareOfMemory(8, _environment.Options.SnapshotBytes)),
+                _environment.World.ShareOfMemory(16, _environment.Options.SnapshotBytes)),
             _environment.Log,
             Fault)
         {

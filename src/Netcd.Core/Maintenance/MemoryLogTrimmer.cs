@@ -20,12 +20,15 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     private const ulong Interval = 1000;
 
     private ulong _lastIndex;
+    private long _bytesSinceCut;
 
     /// <summary>Cuts after a batch when it is time. Apply loop.</summary>
     /// <param name="index">Last applied index.</param>
     /// <param name="confState">Configuration there.</param>
-    public void OnBatchApplied(ulong index, ConfState confState)
+    /// <param name="bytes">The size of the entries in the batch.</param>
+    public void OnBatchApplied(ulong index, ConfState confState, long bytes)
     {
+        Interlocked.Add(ref _bytesSinceCut, bytes);
         if (index - _lastIndex >= Interval)
         {
             _lastIndex = index;
@@ -58,7 +61,9 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     private void CutBehindSnapshot(RawNode node, ulong index, ConfState confState)
     {
         bool keepsNothing = world.Buggify(BuggifyPoint.LogCutShort);
-        if (outgoing.IsInFlight && !keepsNothing)
+
+        // Sending another snapshot later is better than running out of memory during this one.
+        if (outgoing.IsInFlight && !keepsNothing && Volatile.Read(ref _bytesSinceCut) < world.ShareOfMemory(8))
         {
             raftLog.CreateSnapshot(index, confState, default, out _);
             log.Info("skip compaction since there is an inflight snapshot");
@@ -95,6 +100,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     private ulong? TryCut(RawNode node, ulong index, ConfState confState, ulong kept)
     {
         raftLog.CreateSnapshot(index, confState, default, out _);
+        Volatile.Write(ref _bytesSinceCut, 0);
         ulong cutAt = Math.Min(index > kept ? index - kept : 0, Math.Min(node.BasicStatus.Applied, node.StableIndex));
         return cutAt > 0 && raftLog.Compact(cutAt) == RaftError.None ? cutAt : null;
     }

@@ -12,6 +12,9 @@ namespace Netcd.Core.Mvcc;
 /// </summary>
 public sealed partial class MvccStore
 {
+    /// <summary>The capacity that the list of changes keeps between two batches.</summary>
+    private const int MaxKeptChanges = 1 << 16;
+
     private int _sub;
 
     /// <summary>The revision of the current transaction's changes.</summary>
@@ -66,6 +69,13 @@ public sealed partial class MvccStore
     /// </summary>
     internal long Delete(KeyRange range, ref RevisionList previous, bool wantPrevious)
     {
+        // Growing the list step by step would need three times the memory.
+        if (_observers.Length > 0 && _index.Estimate(range) > MaxKeptChanges)
+        {
+            long keys = _index.Collect(range, NextRevision, limit: 0, ref previous);
+            _changes.EnsureCapacity(_changes.Count + (int)keys + MaxKeptChanges);
+        }
+
         int first = _sub;
         var tombstones = new TombstoneWriter(this, ref previous, wantPrevious);
         _index.DeleteRange(range, NextRevision, ref _sub, ref tombstones);

@@ -208,6 +208,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
         }
 
         _changes.Clear();
+        _changes.Capacity = Math.Min(_changes.Capacity, MaxKeptChanges);
     }
 
     private void StartJobs()

@@ -13,6 +13,8 @@ internal sealed class EntryBuffer
     /// </summary>
     private const ulong MaxRetainedPayload = 64 * 1024;
 
+    private const ulong LargePayload = 4 << 20;
+
     private Entry[] _array = [];
     private int _start;
     private ulong _payloadInArray;
@@ -49,6 +51,11 @@ internal sealed class EntryBuffer
         if (Count == 0 && (_start == _array.Length || _payloadInArray > MaxRetainedPayload))
         {
             Clear();
+        }
+        else if (_payloadInArray > LargePayload && EntrySizes.Payload(Span) < _payloadInArray / 2)
+        {
+            // Under a steady load the buffer is never empty, and its used slots would keep their payloads in memory.
+            MoveToNewArray(Count, Count);
         }
     }
 

@@ -1,5 +1,3 @@
-using Netcd.Rpc.Http2.Frames;
-
 namespace Netcd.Rpc.Http2;
 
 /// <summary>
