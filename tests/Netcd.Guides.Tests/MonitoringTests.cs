@@ -43,6 +43,6 @@ public sealed partial class MonitoringTests
     [GeneratedRegex(@"^# TYPE (\w+)", RegexOptions.Multiline)]
     private static partial Regex Declared();
 
-    [GeneratedRegex(@"\b((?:etcd|grpc|process|netcd)_\w+?)(?:_bucket)?\{")]
+    [GeneratedRegex(@"\b((?:etcd|grpc|process|netcd)_\w+?)(?:_bucket|_sum)?\{")]
     private static partial Regex Series();
 }

@@ -12,7 +12,7 @@ public sealed class ResponseSenderTests : IDisposable
     private readonly ResponseSender _sender;
     private readonly Http2.Http2Connection _connection = new(Stream.Null, new NoDispatcher(), new Server.RpcServerOptions(), null, null, isTls: false);
 
-    public ResponseSenderTests() => _sender = new ResponseSender(_frames, _streams, new PingPolicy(TimeSpan.Zero, TimeProvider.System));
+    public ResponseSenderTests() => _sender = new ResponseSender(_frames, _streams, new PingPolicy(TimeSpan.Zero, TimeProvider.System), new(new(), new()));
 
     [Fact]
     public void A_response_waits_for_the_window_of_its_stream()

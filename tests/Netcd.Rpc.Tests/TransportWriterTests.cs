@@ -12,7 +12,7 @@ public sealed class TransportWriterTests
     private readonly TransportWriter _writer;
 
     public TransportWriterTests() =>
-        _writer = new TransportWriter(_transport, _lock, _frames, new ResponseSender(_frames, _streams, new PingPolicy(default, TimeProvider.System)), _streams);
+        _writer = new TransportWriter(_transport, _lock, _frames, new ResponseSender(_frames, _streams, new PingPolicy(default, TimeProvider.System), new(new(), new())), _streams);
 
     [Fact]
     public void What_comes_during_a_write_leaves_with_the_next_one()

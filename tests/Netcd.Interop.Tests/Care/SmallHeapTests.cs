@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
+using Netcd.TestSupport;
 
 namespace Netcd.Interop.Tests.Care;
 
