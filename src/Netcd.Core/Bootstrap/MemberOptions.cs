@@ -106,6 +106,12 @@ public sealed record MemberOptions
     /// </summary>
     public bool FairScheduling { get; init; } = true;
 
+    /// <summary>
+    /// <c>--leader-priority</c>: leadership moves to the healthy voter with the highest value. A negative value counts
+    /// as 0.
+    /// </summary>
+    public int LeaderPriority { get; init; }
+
     /// <summary><c>--initial-cluster-token</c>.</summary>
     public string InitialClusterToken { get; init; } = "etcd-cluster";
 

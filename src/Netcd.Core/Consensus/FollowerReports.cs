@@ -42,7 +42,8 @@ internal sealed class FollowerReports(ClusterMembership membership, RenewalWindo
         _reports[response.From] = new FollowerReport(
             MessageHints.AppliedIndexOf(response) is not 0 and var applied ? applied : known.AppliedIndex,
             MessageHints.ElectionTimeoutOf(response),
-            isNewer ? sentAt : known.ConfirmedAt);
+            isNewer ? sentAt : known.ConfirmedAt,
+            MessageHints.PriorityOf(response));
         if (isNewer)
         {
             renewals.Update(membership.View.Voters(), this);

@@ -29,12 +29,21 @@ internal static class MessageHints
     /// <summary>Returns the applied index in a heartbeat response, or 0 if the sender does not report it.</summary>
     public static ulong AppliedIndexOf(in Message response) => response.Commit;
 
-    /// <summary>Adds the sender's election timeout to a heartbeat response.</summary>
-    public static Message WithElectionTimeout(in Message response, TimeSpan timeout) =>
-        response with { RejectHint = (ulong)timeout.TotalMilliseconds };
+    /// <summary>Adds the sender's election timeout and leader priority to a heartbeat response.</summary>
+    public static Message WithElectionSettings(in Message response, TimeSpan timeout, int priority) =>
+        response with { RejectHint = ((ulong)priority << 32) | (uint)timeout.TotalMilliseconds };
+
+    /// <summary>Returns the leader priority in a heartbeat response, or 0 if it is not reported.</summary>
+    public static int PriorityOf(in Message response) => (int)(response.RejectHint >> 32);
+
+    /// <summary>Adds the reader's current term to a read index request.</summary>
+    public static Message WithReaderTerm(in Message request, ulong term) => request with { LogTerm = term };
+
+    /// <summary>Returns the term in which a read index was requested, or 0 if the reader does not report it.</summary>
+    public static ulong ReaderTermOf(in Message request) => request.LogTerm;
 
     /// <summary>Returns the election timeout in a heartbeat response, or null if it is not reported.</summary>
-    public static TimeSpan? ElectionTimeoutOf(in Message response) => ToDuration(response.RejectHint);
+    public static TimeSpan? ElectionTimeoutOf(in Message response) => ToDuration((uint)response.RejectHint);
 
     /// <summary>Adds to a heartbeat the shortest election timeout of the receiver's fellow followers.</summary>
     public static Message WithRivalTimeout(in Message heartbeat, TimeSpan? timeout) =>

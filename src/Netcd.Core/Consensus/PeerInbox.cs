@@ -65,6 +65,12 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
             case MessageType.MsgVoteResp when !Votes.Admits(message):
             case MessageType.MsgApp when !Repairs.Admits(message):
                 return;
+            case MessageType.MsgReadIndex when FollowerReads.TryConfirm(node, message) is { } response:
+                Outbox.Send(response);
+                return;
+            case MessageType.MsgTimeoutNow:
+                Outbox.Preference.OnHandover();
+                break;
             case MessageType.MsgApp:
                 LeaderCommit = Math.Max(LeaderCommit, message.Commit);
                 break;

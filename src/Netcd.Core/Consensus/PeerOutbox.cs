@@ -30,6 +30,9 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
     /// <summary>Stamps heartbeats with the time at which they are sent.</summary>
     public required RenewalWindow Renewals { get; init; }
 
+    /// <summary>Knows the leader priority that this member reports.</summary>
+    public required PreferredLeader Preference { get; init; }
+
     /// <summary>Sends a message, which may be lost without notice.</summary>
     public void Send(in Message message)
     {
@@ -55,11 +58,14 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
                 break;
             case MessageType.MsgHeartbeatResp:
                 Message response = MessageHints.WithAppliedIndex(message, node.BasicStatus.Applied);
-                response = MessageHints.WithElectionTimeout(response, options.ElectionTimeout);
+                response = MessageHints.WithElectionSettings(response, options.ElectionTimeout, Preference.Reported);
                 Transmit(MessageHints.WithDatabaseState(response, Repairs.OwnDatabase));
                 break;
             case MessageType.MsgPreVote or MessageType.MsgVote when options.FastFailover:
                 Transmit(MessageHints.Marked(message));
+                break;
+            case MessageType.MsgReadIndex:
+                Transmit(FollowerReads.Stamp(node, message));
                 break;
             default:
                 Transmit(message);

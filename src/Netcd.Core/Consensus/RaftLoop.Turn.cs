@@ -87,6 +87,8 @@ public sealed partial class RaftLoop
         _proposals.Sent.RemoveFinished();
         _incoming.Receipts.OnTick();
         TickDisk();
+        bool mayLead = Disk.Cause is null && _repairs.OwnDatabase == DatabaseState.Intact;
+        _outgoing.Preference.OnTick(_incoming.Followers, mayLead);
         if (_repairs.OnTick() is { } fillers)
         {
             _proposals.Forward(fillers);

@@ -306,6 +306,7 @@ public sealed partial class RaftLoop : ILogObserver
             Heartbeats = new LateHeartbeatDetector(_world.Clock, _options.TickInterval, _metrics, _diagnostics),
             Followers = followers,
             Renewals = _renewals,
+            Preference = new PreferredLeader(_node, _options, _clock, _diagnostics),
         };
         _storage = new StorageExchange(_node, _log, _options.MemberId, _clock)
         {

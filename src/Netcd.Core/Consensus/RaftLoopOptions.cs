@@ -27,6 +27,9 @@ public sealed record RaftLoopOptions
     /// <summary>Whether pre-vote is on. Without it, one follower's mistake would depose the leader.</summary>
     internal bool PreVote { get; init; }
 
+    /// <summary><c>--leader-priority</c>.</summary>
+    internal int LeaderPriority { get; init; }
+
     /// <summary>Longest time from a proposal to its result: 5 s + 2 × election timeout.</summary>
     public TimeSpan RequestTimeLimit => TimeSpan.FromSeconds(5) + (2 * ElectionTimeout);
 }

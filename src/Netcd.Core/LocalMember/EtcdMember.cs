@@ -96,6 +96,7 @@ public sealed partial class EtcdMember
             FastFailover = options.FastFailover,
             AdaptiveElectionTimeout = options.AdaptiveElectionTimeout,
             PreVote = options.PreVote,
+            LeaderPriority = Math.Max(0, options.LeaderPriority),
         };
         var raftMetrics = new RaftMetrics(metrics);
         _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault);

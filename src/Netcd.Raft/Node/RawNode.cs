@@ -57,6 +57,13 @@ public sealed partial class RawNode
     /// </summary>
     public bool HasCommittedInTerm => _raft.HasCommittedInTerm;
 
+    /// <summary>
+    /// Returns whether this member and another one are a majority of the voters. It is false in a joint configuration.
+    /// </summary>
+    public bool FormsQuorumWith(ulong other) =>
+        _raft.Config.Voters is { IsJoint: false, Incoming.Count: <= 3 } voters
+        && other != _raft.Id && voters.Contains(_raft.Id) && voters.Contains(other);
+
     /// <summary>The term and index of the last entry in the log, whether it is stable or not.</summary>
     public (ulong Term, ulong Index) LastEntry => (_raft.Log.LastEntryId.Term, _raft.Log.LastIndex);
 

@@ -35,6 +35,10 @@ internal static partial class FlagTable
             + "link between members. Set to false for etcd's timing. If you set --election-timeout, an unresponsive "
             + "leader is replaced only after that timeout.")
             { Set = Into.Raft((o, v) => o with { FastFailover = v.IsTrue }) },
+        new("leader-priority", FlagKind.UInt, "0", FlagGroup.Member,
+            "Preference for this member as the leader. Leadership moves to a healthy voter with a higher priority once "
+            + "it has kept up for 30 seconds.")
+            { Set = Into.Member((o, v) => o with { LeaderPriority = v.Int }) },
         new("initial-election-tick-advance", FlagKind.Bool, "true", FlagGroup.Member,
             "Skip most of the first election timeout at startup, so that a leader is elected sooner.")
             { Set = Into.Raft((o, v) => o with { InitialElectionTickAdvance = v.IsTrue }) },

@@ -75,6 +75,12 @@ BUGS = [
         (RAFT + "Node/RaftNode.Reads.cs", "if (!HasCommittedInTerm)\n        {\n            _readsBeforeFirstCommit", "if (!HasCommittedInTerm && !$BUG)\n        {\n            _readsBeforeFirstCommit")]),
     ("read-confirmed-by-old-answer", "a late heartbeat response confirms a newer read (#20418)", "reads", [
         (RAFT + "ReadIndex/ReadQueue.cs", "_acks[from] = Math.Max(position, _acks.GetValueOrDefault(from));", "_acks[from] = $BUG ? NewestPosition : Math.Max(position, _acks.GetValueOrDefault(from));")]),
+    ("follower-read-without-quorum", "the leader and any follower confirm a read", "partition,reads", [
+        (CORE + "Consensus/FollowerReads.cs", "isQuorum = node.", "isQuorum = $BUG || node.")]),
+    ("follower-read-before-commit", "a new leader confirms a follower's read before its first commit", "reads,crash", [
+        (CORE + "Consensus/FollowerReads.cs", "knowsCommitIndex = node.", "knowsCommitIndex = $BUG || node.")]),
+    ("follower-read-of-another-term", "a former leader confirms a follower's read", "reads,partition", [
+        (CORE + "Consensus/FollowerReads.cs", "isOfThisTerm = node.", "isOfThisTerm = $BUG || node.")]),
     ("read-before-applied", "a read does not wait until the read index is applied", "network,crash,calm", [
         (CORE + "Consensus/ReadIndexQueue.cs", "_applied.WhenReached(state.Index,", "_applied.WhenReached($BUG ? 0 : state.Index,")]),
     ("read-alone-too-long", "a member skips the read index after a second member has joined", "alone,members", [

@@ -1,0 +1,91 @@
+using Netcd.Core.Membership;
+using Netcd.Raft;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Consensus;
+
+/// <summary>Transfers leadership to a healthy voter that has a higher priority. Raft loop only.</summary>
+/// <remarks>
+/// Leadership only ever moves to a higher priority, so this mechanism alone cannot go round in circles. Two pauses keep
+/// it from fighting other causes. A leader that was handed its leadership keeps it for a while. A member that loses
+/// leadership soon after gaining it reports no priority for a time that doubles with each repetition.
+/// </remarks>
+internal sealed class PreferredLeader(RawNode node, RaftLoopOptions options, TurnClock clock, ILog log)
+{
+    private static readonly TimeSpan StablePeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromHours(8);
+
+    // When each follower that is fit to take over was first seen to be.
+    private readonly Dictionary<ulong, TimeSpan> _fitSince = [];
+    private (TimeSpan At, ulong Commit) _lastCheck;
+    private TimeSpan? _leadsSince;
+    private TimeSpan _keepsUntil;
+    private TimeSpan _abstainsFor;
+    private TimeSpan _abstainsUntil;
+
+    /// <summary>The priority that this member reports to the leader, which is 0 while it should not lead.</summary>
+    public int Reported { get; private set; }
+
+    /// <summary>Notes that the leader asks this member to take over, which it must have had a reason for.</summary>
+    public void OnHandover() => _keepsUntil = clock.Now + Pause;
+
+    /// <summary>Starts a transfer if one is due.</summary>
+    /// <param name="followers">What the followers have reported.</param>
+    /// <param name="isHealthy">Whether this member's disk and database are fit for a leader.</param>
+    public void OnTick(FollowerReports followers, bool isHealthy)
+    {
+        TimeSpan now = clock.Now;
+        if (node.Leads(node.Term))
+        {
+            _leadsSince ??= now;
+            if (now - _lastCheck.At >= options.ElectionTimeout / 2)
+            {
+                Check(followers, now);
+                _lastCheck = (now, node.BasicStatus.HardState.Commit);
+            }
+        }
+        else if (_leadsSince is { } since)
+        {
+            long doubled = Math.Clamp(2 * _abstainsFor.Ticks, StablePeriod.Ticks, LongestPause.Ticks);
+            _abstainsFor = now - since < 2 * Pause ? TimeSpan.FromTicks(doubled) : TimeSpan.Zero;
+            (_leadsSince, _abstainsUntil) = (null, now + _abstainsFor);
+            _fitSince.Clear();
+        }
+
+        Reported = isHealthy && now >= _abstainsUntil ? options.LeaderPriority : 0;
+    }
+
+    private void Check(FollowerReports followers, TimeSpan now)
+    {
+        (ulong Id, int Priority) best = default;
+        foreach (ProgressStatus peer in node.Status().Progress)
+        {
+            FollowerReport report = followers.Of(peer.Id);
+            if (peer.IsLearner || report.Priority <= options.LeaderPriority || !KeepsUp(peer, report))
+            {
+                _fitSince.Remove(peer.Id);
+                continue;
+            }
+
+            _fitSince.TryAdd(peer.Id, now);
+            best = report.Priority > best.Priority ? (peer.Id, report.Priority) : best;
+        }
+
+        if (best.Id != RaftId.None && now - _fitSince[best.Id] >= StablePeriod && now >= _keepsUntil
+            && node.BasicStatus.LeadTransferee == RaftId.None)
+        {
+            // A transfer blocks proposals while it lasts, so one that fails is not repeated soon.
+            _keepsUntil = now + Pause;
+            log.Info(
+                "transferring leadership to a member with a higher priority",
+                [("transferee-member-id", MemberIds.ToText(best.Id)), ("leader-priority", best.Priority)]);
+            node.TransferLeader(best.Id);
+        }
+    }
+
+    /// <summary>Whether a follower has responded since the last check, and has all that was committed then.</summary>
+    private bool KeepsUp(in ProgressStatus peer, in FollowerReport report) =>
+        report.ConfirmedAt >= _lastCheck.At && peer.Match >= _lastCheck.Commit
+        && report.AppliedIndex >= _lastCheck.Commit;
+}
