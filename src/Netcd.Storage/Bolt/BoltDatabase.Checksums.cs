@@ -48,7 +48,7 @@ public sealed partial class BoltDatabase
     public int Scrub(IDiskFile uncached, long offset, Span<byte> buffer)
     {
         buffer = buffer[..(int)Math.Clamp(Size - offset, 0, buffer.Length)];
-        bool isRead = TryRead(uncached, buffer, offset);
+        bool isRead = PageProbe.TryRead(uncached, buffer, offset);
         int rewritten = 0;
         for (int at = 0; at < buffer.Length && _ledger is not null; at += PageSize)
         {
@@ -60,7 +60,7 @@ public sealed partial class BoltDatabase
                 continue;
             }
 
-            bool isReadable = isRead || TryRead(uncached, page, offset + at);
+            bool isReadable = isRead || PageProbe.TryRead(uncached, page, offset + at);
             if (isMeta && !(isReadable && IsIntactMeta(id, page)))
             {
                 RewriteMetas();
@@ -81,7 +81,8 @@ public sealed partial class BoltDatabase
         IDisk disk, Snapshot snapshot, BoltOptions options, ILog log, out bool isComputed)
     {
         (Meta meta, string path) = (snapshot.Meta, snapshot.File.Path);
-        var ledger = new ChecksumLedger(new PageChecksums(meta.PageSize) { OnDamage = options.OnDamage });
+        var sums = new PageChecksums(meta.PageSize) { OnDamage = options.OnDamage, Probe = snapshot.Probe };
+        var ledger = new ChecksumLedger(sums);
         isComputed = options.ChecksumPath is null || !ledger.TryLoad(disk, options.ChecksumPath, meta);
         if (!isComputed)
         {
@@ -98,19 +99,6 @@ public sealed partial class BoltDatabase
         return meta.Digest is null || meta.Digest == ledger.Digest
             ? ledger
             : throw new InvalidDatabaseException("its pages do not match the checksum of its last commit");
-    }
-
-    private static bool TryRead(IDiskFile file, Span<byte> buffer, long offset)
-    {
-        try
-        {
-            return file.Read(buffer, offset) == buffer.Length;
-        }
-        catch (IOException)
-        {
-            // A disk reports a bad sector in this way. The caller treats it as damage.
-            return false;
-        }
     }
 
     // The newest state is usually on the page that its ID selects, but in an image it is always on page 0.
@@ -130,10 +118,10 @@ public sealed partial class BoltDatabase
 
     private bool TryRewrite(ulong id, Span<byte> page)
     {
-        bool isReadable = TryRead(_file.Value, page, (long)id * PageSize);
+        bool isReadable = PageProbe.TryRead(_file.Value, page, (long)id * PageSize);
         if (!isReadable || Options.ReadOnly || PageChecksums.Of(page) != _ledger!.Sums[id])
         {
-            _ledger!.Sums.Report(id, isReadable ? "does not match its checksum" : "cannot be read");
+            _ledger!.Sums.Report(id, isReadable ? "does not match its checksum" : PageProbe.Problem);
             return false;
         }
 

@@ -68,7 +68,11 @@ public sealed partial class BoltDatabase
         RefCounted<IFileMapping> mapping = Map(file.Value, file.Value.Length, options.ReservedMapSize, meta.PageSize);
         try
         {
-            var snapshot = new Snapshot(meta, file, mapping, 0) { Lookups = LookupsFor(file.Value, meta, options) };
+            var snapshot = new Snapshot(meta, file, mapping, 0)
+            {
+                Lookups = LookupsFor(file.Value, meta, options),
+                Probe = new PageProbe(file.Value, meta),
+            };
             try
             {
                 bool isComputed = false;
@@ -89,6 +93,7 @@ public sealed partial class BoltDatabase
                 {
                     Lookups = snapshot.Lookups,
                     Checksums = ledger?.Sums,
+                    Probe = snapshot.Probe,
                 };
                 var database = new BoltDatabase(disk, file, mapping, current, space, ledger, options, log);
                 if (isComputed)

@@ -177,7 +177,10 @@ public sealed class ReadTransaction : BoltTransaction
     private void ReadPages(long offset, Span<byte> pages)
     {
         Snapshot snapshot = Snapshot;
-        if (snapshot.File.Read(pages, offset) != pages.Length)
+
+        // After a read error, a verified image reads page by page, because the bad sector may be in a free page.
+        bool isRead = UsedPages is not null && PageProbe.TryRead(snapshot.File, pages, offset);
+        if (UsedPages is null && snapshot.File.Read(pages, offset) != pages.Length)
         {
             throw new InvalidDatabaseException(
                 $"{snapshot.File.Path} ends before byte {offset + pages.Length} of its {PageCount} pages");
@@ -188,6 +191,11 @@ public sealed class ReadTransaction : BoltTransaction
             ulong id = (ulong)((offset + at) / size);
             if (UsedPages.Contains(id))
             {
+                if (!isRead && !PageProbe.TryRead(snapshot.File, pages.Slice(at, size), offset + at))
+                {
+                    throw snapshot.Checksums!.Report(id, PageProbe.Problem);
+                }
+
                 snapshot.Checksums!.VerifyCopy(id, pages.Slice(at, size));
             }
             else

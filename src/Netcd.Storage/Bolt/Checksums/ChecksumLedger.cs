@@ -93,12 +93,15 @@ internal sealed class ChecksumLedger(PageChecksums sums)
         byte[] part = new byte[Math.Min(ScanBytes, (long)end * size)];
         for (ulong page = PageLayout.FirstDataPage; page < end;)
         {
-            snapshot.File.Read(part, (long)page * size);
+            int length = (int)Math.Min(part.Length, (long)(end - page) * size);
+            bool isRead = PageProbe.TryRead(snapshot.File, part.AsSpan(0, length), (long)page * size);
             for (int at = 0; at < part.Length && page < end; at += size, page++)
             {
                 if (!free.Contains(page))
                 {
-                    Add(page, PageChecksums.Of(part.AsSpan(at, size)));
+                    Span<byte> bytes = part.AsSpan(at, size);
+                    bool isReadable = isRead || PageProbe.TryRead(snapshot.File, bytes, (long)page * size);
+                    Add(page, isReadable ? PageChecksums.Of(bytes) : throw PageProbe.Unreadable(page));
                 }
             }
         }

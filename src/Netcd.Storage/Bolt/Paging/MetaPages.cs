@@ -43,7 +43,17 @@ internal static class MetaPages
     private static Meta? Read(IDiskFile file, long offset, out string problem)
     {
         Span<byte> page = stackalloc byte[Meta.SealedSize];
-        int length = file.Read(page, offset);
+        int length;
+        try
+        {
+            length = file.Read(page, offset);
+        }
+        catch (IOException e)
+        {
+            // The other meta page is no substitute, because this one may be the newer.
+            throw new InvalidDatabaseException($"a meta page of the database {PageProbe.Problem}: {e.Message}");
+        }
+
         if (Meta.TryRead(page[..length], out Meta? meta, out string? reason))
         {
             problem = "";

@@ -21,6 +21,9 @@ internal sealed class PageChecksums(int pageSize)
     /// <summary>Is told about each damaged page before the reader gets the exception.</summary>
     public Action<InvalidDatabaseException>? OnDamage { get; init; }
 
+    /// <summary>Finds unreadable pages before they are verified, or null to do without.</summary>
+    public PageProbe? Probe { get; init; }
+
     /// <summary>The checksum of a page. It is never 0, which marks an unused page in the checksum file.</summary>
     public uint this[ulong page]
     {
@@ -81,6 +84,7 @@ internal sealed class PageChecksums(int pageSize)
     public InvalidDatabaseException Report(ulong page, string problem)
     {
         var damage = new InvalidDatabaseException($"database page {page} {problem}") { DamagedPage = page };
+        Probe?.Distrust();
         OnDamage?.Invoke(damage);
         return damage;
     }
@@ -92,6 +96,11 @@ internal sealed class PageChecksums(int pageSize)
         {
             if (verifiedIn[page] != period)
             {
+                if (Probe?.IsReadable(page) == false)
+                {
+                    throw Report((ulong)page, PageProbe.Problem);
+                }
+
                 VerifyCopy((ulong)page, snapshot.UnverifiedBytes(page << _shift, pageSize));
                 verifiedIn[page] = period;
             }

@@ -45,6 +45,9 @@ internal sealed unsafe class Snapshot
     /// <summary>Null if the pages are not verified.</summary>
     public PageChecksums? Checksums { get; init; }
 
+    /// <summary>Finds unreadable pages if there are no <see cref="Checksums"/>, which have their own probe.</summary>
+    public PageProbe? Probe { get; init; }
+
     public IDiskFile File => _file.Value;
 
     /// <summary>Whether the state has no users left. Once true, it stays true.</summary>
@@ -81,18 +84,6 @@ internal sealed unsafe class Snapshot
     /// <exception cref="InvalidDatabaseException">The range extends beyond them, or a page is damaged.</exception>
     public ReadOnlySpan<byte> Bytes(long offset, int length)
     {
-        ReadOnlySpan<byte> bytes = UnverifiedBytes(offset, length);
-        if (Checksums is { } checksums && length > 0)
-        {
-            checksums.Verify(this, offset, length);
-        }
-
-        return bytes;
-    }
-
-    /// <summary>Like <see cref="Bytes"/>, but ignores the checksums.</summary>
-    public ReadOnlySpan<byte> UnverifiedBytes(long offset, int length)
-    {
         // The file's length was checked when it was opened or grown, so staying below _end is safe. A mapped read past
         // the end of the file would crash the process.
         if (offset < 0 || length < 0 || (ulong)offset + (uint)length > _end)
@@ -100,8 +91,22 @@ internal sealed unsafe class Snapshot
             throw OutOfRange(offset, length);
         }
 
-        return _address != null ? new ReadOnlySpan<byte>(_address + offset, length) : _mapping.Slice(offset, length);
+        if (Checksums is { } checksums && length > 0)
+        {
+            checksums.Verify(this, offset, length);
+        }
+        else
+        {
+            Probe?.Require(offset, length);
+        }
+
+        return UnverifiedBytes(offset, length);
     }
+
+    /// <summary>Returns a range without any check. It must be inside the pages of this state.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public ReadOnlySpan<byte> UnverifiedBytes(long offset, int length) =>
+        _address != null ? new ReadOnlySpan<byte>(_address + offset, length) : _mapping.Slice(offset, length);
 
     /// <summary>
     /// Starts to load bytes into the processor's cache. This never reads the disk and never faults, whatever the range.

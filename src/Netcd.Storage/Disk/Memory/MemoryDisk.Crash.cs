@@ -146,6 +146,18 @@ public sealed partial class MemoryDisk
         }
     }
 
+    /// <summary>
+    /// Makes the 4 KiB block at an offset unreadable until it is written again. A read of it fails with EIO. A mapped
+    /// read turns the power off, because it would kill a real process.
+    /// </summary>
+    public void MakeUnreadable(string path, long offset)
+    {
+        lock (Gate)
+        {
+            (Find(path) as MemoryInode ?? throw Missing("open", path)).Bad.Add(offset);
+        }
+    }
+
     private static MemoryNode CloneOf(MemoryNode node, Dictionary<MemoryNode, MemoryNode> done)
     {
         if (done.TryGetValue(node, out MemoryNode? copy))

@@ -10,7 +10,7 @@ namespace Netcd.Storage.Disk.Memory;
 public sealed partial class MemoryDisk : IDisk
 {
     internal const int NoSpaceErrno = 28;
-    private const int InputOutputErrno = 5;
+    internal const int InputOutputErrno = 5;
 
     private readonly List<NameChange> _pendingNames = [];
     private MemoryDirectory _root = new();

@@ -32,6 +32,11 @@ internal sealed class MemoryFile(MemoryDisk disk, MemoryInode inode, string path
         {
             ThrowIfUnusable();
             DiskFault fault = disk.Before(new(DiskOperationKind.Read, path, offset, buffer.Length));
+            if (inode.Bad.Overlap(offset, buffer.Length))
+            {
+                throw new IOException($"read {path}: input/output error", MemoryDisk.InputOutputErrno);
+            }
+
             int count = inode.Read(buffer, offset);
             if (fault == DiskFault.BitRot && count > 0)
             {

@@ -22,6 +22,8 @@ internal sealed class MemoryInode : MemoryNode
     /// <summary>Locks by handle; those of handles from before a crash do not count.</summary>
     public List<MemoryLock> Locks { get; } = [];
 
+    public BadBlocks Bad { get; } = new();
+
     public int Read(Span<byte> buffer, long offset)
     {
         int count = (int)Math.Clamp(Length - offset, 0, buffer.Length);
@@ -43,6 +45,7 @@ internal sealed class MemoryInode : MemoryNode
             return;
         }
 
+        Bad.Replace(offset, offset + data.Length);
         Reserve(offset + data.Length);
         Replace(data, (int)offset, sequence);
         if (offset + data.Length > Length)
@@ -53,6 +56,7 @@ internal sealed class MemoryInode : MemoryNode
 
     public void SetLength(long length, long sequence)
     {
+        Bad.Replace(length, long.MaxValue);
         if (length < Length && length < _data.Length)
         {
             int end = (int)Math.Min(Length, _data.Length);
@@ -136,6 +140,7 @@ internal sealed class MemoryInode : MemoryNode
     public MemoryInode Clone()
     {
         var copy = new MemoryInode { _data = (byte[])_data.Clone(), Length = Length, _anyForgotten = _anyForgotten };
+        copy.Bad.AddAll(Bad);
         copy._lengths.AddRange(_lengths);
         copy._lengthReplacedBy.AddRange(_lengthReplacedBy);
         foreach ((long sector, SectorHistory history) in _dirty)

@@ -14,6 +14,12 @@ internal sealed class MemoryMapping(MemoryFile file, MemoryInode inode, long res
         lock (file.Disk.Gate)
         {
             file.Disk.ThrowIfStale(file);
+            if (inode.Bad.Overlap(offset, length))
+            {
+                file.Disk.PowerOff();
+                throw new PowerLossException($"SIGBUS: a mapped read of {file.Path} met an unreadable block");
+            }
+
             return inode.Slice(offset, length);
         }
     }
