@@ -158,6 +158,20 @@ public sealed class VerdictTests
         Assert.Equal((state, title), (overview.State, Assert.Single(overview.Risks).Title));
     }
 
+    [Theory]
+    [InlineData("netcd_database_repair_lacks_source 1", "put its intact database file back")]
+    [InlineData("netcd_database_repair_missing_bytes 3000000", "Free 3 MiB")]
+    public void A_waiting_repair_is_explained_even_if_no_member_serves(string metric, string advice)
+    {
+        string text = $"\n{metric}\nnetcd_database_repairing 1\nnetcd_scrub_progress_ratio 1\n";
+        var page = new MetricsPage(System.Text.Encoding.UTF8.GetBytes(text));
+        MemberSample b = Member(1, false) with { Figures = MemberFigures.Of(page, Now) with { MemberId = "2" } };
+
+        OverviewAnswer overview = Overview.Of(Sample(Liveness.Of([], [b])), 0);
+
+        Assert.Contains(advice, overview.Next!.Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Without_a_witness_no_member_is_called_down()
     {

@@ -65,6 +65,9 @@ public sealed record BootstrappedMember
     internal bool HasNoHistory =>
         Log.Term(Log.LastIndex, out ulong term) == RaftError.None && term <= StoredBootstrap.Term;
 
+    /// <summary>The policy that has decided about the database during a restart, or null at a first start.</summary>
+    internal RepairPolicy? Repairs { get; init; }
+
     /// <summary>Why the member starts with an empty placeholder for its database, or null if it does not.</summary>
     internal string? RepairCause { get; init; }
 

@@ -44,6 +44,13 @@ internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IW
         }
     }
 
+    /// <summary>Returns whether a database exists and is open.</summary>
+    public static bool IsLocked(IDisk disk, string path)
+    {
+        using IDiskFile? database = disk.FileExists(path) ? disk.Open(path, OpenMode.ReadWrite) : null;
+        return database?.TryLock(LockKind.Flock, exclusive: true) == false;
+    }
+
     private string? FindLocked()
     {
         if (WriteAheadLog.FindLocked(world.Disk, files.WalPath) is { } segment)
@@ -52,12 +59,7 @@ internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IW
         }
 
         // A damaged database is not opened again, and a reader from before a restart in this process may still hold it.
-        if (!world.Disk.FileExists(files.DatabasePath) || RepairRecord.Exists(world.Disk, files.DataDirectory))
-        {
-            return null;
-        }
-
-        using IDiskFile database = world.Disk.Open(files.DatabasePath, OpenMode.ReadWrite);
-        return database.TryLock(LockKind.Flock, exclusive: true) ? null : database.Path;
+        bool isSkipped = RepairRecord.Read(world.Disk, files.DataDirectory) is { Step: not RepairStep.Check };
+        return !isSkipped && IsLocked(world.Disk, files.DatabasePath) ? files.DatabasePath : null;
     }
 }

@@ -1,80 +1,39 @@
 using System.Globalization;
 using Netcd.Storage.Disk;
-using Netcd.Storage.Snapshots;
-using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>
-/// The file <c>member/repair</c>. While it exists, the database is known to be damaged, and the member starts without
-/// it. Once the file names a received database, the next start puts that one in its place.
-/// </summary>
-internal sealed class RepairRecord(IDisk disk, MemberOptions options, ILog log)
+/// <summary>The file <c>member/repair</c>, which carries a decision of <see cref="RepairPolicy"/> to a start.</summary>
+/// <param name="Cause">The damage that was found.</param>
+/// <param name="Step">What the next start does.</param>
+/// <param name="Number">The index of the database to install, or else the size of the leader's if it is known.</param>
+internal sealed record RepairRecord(string Cause, RepairStep Step, ulong Number = 0)
 {
-    private const string Name = "repair";
-
-    private readonly SideFile _file = new(disk, options.DataDirectory, Name);
-    private readonly Lock _gate = new();
-
-    /// <summary>What was found, or null if no repair is in progress.</summary>
-    public string? Cause => disk.FileExists(_file.Path) ? _file.Read().FirstOrDefault("unknown") : null;
-
-    /// <summary>Returns whether a repair is in progress in a data directory.</summary>
-    public static bool Exists(IDisk disk, string dataDirectory) =>
-        disk.FileExists(new SideFile(disk, dataDirectory, Name).Path);
-
-    /// <summary>Durably records that the database needs a repair. Thread-safe.</summary>
-    /// <returns>The exception with which the member asks to be restarted.</returns>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public RepairRestartException Begin(string cause)
+    /// <summary>Returns the record, or null if there is none. A step that is not understood means a check.</summary>
+    public static RepairRecord? Read(IDisk disk, string dataDirectory)
     {
-        lock (_gate)
+        SideFile file = FileIn(disk, dataDirectory);
+        return !disk.FileExists(file.Path) ? null : file.Read() switch
         {
-            if (Cause is null)
-            {
-                _file.Write([cause.ReplaceLineEndings(" ")]);
-            }
-        }
-
-        return new RepairRestartException($"{cause}; the member must restart to fetch a database from its leader");
+            [var cause, var index] when Parse(index) > 0 => new(cause, RepairStep.Install, Parse(index)),
+            [var cause, var name, var size] when Enum.TryParse(name, out RepairStep step) =>
+                new(cause, step, Parse(size)),
+            var lines => new(lines.FirstOrDefault("unknown"), RepairStep.Check),
+        };
     }
 
-    /// <summary>Durably records that a received database is verified and that the WAL reaches its index.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public void Accept(ulong index)
+    /// <summary>Deletes the record durably.</summary>
+    public static void Delete(IDisk disk, string dataDirectory) => FileIn(disk, dataDirectory).Delete();
+
+    /// <summary>Stores the record durably. Release 0.2.0 understands the cause and the index to install.</summary>
+    public void Write(IDisk disk, string dataDirectory)
     {
-        lock (_gate)
-        {
-            _file.Write([Cause ?? "", index.ToString(CultureInfo.InvariantCulture)]);
-        }
+        (string cause, string number) = (Cause.ReplaceLineEndings(" "), Number.ToString(CultureInfo.InvariantCulture));
+        FileIn(disk, dataDirectory).Write(Step == RepairStep.Install ? [cause, number] : [cause, $"{Step}", number]);
     }
 
-    /// <summary>Replaces the database if one was accepted. A crash in between only repeats the repair.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public void FinishIfAccepted(MemberFiles files)
-    {
-        if (_file.Read() is not [_, var accepted]
-            || !ulong.TryParse(accepted, CultureInfo.InvariantCulture, out ulong index)
-            || !disk.FileExists(SnapshotDirectory.DatabasePath(files.SnapshotPath, index)))
-        {
-            return;
-        }
+    private static SideFile FileIn(IDisk disk, string dataDirectory) => new(disk, dataDirectory, "repair");
 
-        string aside =
-            disk.FileExists(files.DatabasePath) ? DamagedFiles.SetAside(disk, options, files.DatabasePath) : "";
-        disk.Rename(SnapshotDirectory.DatabasePath(files.SnapshotPath, index), files.DatabasePath);
-        disk.SyncDirectory(files.SnapshotPath);
-        if (disk.FileExists(MemberFiles.ReceivedChecksumPath(options)))
-        {
-            disk.Rename(MemberFiles.ReceivedChecksumPath(options), MemberFiles.ChecksumPath(options));
-        }
-
-        _file.Delete();
-        files.Snapshots.RemoveTemporary();
-        files.Snapshots.ReleaseDatabases(index);
-        log.Warn(
-            "replaced the damaged database with a verified copy from another member; check the disk, then delete the "
-            + "damaged file",
-            [("damaged-file", aside), ("snapshot-index", index)]);
-    }
+    private static ulong Parse(string text) =>
+        ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong number) ? number : 0;
 }

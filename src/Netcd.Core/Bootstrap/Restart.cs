@@ -19,7 +19,7 @@ namespace Netcd.Core.Bootstrap;
 /// </summary>
 internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld world, ILog log)
 {
-    private readonly RepairRecord _repair = new(world.Disk, options, log);
+    private readonly RepairPolicy _repair = new(world.Disk, options, log);
     private Entry[] _entries = [];
     private EtcdRelease _release = EtcdRelease.Newest;
     private WalSnapshotMark _start;
@@ -43,12 +43,12 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     {
         try
         {
-            _repair.FinishIfAccepted(files);
+            _repair.BeginStart(files);
             return OpenFiles(out emptyLog);
         }
         catch (InvalidDatabaseException e)
         {
-            throw _canBeRepaired ? _repair.Begin(e.Message) : RecoveryAdvice.ForDamage(e, options);
+            throw _repair.OnUnusable(e, _canBeRepaired);
         }
     }
 
@@ -109,7 +109,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     {
         try
         {
-            damage = mayRepair && _repair.Cause is { } cause ? new InvalidDatabaseException(cause) : null;
+            damage = mayRepair && _repair.SkipsDatabase ? new InvalidDatabaseException(_repair.EarlierCause!) : null;
             return damage is null ? files.ReadDatabase() : StoredDatabase.Blank;
         }
         catch (InvalidDatabaseException e)
@@ -139,6 +139,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             DatabasePath = files.DatabasePath,
             LogPath = files.WalPath,
             ForcesNewCluster = options.ForceNewCluster,
+            EarlierDamage = _repair.EarlierCause,
             HasLegacyKeys = HasLegacyKeys,
             Releases = new ReleaseChoice(options) { HoldsV2Keys = v2.View.HoldsKeys },
         };
@@ -228,6 +229,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             AppliedTerm = applied.Term,
             ConfState = _confState,
             IsRestart = true,
+            Repairs = _repair,
             RepairCause = repairCause,
             CanBeRepaired = _canBeRepaired && repairCause is null,
             CommitIndex = commit,
@@ -256,7 +258,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
 
     private BackendStore OpenPlaceholder(string cause)
     {
-        _repair.Begin(cause);
+        _repair.OnStartWithoutDatabase(cause);
         return files.OpenPlaceholder();
     }
 
@@ -270,6 +272,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             log.Info("Recovering from snapshot backend", [("path", received)]);
         }
 
+        _repair.OnOpened(backend);
         return backend;
     }
 

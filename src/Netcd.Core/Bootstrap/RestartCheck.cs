@@ -70,6 +70,9 @@ internal sealed class RestartCheck
     /// <summary>The damage that keeps the database from being used, if any.</summary>
     public InvalidDatabaseException? Damage { get; set; }
 
+    /// <summary>The cause of a repair that an earlier start did not finish, or null.</summary>
+    public string? EarlierDamage { get; init; }
+
     /// <summary>Whether a repair is allowed. <see cref="Run"/> clears it if the log names no other voter.</summary>
     public bool CanBeRepaired { get; set; }
 
@@ -98,6 +101,12 @@ internal sealed class RestartCheck
             Damage = new InvalidDatabaseException(
                 $"{DatabasePath} has applied entry {Database.AppliedIndex}, but the snapshot next to it is at entry "
                 + $"{Snapshot!.Index}");
+        }
+
+        if (CanBeRepaired && EarlierDamage is not null && (Database.IsBlank || Database.AppliedIndex < Snapshot?.Index))
+        {
+            // A database that arrived during that repair has not been verified, so it must not fill the gap.
+            Damage ??= new InvalidDatabaseException(EarlierDamage);
         }
 
         if (Damage is null)

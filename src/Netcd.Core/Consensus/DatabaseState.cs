@@ -11,4 +11,10 @@ internal enum DatabaseState
 
     /// <summary>The member runs without a database and asks for a snapshot.</summary>
     Missing = 2,
+
+    /// <summary>The member's keys differ from those of the majority.</summary>
+    Divergent = 3,
+
+    /// <summary>The member runs without a database, but has no room for a snapshot.</summary>
+    MissingWithoutRoom = 4,
 }

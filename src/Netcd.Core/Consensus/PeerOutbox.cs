@@ -41,7 +41,8 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
         switch (message.Type)
         {
             case MessageType.MsgSnap:
-                if (world.Buggify(BuggifyPoint.SnapshotRefused) || !Applier.TrySendSnapshot(message))
+                if (world.Buggify(BuggifyPoint.SnapshotRefused) || !Repairs.MaySendSnapshot
+                    || !Applier.TrySendSnapshot(message))
                 {
                     node.ReportSnapshot(message.To, failed: true);
                 }

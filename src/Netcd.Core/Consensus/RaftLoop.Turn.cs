@@ -87,7 +87,7 @@ public sealed partial class RaftLoop
         _proposals.Sent.RemoveFinished();
         _incoming.Receipts.OnTick();
         TickDisk();
-        if (_repairs.OnTick() is { } fillers)
+        if (_repairs.OnTick(Membership.View) is { } fillers)
         {
             _proposals.Forward(fillers);
         }

@@ -126,15 +126,22 @@ public sealed partial class RaftLoop : ILogObserver
         init => _repairs.IsDatabaseDamaged = value;
     }
 
+    /// <inheritdoc cref="RepairSnapshots.IsDivergent"/>
+    internal Func<ulong, bool> IsDivergent
+    {
+        init => _repairs.IsDivergent = value;
+    }
+
     /// <inheritdoc cref="RepairSnapshots.Request"/>
     internal SnapshotRequest? Repair
     {
         get => _repairs.Request;
-        set => _repairs.Request = value;
+        init => _repairs.Request = value;
     }
 
     /// <summary>Whether another member leads and could send this one its database.</summary>
-    internal bool HasIntactLeader => _repairs.HasIntactLeader(View);
+    internal bool HasIntactLeader => _repairs.HasIntactLeader(View)
+        && (!_repairs.IsLeaderEtcd || SnapshotRequest.HasQuorumWithoutSelf(Membership.View, Connections));
 
     /// <inheritdoc cref="RaftViewPublisher.IsBetweenLeaders"/>
     internal bool IsBetweenLeaders => _views.IsBetweenLeaders;
@@ -279,9 +286,6 @@ public sealed partial class RaftLoop : ILogObserver
         node.ReportSnapshot(member, !succeeded);
         _repairs.OnTransferEnded(member, succeeded);
     });
-
-    /// <inheritdoc cref="RepairSnapshots.HandOverToBetterDatabase"/>
-    internal void HandOverToBetterDatabase() => Run(_ => _repairs.HandOverToBetterDatabase(Membership.View));
 
     /// <summary>Returns the applied index that a follower last reported, or null. Raft loop only.</summary>
     internal ulong? AppliedIndexOf(ulong member) => _incoming.Followers.Of(member).AppliedIndex;

@@ -16,12 +16,34 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     // The receiver needs this many election timeouts to verify a snapshot and restart.
     private const int RepairPause = 10;
 
-    // At the leader: when each member that asks for a snapshot may be sent the next one.
-    private readonly Dictionary<ulong, TimeSpan> _nextSnapshot = [];
+    // A divergent leader that could not hand over for this many election timeouts is the only source there is.
+    private const int HandoverLimit = 10;
 
-    // What the followers have said since the last attempt to hand over, or null if there was none.
-    private SortedDictionary<ulong, DatabaseState>? _followerDatabases;
+    // The pause after a failed transfer doubles this often, beginning with one election timeout.
+    private const int MaxDoublings = 5;
+
+    // At the leader: when each member that asks for a snapshot may be sent the next one.
+    private readonly Dictionary<ulong, (TimeSpan At, int Failures)> _nextSnapshot = [];
+
+    // What the followers have said since the last tick, while this member wants to hand over.
+    private readonly SortedDictionary<ulong, DatabaseState> _followerDatabases = [];
+    private TimeSpan? _leavingSince;
+    private TimeSpan _nextHandover;
     private ulong _termOfIntactLeader;
+    private volatile bool _isLeaderEtcd;
+
+    /// <summary>Returns whether a member's keys are known to differ from those of the majority.</summary>
+    public Func<ulong, bool> IsDivergent { get; set; } = static _ => false;
+
+    /// <summary>Whether the last leader ignores requests for a snapshot, as etcd does. Thread-safe.</summary>
+    public bool IsLeaderEtcd => _isLeaderEtcd;
+
+    /// <summary>
+    /// Whether this member may send the snapshot that a lagging member needs. A divergent leader does so only if no
+    /// other member can lead, because the cluster then needs the lagging member for its quorum.
+    /// </summary>
+    public bool MaySendSnapshot => OwnDatabase != DatabaseState.Divergent
+        || clock.Now - _leavingSince > HandoverLimit * options.ElectionTimeout;
 
     /// <summary>Returns whether damage has been found in this member's database.</summary>
     public Func<bool> IsDatabaseDamaged { get; set; } = static () => false;
@@ -31,8 +53,10 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
 
     /// <summary>What this member reports about its database.</summary>
     public DatabaseState OwnDatabase =>
-        Request is not null ? DatabaseState.Missing
+        Request is { HasRoom: false } ? DatabaseState.MissingWithoutRoom
+        : Request is not null ? DatabaseState.Missing
         : IsDatabaseDamaged() ? DatabaseState.Damaged
+        : IsDivergent(options.MemberId) ? DatabaseState.Divergent
         : DatabaseState.Intact;
 
     /// <summary>Returns whether another member leads and could send this one its database. Thread-safe.</summary>
@@ -42,15 +66,31 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     /// <summary>Returns whether Raft may see an append from the leader.</summary>
     public bool Admits(in Message append) => Request?.Admits(append, node, clock.Now) != false;
 
-    /// <summary>Returns the proposal that makes a leader that runs etcd send a snapshot, if one is due.</summary>
-    public Message? OnTick() => Request?.OnTick(node, clock.Now);
+    /// <summary>Hands leadership to a member with a better database, if there is one.</summary>
+    /// <returns>The proposal that makes a leader that runs etcd send a snapshot, if one is due.</returns>
+    public Message? OnTick(MembershipView members)
+    {
+        if (OwnDatabase != DatabaseState.Intact && node.Leads(node.Term))
+        {
+            _leavingSince ??= clock.Now;
+            HandOverToBetterDatabase(members);
+        }
+        else
+        {
+            (_leavingSince, _nextHandover) = (null, default);
+        }
+
+        _followerDatabases.Clear();
+        return Request?.OnTick(node, clock.Now);
+    }
 
     /// <summary>At a follower, notes the state of the leader's database.</summary>
     public void OnHeartbeat(in Message heartbeat)
     {
         bool isIntact = MessageHints.DatabaseStateOf(heartbeat) == DatabaseState.Intact;
         Volatile.Write(ref _termOfIntactLeader, isIntact ? heartbeat.Term : 0);
-        if (!MessageHints.IsMarked(heartbeat))
+        _isLeaderEtcd = !MessageHints.IsMarked(heartbeat);
+        if (_isLeaderEtcd)
         {
             Request?.OnUnmarkedHeartbeat(heartbeat.Term);
         }
@@ -60,16 +100,18 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     public void OnHeartbeatResponse(in Message response, MembershipView members, IApplier applier)
     {
         DatabaseState state = MessageHints.DatabaseStateOf(response);
-        if (_followerDatabases is not null && members.Find(response.From) is not null)
+        if (_leavingSince is not null && members.Find(response.From) is not null)
         {
-            _followerDatabases[response.From] = state;
+            _followerDatabases[response.From] =
+                state == DatabaseState.Intact && IsDivergent(response.From) ? DatabaseState.Divergent : state;
         }
 
+        (TimeSpan at, int failures) = _nextSnapshot.GetValueOrDefault(response.From);
         if (state != DatabaseState.Missing || members.Find(response.From) is null)
         {
             _nextSnapshot.Remove(response.From);
         }
-        else if (clock.Now >= _nextSnapshot.GetValueOrDefault(response.From))
+        else if (clock.Now >= at && OwnDatabase != DatabaseState.Divergent)
         {
             var request = new Message
             {
@@ -79,35 +121,51 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
                 Term = response.Term,
             };
             _nextSnapshot[response.From] =
-                applier.TrySendSnapshot(request) ? TimeSpan.MaxValue : clock.Now + options.ElectionTimeout;
+                (applier.TrySendSnapshot(request) ? TimeSpan.MaxValue : clock.Now + options.ElectionTimeout, failures);
         }
     }
 
     /// <summary>At the leader, notes how the transfer of a snapshot ended.</summary>
     public void OnTransferEnded(ulong member, bool succeeded)
     {
-        if (_nextSnapshot.ContainsKey(member))
+        if (_nextSnapshot.TryGetValue(member, out (TimeSpan At, int Failures) last))
         {
-            _nextSnapshot[member] = clock.Now + ((succeeded ? RepairPause : 1) * options.ElectionTimeout);
+            int pause = succeeded ? RepairPause : 1 << Math.Min(last.Failures, MaxDoublings);
+            _nextSnapshot[member] = (clock.Now + (pause * options.ElectionTimeout), succeeded ? 0 : last.Failures + 1);
         }
     }
 
-    /// <summary>
-    /// If this member leads, starts a transfer to a voter that has reported a better database since the previous call.
-    /// The choice is random, because the transfer to one of them may keep failing.
-    /// </summary>
-    public void HandOverToBetterDatabase(MembershipView members)
+    private static int RankOf(DatabaseState state) => state switch
     {
+        DatabaseState.Intact => 0,
+        DatabaseState.Divergent => 1,
+        DatabaseState.Damaged => 2,
+        _ => 3,
+    };
+
+    /// <summary>
+    /// A transfer blocks proposals while it lasts, so it goes only to a voter that receives entries, and is not
+    /// repeated immediately. The choice is random, because the transfer to one of them may keep failing.
+    /// </summary>
+    private void HandOverToBetterDatabase(MembershipView members)
+    {
+        if (clock.Now < _nextHandover || node.BasicStatus.LeadTransferee != RaftId.None)
+        {
+            return;
+        }
+
         ulong[] best =
         [
-            .. (_followerDatabases ?? [])
-                .Where(peer => peer.Value < OwnDatabase && members.Find(peer.Key) is { IsLearner: false })
-                .GroupBy(static peer => peer.Value, static peer => peer.Key)
+            .. node.Status().Progress
+                .Where(peer => peer.State == ProgressState.Replicate && members.Find(peer.Id) is { IsLearner: false })
+                .Select(static peer => peer.Id)
+                .GroupBy(id => RankOf(_followerDatabases.GetValueOrDefault(id, DatabaseState.Missing)))
+                .Where(group => group.Key < RankOf(OwnDatabase))
                 .MinBy(static group => group.Key) ?? Enumerable.Empty<ulong>(),
         ];
-        _followerDatabases = [];
-        if (node.BasicStatus is { SoftState.Role: RaftRole.Leader, LeadTransferee: RaftId.None } && best.Length > 0)
+        if (best.Length > 0)
         {
+            _nextHandover = clock.Now + (3 * options.ElectionTimeout);
             node.TransferLeader(best[random.Next(best.Length)]);
         }
     }

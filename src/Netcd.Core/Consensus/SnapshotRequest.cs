@@ -38,6 +38,20 @@ internal sealed class SnapshotRequest(
         set => Volatile.Write(ref field, value);
     } = true;
 
+    /// <summary>Whether the disk has room for a snapshot. Thread-safe.</summary>
+    public bool HasRoom
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = true;
+
+    /// <summary>Returns whether the connected voters could commit without this member. Thread-safe.</summary>
+    public static bool HasQuorumWithoutSelf(MembershipView members, PeerConnections connections)
+    {
+        ulong[] voters = [.. members.Voters()];
+        return voters.Count(connections.IsConnected) > voters.Length / 2;
+    }
+
     /// <summary>Notes a heartbeat without netcd's mark, whose sender ignores a request for a snapshot.</summary>
     public void OnUnmarkedHeartbeat(ulong term) => _termOfEtcd = Math.Max(_termOfEtcd, term);
 
@@ -58,13 +72,14 @@ internal sealed class SnapshotRequest(
         BasicStatus status = node.BasicStatus;
         ulong leader = status.SoftState.Lead;
         bool isLeaderEtcd = _termOfEtcd == status.HardState.Term;
-        if (!IsOpen || !isLeaderEtcd || leader == RaftId.None || now < _retryAt)
+        if (!IsOpen || !HasRoom || !isLeaderEtcd || leader == RaftId.None || now < _retryAt)
         {
             _isLagging = false;
             return null;
         }
 
-        if (!HasQuorumWithoutSelf() || (_isLagging && now - _progressAt > options.ElectionTimeout))
+        if (!HasQuorumWithoutSelf(membership.View, connections)
+            || (_isLagging && now - _progressAt > options.ElectionTimeout))
         {
             // The pause is random, so that two damaged members take turns.
             (_isLagging, _retryAt) = (false, now + (random.Next(2, 6) * options.ElectionTimeout));
@@ -91,12 +106,6 @@ internal sealed class SnapshotRequest(
             Term = status.HardState.Term,
             Entries = _fillers,
         };
-    }
-
-    private bool HasQuorumWithoutSelf()
-    {
-        ulong[] voters = [.. membership.View.Voters()];
-        return voters.Count(connections.IsConnected) > voters.Length / 2;
     }
 
     private void WarnOnce()

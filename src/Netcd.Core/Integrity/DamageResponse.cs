@@ -4,23 +4,23 @@ using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.World;
 using Netcd.Primitives.GoText;
-using Netcd.Storage;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Integrity;
 
-/// <summary>Decides what a running member does when its database turns out to be damaged. Thread-safe.</summary>
-/// <remarks>
-/// The member gives up its database only when a member with an intact one leads, because that one can send a
-/// replacement. Until then it serves what is intact, so a cluster whose members are all damaged stays available.
-/// </remarks>
+/// <summary>
+/// Runs in a member that has its database. After damage is found, the member serves what is intact until
+/// <see cref="RepairPolicy"/> sees no obstacle to a repair.
+/// </summary>
 internal sealed class DamageResponse(
     MemberOptions options, MvccStore store, ClusterMembership membership, RaftLoop raft, IWorld world, ILog log)
 {
     private const int MaxNamedKeys = 100;
     private const int MaxKeyBytes = 256;
+    private const int MaxDoublings = 5;
 
-    private readonly RepairRecord _record = new(world.Disk, options, log);
+    /// <summary>The policy and its helpers.</summary>
+    public required RepairContext Context { get; init; }
 
     private bool CanBeRepaired => options.RepairsDatabase && membership.HasOtherVoters;
 
@@ -31,47 +31,75 @@ internal sealed class DamageResponse(
         await store.Backend.Damage.First.WaitOrCancelAsync(cancellation);
         string cause = await store.Backend.Damage.First;
         log.Error("the database is damaged, and the damaged data is not used; check the disk", [("error", cause)]);
-        if (!CanBeRepaired)
-        {
-            await ReportKeysAsync();
-        }
 
-        while (!CanBeRepaired || !raft.HasIntactLeader)
+        // Without a saved index, a restart could not tell which keys the damaged pages held.
+        store.RequestCheckpoint();
+        long began = world.Clock.GetTimestamp();
+        bool hasNamedKeys = false;
+        int failures = 0;
+        while (true)
         {
-            raft.HandOverToBetterDatabase();
             await world.Clock.DelayAsync(options.HeartbeatInterval, cancellation);
-        }
+            RepairObstacle? obstacle = FindObstacle(CanBeRepaired && raft.HasIntactLeader);
+            if (store.IsSavingCheckpoint)
+            {
+                continue;
+            }
 
-        return _record.Begin(cause);
+            if (obstacle is null)
+            {
+                obstacle = FindObstacle(await IsLeaderVerifiedAsync(cancellation));
+                cancellation.ThrowIfCancellationRequested();
+                if (obstacle is null)
+                {
+                    return Context.Policy.GiveUp(cause);
+                }
+
+                // Each attempt makes the leader read its whole database.
+                TimeSpan pause = options.ElectionTimeout * (1 << Math.Min(failures++, MaxDoublings));
+                await world.Clock.DelayAsync(pause, cancellation);
+            }
+
+            // An election or a transfer of leadership is not worth a report.
+            bool isStuck = world.Clock.GetElapsedTime(began) > 3 * options.ElectionTimeout;
+            if (isStuck && CanBeRepaired)
+            {
+                Context.Status.Report(obstacle, "serving what is intact until the database can be repaired", cause);
+            }
+
+            if (!hasNamedKeys && (!CanBeRepaired || (isStuck && obstacle.MissingBytes == 0)))
+            {
+                hasNamedKeys = true;
+                await ReportKeysAsync();
+            }
+        }
     }
 
-    /// <summary>Turns the failure of a loop that needed damaged data into a repair, or adds advice to it.</summary>
-    public Exception Explain(Exception reason)
-    {
-        if ((reason as InvalidDatabaseException ?? reason.InnerException as InvalidDatabaseException) is not { } damage)
-        {
-            return reason;
-        }
+    private RepairObstacle? FindObstacle(bool hasSource) => Context.Policy.FindObstacle(hasSource, store.Backend.Size);
 
-        try
-        {
-            return CanBeRepaired ? _record.Begin(damage.Message) : RecoveryAdvice.ForDamage(damage, options);
-        }
-        catch (IOException e)
-        {
-            return new IOException($"{damage.Message}, and the repair cannot begin: {e.Message}", reason);
-        }
+    /// <summary>
+    /// A leader may not have noticed its own damage yet, so it is asked for a hash, for which it reads all its keys. If
+    /// it was named as divergent, another member must also have the same hash now.
+    /// </summary>
+    private async Task<bool> IsLeaderVerifiedAsync(CancellationToken cancellation)
+    {
+        ulong leader = raft.View.Leader;
+        bool isSuspect = Context.Divergent.Contains(leader);
+        var answers = await Context.Peers.AskAsync(
+            isSuspect ? store.CurrentRevision : 0, store.Backend.Size, cancellation, isSuspect ? null : leader);
+        return raft.View.Leader == leader && raft.HasIntactLeader
+            && answers.Any(source => source.Id == leader && source.Answer.Succeeded && answers.Any(witness =>
+                !Context.Divergent.Contains(witness.Id) && witness.Answer.Value?.Hash == source.Answer.Value!.Hash));
     }
 
     private async Task ReportKeysAsync()
     {
-        // Without a saved index, a restart could not tell which keys the damaged pages held.
-        store.RequestCheckpoint();
         List<byte[]> keys = await world.RunAsync("find damaged keys", () => store.FindDamagedKeys(MaxNamedKeys + 1));
         IEnumerable<string> names = keys.Take(MaxNamedKeys)
             .Select(static key => GoQuote.Quote(key.AsSpan(0, Math.Min(key.Length, MaxKeyBytes))));
         log.Error(
-            "no other member can repair the database, so requests that need damaged data fail; restore a backup",
+            "no other member can repair the database, so requests that need damaged data fail; restore a backup"
+            + (CanBeRepaired ? " unless an intact member returns" : ""),
             [
                 ("affected-keys", keys.Count == 0
                     ? "no current value; only the history or other records"

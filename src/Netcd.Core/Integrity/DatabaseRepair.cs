@@ -19,18 +19,35 @@ namespace Netcd.Core.Integrity;
 internal sealed class DatabaseRepair(
     MemberOptions options, BootstrappedMember files, RaftLoop raft, WalLoop wal, IWorld world, ILog log)
 {
-    private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(10);
+    // An obstacle that lasts for this many election timeouts is more than a change of leader.
+    private const int ObstacleLimit = 5;
 
     // A leader whose data differs would send the same again, and each attempt is expensive.
     private static readonly TimeSpan PauseAfterMismatch = TimeSpan.FromMinutes(1);
 
-    private readonly TaskCompletionSource _arrived = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private ReceivedDatabase? _newest;
     private bool _isDecided;
+    private int _transfers;
 
-    /// <summary>Confirms a database that came without a digest.</summary>
-    public required PeerHashes Peers { get; init; }
+    /// <summary>The policy and its helpers.</summary>
+    public required RepairContext Context { get; init; }
+
+    /// <summary>Refuses a database that would fill the disk, before any of it is written. Thread-safe.</summary>
+    /// <returns>The action to call once when the transfer has ended.</returns>
+    /// <exception cref="IOException">There is no room for it.</exception>
+    public Action BeginTransfer(long bytes)
+    {
+        Context.Policy.OnLeaderSize(bytes);
+        if (Context.Policy.FindObstacle(hasSource: true) is { } obstacle)
+        {
+            raft.Repair!.HasRoom = false;
+            throw new IOException($"the repair is waiting for {obstacle.Text}");
+        }
+
+        Interlocked.Increment(ref _transfers);
+        return () => Interlocked.Decrement(ref _transfers);
+    }
 
     /// <summary>Takes the database of a snapshot that has arrived. Thread-safe.</summary>
     /// <returns>False if Raft must not see the snapshot, because the next start would install it unverified.</returns>
@@ -42,23 +59,9 @@ internal sealed class DatabaseRepair(
             if (!_isDecided && database.Index >= files.SnapshotIndex && !(database.Index <= _newest?.Index))
             {
                 (_newest, raft.Repair!.IsOpen) = (database, false);
-                _arrived.TrySetResult();
             }
 
             return !_isDecided;
-        }
-    }
-
-    /// <summary>Gives leadership away whenever this member has it, until it is canceled.</summary>
-    public async Task AvoidLeadingAsync(CancellationToken cancellation)
-    {
-        while (true)
-        {
-            await world.Clock.DelayAsync(options.HeartbeatInterval, cancellation);
-            if (raft.View.IsLeader)
-            {
-                raft.HandOverToBetterDatabase();
-            }
         }
     }
 
@@ -67,15 +70,10 @@ internal sealed class DatabaseRepair(
     /// <exception cref="IOException">The disk failed.</exception>
     public async Task<Exception> RunAsync(CancellationToken cancellation)
     {
-        do
+        if (await WaitForDatabaseAsync(cancellation) is { } takenBack)
         {
-            cancellation.ThrowIfCancellationRequested();
-            log.Warn(
-                "waiting for the leader to send a database, because this member's is damaged; it still votes, but "
-                + "serves no clients",
-                [("cause", files.RepairCause)]);
+            return takenBack;
         }
-        while (!await _arrived.Task.WaitOrCancelAsync(cancellation).WaitAtMostAsync(ReminderInterval, world.Clock));
 
         ReceivedDatabase received;
         string? objection;
@@ -95,15 +93,44 @@ internal sealed class DatabaseRepair(
         if (objection is not null)
         {
             world.Disk.Delete(files.Snapshots.DatabasePath(received.Index));
-            return new RepairRestartException($"the received database was discarded because {objection}");
+            return Context.Policy.Reject(files.RepairCause!, objection);
         }
 
         await wal.SyncToEndAsync(startsSegment: false, cancellation);
-        new RepairRecord(world.Disk, options, log).Accept(received.Index);
-        return new RepairRestartException("a verified database has arrived; the member must restart to use it");
+        return Context.Policy.Accept(files.RepairCause!, received.Index);
     }
 
-    private bool TryDecide(ReceivedDatabase examined)
+    /// <returns>Null once a database has arrived, or the reason to restart on the damaged one.</returns>
+    private async Task<Exception?> WaitForDatabaseAsync(CancellationToken cancellation)
+    {
+        TimeSpan blocked = TimeSpan.Zero;
+        RepairObstacle? obstacle = null;
+        while (true)
+        {
+            Context.Status.Report(
+                obstacle,
+                "waiting for the leader to send a database, because this member's is damaged; it still votes, but "
+                + "serves no clients",
+                files.RepairCause!);
+            await world.Clock.DelayAsync(options.HeartbeatInterval, cancellation);
+            if (Volatile.Read(ref _newest) is not null)
+            {
+                return null;
+            }
+
+            // A transfer in progress has passed the check for room, and is now using that room up.
+            obstacle = Volatile.Read(ref _transfers) > 0 ? null : Context.Policy.FindObstacle(raft.HasIntactLeader);
+            raft.Repair!.HasRoom = !(obstacle?.MissingBytes > 0);
+            blocked = obstacle is null ? TimeSpan.Zero : blocked + options.HeartbeatInterval;
+            if (blocked >= ObstacleLimit * options.ElectionTimeout
+                && Context.Policy.TryTakeBack(obstacle!) is { } reason && TryDecide(null))
+            {
+                return reason;
+            }
+        }
+    }
+
+    private bool TryDecide(ReceivedDatabase? examined)
     {
         lock (_gate)
         {
@@ -113,11 +140,11 @@ internal sealed class DatabaseRepair(
 
     /// <summary>
     /// A digest proves that the file holds what the sender once wrote. etcd sends none and does not notice its own
-    /// damage, so another member must have the same keys.
+    /// damage, so another member must have the same keys. The same goes for a sender that was named as divergent.
     /// </summary>
     private async Task<string?> FindObjectionAsync(ReceivedDatabase received, CancellationToken cancellation)
     {
-        if (received.HadDigest)
+        if (received.HadDigest && !Context.Divergent.Contains(received.Sender))
         {
             return null;
         }
@@ -138,8 +165,9 @@ internal sealed class DatabaseRepair(
         {
             // Asked for exactly its compaction revision, a member answers with the hash from before that compaction.
             bool asksForNewest = own.HashRevision == own.CompactRevision;
-            var answers = await Peers.AskAsync(asksForNewest ? 0 : own.HashRevision, size, cancellation);
-            var witnesses = answers.Where(peer => peer.Id != received.Sender || answers.Length == 1).ToArray();
+            var answers = await Context.Peers.AskAsync(asksForNewest ? 0 : own.HashRevision, size, cancellation);
+            var trusted = answers.Where(peer => !Context.Divergent.Contains(peer.Id)).ToArray();
+            var witnesses = trusted.Where(peer => peer.Id != received.Sender || trusted.Length == 1).ToArray();
             uint[] hashes =
             [
                 .. witnesses.Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)

@@ -7,17 +7,16 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Integrity;
 
 /// <summary>
-/// Compares this member's keys with those of the others, and names the members in the minority. It only reports, and
-/// never raises an alarm. Each compaction leaves a hash behind, so the comparison is free in a cluster that compacts.
+/// Compares this member's keys with those of the others, and names the members in the minority. It never
+/// raises an alarm. Each compaction leaves a hash behind, so the comparison is free in a cluster that compacts.
 /// </summary>
 internal sealed class DivergenceCheck(
     MvccStore store, ClusterMembership membership, PeerHashes peers, IWorld world, ILog log)
 {
-    private volatile string[] _divergent = [];
     private volatile bool _hasComparedCompaction;
 
-    /// <summary>The IDs of the members that differed last time, or "0" if there was no majority. Thread-safe.</summary>
-    public IReadOnlyList<string> Divergent => _divergent;
+    /// <summary>Receives the result of each comparison.</summary>
+    public required DivergentMembers Divergent { get; init; }
 
     /// <summary>Compares the hash of the newest compaction at an interval, until it is canceled.</summary>
     public async Task RunAsync(TimeSpan interval, CancellationToken cancellation)
@@ -40,7 +39,11 @@ internal sealed class DivergenceCheck(
     /// <exception cref="IOException">The database is damaged.</exception>
     public async Task CompareAllIfNeededAsync(CancellationToken cancellation)
     {
-        if (!_hasComparedCompaction && membership.View.Members.Length > 1 && !store.Backend.Damage.IsFound)
+        if (membership.View.Members.Length <= 1)
+        {
+            Divergent.Update([], isComplete: true);
+        }
+        else if (!_hasComparedCompaction && !store.Backend.Damage.IsFound)
         {
             HashKvResult own = await world.RunAsync("hash", () => store.HashKv(0));
             if (own.Error == EtcdError.None)
@@ -66,15 +69,16 @@ internal sealed class DivergenceCheck(
         bool isComplete = hashes.Length > answers.Length;
         var largest = hashes.GroupBy(static member => member.Hash).MaxBy(static group => group.Count())!;
         string[] differing = largest.Count() == hashes.Length ? []
-            : largest.Count() <= (answers.Length + 1) / 2 ? ["0"]
+            : largest.Count() <= (answers.Length + 1) / 2 ? [DivergentMembers.Unknown]
             : [.. hashes.Except(largest).Select(static member => MemberIds.ToText(member.Id))];
 
-        // Silence does not clear a finding.
-        _divergent = isComplete || differing.Length > 0 ? differing : _divergent;
-        if (differing.Length > 0)
+        Divergent.Update(differing, isComplete);
+
+        // A tie among the members that responded says nothing new if an earlier majority has named one of them.
+        if (differing.Intersect(Divergent.Ids).Any())
         {
             log.Warn(
-                differing is ["0"]
+                differing is [DivergentMembers.Unknown]
                     ? "the members have different keys, and no majority agrees; compare them with `etcdctl endpoint "
                       + "hashkv --cluster`"
                     : "a member has different keys than the majority; replace it with `etcdctl member replace`",

@@ -28,8 +28,15 @@ internal sealed class IntegrityMetrics(MetricRegistry registry)
     public Gauge Repairing { get; } = registry.Gauge(
         "netcd_database_repairing", "1 while the member waits for a database from its leader, otherwise 0.");
 
+    public Gauge LacksSource { get; } = registry.Gauge(
+        "netcd_database_repair_lacks_source",
+        "1 while a repair waits for a leader that can send an intact database, otherwise 0.");
+
+    public Gauge MissingBytes { get; } = registry.Gauge(
+        "netcd_database_repair_missing_bytes", "The disk space that must be freed before a repair can continue.");
+
     public Gauge SetAside { get; } = registry.Gauge(
-        "netcd_damaged_files_set_aside", "The entries in DATA/damaged, which repairs have replaced.");
+        "netcd_damaged_files_set_aside", "The damaged files that repairs have replaced and kept.");
 
     /// <summary>Registers the metrics whose values other classes own.</summary>
     public void Observe(Func<int> damagedPages, Func<IReadOnlyList<string>> divergent)

@@ -25,6 +25,9 @@ internal sealed class Scrubber(
     /// <summary>Compares the keys with those of the other members after each scrub.</summary>
     public required DivergenceCheck Divergence { get; init; }
 
+    /// <summary>Saves the key index, without which a member cannot start on a damaged database after a crash.</summary>
+    public required Action SaveKeyIndex { get; init; }
+
     /// <summary>Scrubs at the configured interval until it is canceled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -35,6 +38,7 @@ internal sealed class Scrubber(
             long began = world.Clock.GetTimestamp();
             try
             {
+                SaveKeyIndex();
                 await ScrubAsync(cancellation);
                 await Divergence.CompareAllIfNeededAsync(cancellation);
             }

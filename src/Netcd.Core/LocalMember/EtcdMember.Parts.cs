@@ -1,6 +1,7 @@
 using Netcd.Core.Apply;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
+using Netcd.Core.Integrity;
 using Netcd.Core.Leases;
 using Netcd.Core.Maintenance;
 using Netcd.Core.Membership;
@@ -50,7 +51,7 @@ public sealed partial class EtcdMember
         return MvccStore.Open(_environment.World, Backend, settings, Lessor, _environment.Metrics, _environment.Log);
     }
 
-    private RaftLoop NewRaftLoop(RaftLoopOptions options, RaftMetrics raftMetrics)
+    private RaftLoop NewRaftLoop(RaftLoopOptions options, RaftMetrics raftMetrics, DivergentMembers divergent)
     {
         (MemberOptions member, IWorld world, BootstrappedMember files, IPeerTransport peers, _, _, ILog log) = _environment;
         return new RaftLoop(new RawNode(RaftSettings.Of(member, files, world, log)), files.Log, options, world, _pending, AppliedIndex, raftMetrics, log, Fault)
@@ -61,6 +62,8 @@ public sealed partial class EtcdMember
             Connections = Connections,
             DatabaseCommitTime = () => Backend.CommitTime,
             IsDatabaseDamaged = () => Backend.Damage.IsFound,
+            IsDivergent = divergent.Contains,
+            Repair = IsRepairing ? new SnapshotRequest(Membership, Connections, options, world.Random, log) : null,
         };
     }
 

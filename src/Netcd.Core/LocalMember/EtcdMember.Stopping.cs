@@ -20,12 +20,7 @@ public sealed partial class EtcdMember
 
         _stop.Cancel();
         _selfRemoval.Dispose();
-        _versions.Dispose();
-        Array.ForEach(_compactors, static compactor => compactor.Dispose());
-        _leaseClock.Dispose();
-        _laggingLeader.Dispose();
-        _v2Expiry.Dispose();
-        _corruptionMonitor.Dispose();
+        Array.ForEach(_duties, static duty => duty.Dispose());
         _purger.Dispose();
         _watchHub.Dispose();
         Raft.Stop();
@@ -61,8 +56,7 @@ public sealed partial class EtcdMember
         _outgoing.Stop();
         if (commits && !Faulted.IsCompleted)
         {
-            bool isAlone = _environment.Options.RepairsDatabase && !Membership.HasOtherVoters;
-            Backend.Stop(isAlone ? Store.LastCheckpoint() : null);
+            Backend.Stop(_environment.Options.RepairsDatabase ? Store.LastCheckpoint() : null);
         }
         else
         {

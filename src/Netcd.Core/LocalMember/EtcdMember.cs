@@ -3,14 +3,11 @@ using Netcd.Core.Alarms;
 using Netcd.Core.Api;
 using Netcd.Core.Apply;
 using Netcd.Core.Auth;
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.Auth.Tokens;
 using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
 using Netcd.Core.Leases;
 using Netcd.Core.Maintenance;
-using Netcd.Core.Maintenance.AutoCompaction;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
@@ -33,162 +30,44 @@ namespace Netcd.Core.LocalMember;
 public sealed partial class EtcdMember
 {
     private readonly MemberEnvironment _environment;
-    private readonly WalLoop _walLoop;
-    private readonly ApplyLoop _applyLoop;
-    private readonly SnapshotTaker _snapshots;
-    private readonly WatchHub _watchHub;
-    private readonly SnapshotSender _outgoing;
-    private readonly PendingRequests _pending;
-    private readonly AuthStore _auth;
-    private readonly VersionMonitor _versions;
-    private readonly AutoCompactor[] _compactors;
-    private readonly LeaseClock _leaseClock;
-    private readonly LaggingLeaderMonitor _laggingLeader;
-    private readonly V2ExpiryTimer _v2Expiry;
-    private readonly FilePurger _purger;
-    private readonly CorruptionChecker _corruption;
-    private readonly CorruptionMonitor _corruptionMonitor;
     private readonly PeerHandler _peerHandler;
-    private readonly ElectionHeadStart _headStart;
-    private readonly PeerSynchronizer _peerSynchronizer;
-    private readonly SelfRemoval _selfRemoval;
-    private readonly BootstrapGuard _bootstrap;
-    private readonly LostDataCheck _lostData;
     private readonly CancellationTokenSource _stop = new();
     private readonly MemberFaults _faults;
     private readonly IntegrityTasks _integrity;
+    private readonly IDisposable[] _duties;
+    private WalLoop _walLoop;
+    private ApplyLoop _applyLoop;
+    private SnapshotTaker _snapshots;
+    private WatchHub _watchHub;
+    private SnapshotSender _outgoing;
+    private PendingRequests _pending;
+    private AuthStore _auth;
+    private FilePurger _purger;
+    private CorruptionChecker _corruption;
+    private ElectionHeadStart _headStart;
+    private PeerSynchronizer _peerSynchronizer;
+    private SelfRemoval _selfRemoval;
+    private BootstrapGuard _bootstrap;
+    private LostDataCheck _lostData;
     private int _stopping;
 
     private EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, MemberFaults faults)
     {
         _environment = environment;
         _faults = faults;
-        (MemberOptions options, IWorld world, BootstrappedMember files, IPeerTransport peers, IPeerCalls calls, MetricRegistry metrics, ILog log) = environment;
-        TimeProvider clock = world.Clock;
-        Backend = files.Backend;
-        Membership = files.Membership;
-        Connections = new PeerConnections(Membership, peers, clock);
-        _peerSynchronizer = new PeerSynchronizer(Membership, peers, isolatedUntil: options.ForceNewCluster ? files.CommitIndex : 0);
-
-        IAuthTokens tokens = options.AuthTokens ?? new SimpleTokens(world, options.SimpleTokenTtl);
-        var passwords = new PasswordHashing(world, options.BcryptCost, options.PasswordParallelism);
-        _auth = new AuthStore(tokens, passwords, metrics, log);
-        _auth.Restore(Backend);
-        Alarms = new AlarmStore(metrics, log);
-        Alarms.Restore(Backend);
-        Lessor = NewLessor();
-        Store = NewStore(keyIndex);
-        Storage = new StorageVersion(Backend, Membership, log);
-        Quota = new SpaceQuota(Backend, options.QuotaBackendBytes, log);
-
-        var durations = new RequestDurations(metrics, Membership.Release, clock);
-        _pending = new PendingRequests(world) { Durations = durations };
-        AppliedIndex = new AppliedIndex(files.AppliedIndex);
-        var ids = new RequestIdGenerator(MemberId, clock.GetUtcNow());
-        var loopOptions = new RaftLoopOptions
-        {
-            MemberId = MemberId,
-            FirstReadContext = ids.Next(),
-            TickInterval = options.HeartbeatInterval,
-            ElectionTimeout = options.ElectionTimeout,
-            FastFailover = options.FastFailover,
-            AdaptiveElectionTimeout = options.AdaptiveElectionTimeout,
-            PreVote = options.PreVote,
-        };
-        var raftMetrics = new RaftMetrics(metrics);
-        _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault);
-        Backend.BeforeCommit = _walLoop.EnsureAppliedIsDurable;
-        Raft = NewRaftLoop(loopOptions, raftMetrics);
-        _selfRemoval = new SelfRemoval(Raft, Membership, clock, log);
-
-        var databaseRules = new DatabaseRules(Store, Membership, Quota.HasRoomFor);
-        Proposer = new Proposer(Raft, AppliedIndex, _pending, ids, options.MaxRequestBytes)
-        {
-            MaxApplyLag = world.Buggify(BuggifyPoint.SmallApplyLag) ? 2 : Proposer.UsualApplyLag,
-            PrefersRevocations = options.PriorityRequest,
-            Rules = new ProposalRules(_auth, Lessor, Alarms) { Database = databaseRules },
-        };
-        var spaceAlarm = new SpaceAlarm(MemberId, Proposer, Alarms);
-        databaseRules.QuotaExceeded += spaceAlarm.Raise;
-        var leader = new LeaderCalls(Raft, Membership, clock, loopOptions);
-        Releases = new PeerReleases(Membership, calls);
-        Header = new HeaderSource(ClusterId, MemberId, Raft, Store);
-        _watchHub = NewWatchHub();
-        Store.Observe(_watchHub);
-        Auth = new AuthApi(_auth, tokens, passwords, Proposer, Raft, AppliedIndex, Membership, Store, loopOptions.RequestTimeLimit, clock, log);
-        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, options.MaxTxnOps, options.MaxRequestBytes)
-        {
-            Durations = durations,
-            Scans = options.MaxConcurrentScans > 0 ? new SemaphoreSlim(options.MaxConcurrentScans) : null,
-        };
-        Watches = new WatchApi(Auth, _watchHub);
-        Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, ids, leader, calls, clock)
-        {
-            RenewsKnownAtOnce = options.FastLeaseKeepAlive ?? Membership.Release.IsSince(EtcdRelease.V37.Line),
-        };
-        Members = new ClusterApi(Auth, options, Membership, Connections, Proposer, Raft, leader, calls, new PromotionMetrics(metrics), clock, log);
-        Transfer = new LeaderTransfer(Raft, Membership, Connections, clock, loopOptions, log);
-        Maintenance = new MaintenanceApi(Auth, Proposer, Raft, AppliedIndex, Membership, Alarms, Store, Backend, Storage, Quota, Transfer, Faulted, log);
-        V2 = new V2Api(Proposer, Raft, files.V2, Membership, Releases, world.ExpiryClock);
-
-        var foreign = new ForeignEntries(Membership, files.AppliedIndex > files.SnapshotIndex ? files.AppliedIndex : 0);
-        V3Applier v3 = NewApplier(spaceAlarm);
-        var applier = new EntryApplier(Backend, v3, new V2Applier(files.V2, Membership), _pending, world.ExpiryClock)
-        {
-            Foreign = foreign,
-            LastOfEarlierRuns = IsRepairing ? ulong.MaxValue : files.CommitIndex,
-        };
-        var confChanges = new ConfChangeApplier(Backend, Membership, _walLoop, Raft, files.ConfState, Store) { Peers = _peerSynchronizer, SelfRemoval = _selfRemoval };
-        _outgoing = new SnapshotSender(Store, files.V2, peers, clock, log);
-        var memoryLog = new MemoryLogTrimmer(Raft, files.Log, _outgoing, options.SnapshotCatchUpEntries, world, log);
-        _snapshots = NewSnapshotTaker(memoryLog);
-        _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, raftMetrics);
-
-        _bootstrap = new BootstrapGuard(environment, _applyLoop, Raft, AppliedIndex);
-        _lostData = new LostDataCheck(environment, Raft, AppliedIndex, _bootstrap, Fault) { Stopping = _stop.Token };
-        Announcer = new MemberAnnouncer(options, Membership, Proposer, clock, log)
-        {
-            Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, clock),
-            Permission = _lostData.Passed,
-            Stopping = _stop.Token,
-        };
-        _versions = new VersionMonitor(options, Raft, Membership, Announcer, Maintenance, calls, loopOptions.RequestTimeLimit, clock, log);
-        _compactors = CompactorFactory.Start(options, Store, Proposer, world.ExpiryClock, log);
-        _leaseClock = new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log);
-        _laggingLeader = new LaggingLeaderMonitor(environment, Raft, AppliedIndex, Lessor);
-        _v2Expiry = new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock);
-        if (IsRepairing)
-        {
-            // These duties would act on leases and versions that the member does not have.
-            _versions.Dispose();
-            Raft.Repair = new SnapshotRequest(Membership, Connections, loopOptions, world.Random, log);
-        }
-        else
-        {
-            var duties = new LeaderDuties(Raft, Lessor, _compactors, _versions, loopOptions);
-            applier.NewTermApplied += duties.OnNewTermApplied;
-            Raft.ViewChanged += duties.OnViewChanged;
-        }
-
-        _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer);
-        faults.Explain = _integrity.Response.Explain;
-        _headStart = new ElectionHeadStart(options, Raft, Connections, clock, log);
-        _peerHandler = new PeerHandler(options, Membership, Raft, Store, files.Snapshots, world, log)
-        {
-            Storage = Storage,
-            Releases = Releases,
-            Members = Members,
-            Leases = Leases,
-            Outgoing = _outgoing,
-            SelfRemoval = _selfRemoval,
-            Bootstrap = _bootstrap,
-            LostData = _lostData,
-            Repair = _integrity.Repair,
-            Rejoins = new RejoinHandler(Members, Raft, options, world, log),
-        };
-        _purger = new FilePurger(options, files, _snapshots, world, log);
-        _corruption = NewCorruptionChecker(loopOptions.RequestTimeLimit);
-        _corruptionMonitor = new CorruptionMonitor(options, _corruption, Raft, clock, log);
+        Backend = environment.Files.Backend;
+        Membership = environment.Files.Membership;
+        var shared = new SharedParts(environment);
+        LoadState(shared, keyIndex);
+        BuildConsensus(shared);
+        SpaceAlarm spaceAlarm = BuildProposer(shared);
+        BuildApis(shared);
+        EntryApplier applier = BuildApplyLoop(shared, spaceAlarm);
+        BuildStartupChecks(shared);
+        _duties = IsRepairing ? [] : StartDuties(shared, applier);
+        _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, shared.Divergent);
+        faults.Explain = _integrity.Explain;
+        _peerHandler = NewPeerHandler(_integrity.Repair);
     }
 
     /// <summary>Opens the files and builds the member; nothing runs before <see cref="Start"/>. A member without data asks the others first.</summary>
@@ -218,9 +97,7 @@ public sealed partial class EtcdMember
         {
             files.Wal.Dispose();
             files.Backend.Discard();
-            throw files.CanBeRepaired
-                ? new RepairRecord(world.Disk, options, log).Begin(e.Message)
-                : RecoveryAdvice.ForDamage(e, options);
+            throw files.Repairs?.OnUnusable(e, files.CanBeRepaired) ?? RecoveryAdvice.ForDamage(e, options);
         }
     }
 
@@ -244,76 +121,76 @@ public sealed partial class EtcdMember
     public Task Removed => _selfRemoval.Ended;
 
     /// <summary>Raft state and linearizable reads.</summary>
-    public RaftLoop Raft { get; }
+    public RaftLoop Raft { get; private set; }
 
     /// <summary>How far the log is applied.</summary>
-    public AppliedIndex AppliedIndex { get; }
+    public AppliedIndex AppliedIndex { get; private set; }
 
     /// <summary>Index of the last entry that a snapshot of this member covers, its file and its mark in the log being on disk.</summary>
     public ulong SnapshotIndex => _snapshots.Durable.Index;
 
     /// <summary>Puts requests into the log.</summary>
-    public Proposer Proposer { get; }
+    public Proposer Proposer { get; private set; }
 
     /// <summary>Key-value requests.</summary>
-    public KvApi Kv { get; }
+    public KvApi Kv { get; private set; }
 
     /// <summary>Watches.</summary>
-    public WatchApi Watches { get; }
+    public WatchApi Watches { get; private set; }
 
     /// <summary>Requests of the v2 API.</summary>
-    public V2Api V2 { get; }
+    public V2Api V2 { get; private set; }
 
     /// <summary>Lease requests.</summary>
-    public LeaseApi Leases { get; }
+    public LeaseApi Leases { get; private set; }
 
     /// <summary>Membership requests.</summary>
-    public ClusterApi Members { get; }
+    public ClusterApi Members { get; private set; }
 
     /// <summary>Requests of operators.</summary>
-    public MaintenanceApi Maintenance { get; }
+    public MaintenanceApi Maintenance { get; private set; }
 
     /// <summary>Downgrade requests.</summary>
     public DowngradeRequests Downgrades => Maintenance;
 
     /// <summary>What the headers of responses say.</summary>
-    public HeaderSource Header { get; }
+    public HeaderSource Header { get; private set; }
 
     /// <summary>Hands leadership over.</summary>
-    public LeaderTransfer Transfer { get; }
+    public LeaderTransfer Transfer { get; private set; }
 
     /// <summary>Which members are connected.</summary>
-    public PeerConnections Connections { get; }
+    public PeerConnections Connections { get; private set; }
 
     /// <summary>Which releases the other members run.</summary>
-    public PeerReleases Releases { get; }
+    public PeerReleases Releases { get; private set; }
 
     /// <summary>Lease state.</summary>
-    public Lessor Lessor { get; }
+    public Lessor Lessor { get; private set; }
 
     /// <summary>Key-value state.</summary>
-    public MvccStore Store { get; }
+    public MvccStore Store { get; private set; }
 
     /// <summary>The database.</summary>
     public BackendStore Backend { get; }
 
     /// <summary>The release that the database is for.</summary>
-    public StorageVersion Storage { get; }
+    public StorageVersion Storage { get; private set; }
 
     /// <summary>Space limit.</summary>
-    public SpaceQuota Quota { get; }
+    public SpaceQuota Quota { get; private set; }
 
     /// <summary>Active alarms.</summary>
-    public AlarmStore Alarms { get; }
+    public AlarmStore Alarms { get; private set; }
 
     /// <summary>Who is calling, and requests about users and roles.</summary>
-    public AuthApi Auth { get; }
+    public AuthApi Auth { get; private set; }
 
     /// <summary>Members and versions.</summary>
     public ClusterMembership Membership { get; }
 
     /// <summary>Tells the cluster who this member is.</summary>
-    public MemberAnnouncer Announcer { get; }
+    public MemberAnnouncer Announcer { get; private set; }
 
     /// <summary>Opens a watch stream for one client.</summary>
     public WatchStream OpenWatchStream() => Watches.Open();
@@ -324,6 +201,11 @@ public sealed partial class EtcdMember
     /// <returns>What differs, or null; a member without data has nothing to compare.</returns>
     public Task<string?> CheckCorruptionAsync(CancellationToken cancellation) =>
         _environment.Files.IsRestart ? _corruption.CheckAtStartAsync(cancellation) : Task.FromResult<string?>(null);
+
+    /// <summary>Says what the member waits for and what an operator can do, while <see cref="IsRepairing"/>.</summary>
+    public string DescribeRepair() =>
+        $"etcdserver: the member is repairing its database ({_environment.Files.RepairCause}), and is waiting for "
+        + _integrity.Status.WaitingFor;
 
     /// <summary>Starts loops and connections: the log is replayed, then the member takes part in its cluster.</summary>
     public void Start()
@@ -346,6 +228,9 @@ public sealed partial class EtcdMember
             _ = new LearnerPromoter(Members, _environment.Clock, _environment.Log).RunAsync(_stop.Token);
         }
     }
+
+    /// <summary>Returns a path next to the database. The next start deletes a file that is left there.</summary>
+    internal string TemporaryPath(string name) => $"{_environment.Files.SnapshotPath}/tmp-{name}";
 
     private void Fault(Exception reason) => _faults.Report(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
 

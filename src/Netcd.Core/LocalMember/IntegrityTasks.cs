@@ -5,6 +5,7 @@ using Netcd.Core.Maintenance;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Core.World;
+using Netcd.Storage;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
@@ -15,7 +16,8 @@ internal sealed class IntegrityTasks
     private static readonly TimeSpan DivergenceInterval = TimeSpan.FromMinutes(1);
 
     private readonly MemberEnvironment _environment;
-    private readonly IntegrityMetrics _metrics;
+    private readonly RepairPolicy _policy;
+    private readonly DamageResponse _response;
     private readonly DivergenceCheck _divergence;
     private readonly Scrubber _scrubber;
 
@@ -25,31 +27,42 @@ internal sealed class IntegrityTasks
         RaftLoop raft,
         WalLoop wal,
         SnapshotTaker snapshots,
-        Proposer proposer)
+        Proposer proposer,
+        DivergentMembers divergent)
     {
         _environment = environment;
         (MemberOptions options, IWorld world, BootstrappedMember files, _, _, _, ILog log) = environment;
         var peers = new PeerHashes(files.Membership, environment.Calls);
-        _metrics = new IntegrityMetrics(environment.Metrics);
-        _divergence = new DivergenceCheck(store, files.Membership, peers, world, log);
-        _scrubber = new Scrubber(options, files, wal, world, _metrics, log)
+        var metrics = new IntegrityMetrics(environment.Metrics);
+        _divergence = new DivergenceCheck(store, files.Membership, peers, world, log) { Divergent = divergent };
+        _scrubber = new Scrubber(options, files, wal, world, metrics, log)
         {
-            Renewal = new LogRenewal(files, wal, snapshots, proposer, world, log) { Metrics = _metrics },
+            Renewal = new LogRenewal(files, wal, snapshots, proposer, world, log) { Metrics = metrics },
             Divergence = _divergence,
+            SaveKeyIndex = () => store.RequestCheckpoint(onlyIfStale: true),
         };
-        Response = new DamageResponse(options, store, files.Membership, raft, world, log);
-        Repair = files.IsRepairing ? new DatabaseRepair(options, files, raft, wal, world, log) { Peers = peers } : null;
-        _metrics.Observe(() => files.Backend.Damage.Pages, () => _divergence.Divergent);
-        _metrics.Repairing.Set(files.IsRepairing ? 1 : 0);
-        _metrics.Progress.Set(1);
-        _metrics.SetAside.Set(DamagedFiles.Count(world.Disk, options));
+        _policy = files.Repairs ?? new RepairPolicy(world.Disk, options, log);
+        Status = new RepairStatus(metrics, world.Clock, log);
+        var context = new RepairContext(_policy, Status, peers, divergent);
+        _response = new DamageResponse(options, store, files.Membership, raft, world, log) { Context = context };
+        Repair = files.IsRepairing ? new(options, files, raft, wal, world, log) { Context = context } : null;
+        metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);
+        metrics.Repairing.Set(Repair is null ? 0 : 1);
+        metrics.Progress.Set(1);
+        metrics.SetAside.Set(DamagedFiles.Count(world.Disk, options));
     }
 
-    /// <summary>Reacts to damage in the database.</summary>
-    public DamageResponse Response { get; }
+    /// <summary>Reports what a repair waits for.</summary>
+    public RepairStatus Status { get; }
 
     /// <summary>Waits for a new database. It is null unless the member has started without one.</summary>
     public DatabaseRepair? Repair { get; }
+
+    /// <summary>Turns the failure of a loop that needed damaged data into a repair, or adds advice to it.</summary>
+    public Exception Explain(Exception reason) =>
+        (reason as InvalidDatabaseException ?? reason.InnerException as InvalidDatabaseException) is { } damage
+            ? _policy.OnUnusable(damage, _environment.Files.Membership.HasOtherVoters)
+            : reason;
 
     /// <summary>Starts the tasks.</summary>
     /// <param name="stop">Is called with the reason when the member must stop or restart.</param>
@@ -58,7 +71,6 @@ internal sealed class IntegrityTasks
     {
         if (Repair is { } repair)
         {
-            _ = RunAsync("leadership transfer", () => repair.AvoidLeadingAsync(cancellation));
             _ = StopAfterAsync(repair.RunAsync(cancellation));
             return;
         }
@@ -67,7 +79,7 @@ internal sealed class IntegrityTasks
         TimeSpan interval = scrubs > TimeSpan.Zero && scrubs < DivergenceInterval ? scrubs : DivergenceInterval;
         _ = RunAsync("scrubber", () => _scrubber.RunAsync(cancellation));
         _ = RunAsync("divergence check", () => _divergence.RunAsync(interval, cancellation));
-        _ = StopAfterAsync(Response.RunAsync(cancellation));
+        _ = StopAfterAsync(_response.RunAsync(cancellation));
 
         async Task RunAsync(string name, Func<Task> work)
         {

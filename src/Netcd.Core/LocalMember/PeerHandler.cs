@@ -121,6 +121,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
             ? new IncomingSnapshot(world.Disk, snapshots, MemberFiles.KeyIndexPath(options), Interlocked.Increment(ref _received), message, raft, log)
             {
                 ChecksumPath = MemberFiles.ReceivedChecksumPath(options),
+                BeginTransfer = Repair is null ? null : Repair.BeginTransfer,
                 Received = Repair is null ? null : Repair.OnReceived,
             }
             : null;

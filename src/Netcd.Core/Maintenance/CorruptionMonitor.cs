@@ -59,6 +59,10 @@ internal sealed class CorruptionMonitor : IDisposable
         {
             _log.Debug("corruption check canceled because the member is stopping");
         }
+        catch (Storage.InvalidDatabaseException e)
+        {
+            _log.Warn("skipped the corruption check because the database is damaged", [("error", e.Message)]);
+        }
         catch (Exception e)
         {
             BackgroundTasks.Report(e, _log, "corruption check");

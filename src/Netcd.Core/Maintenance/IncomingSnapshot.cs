@@ -29,6 +29,7 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     private ArrivingImage? _image;
     private IDiskFile? _file;
     private long _length;
+    private Action? _endTransfer;
 
     /// <summary>Opens the temporary file.</summary>
     /// <param name="disk">Where.</param>
@@ -57,6 +58,9 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
 
     /// <summary>Is told when the database is durable, and returns whether Raft may see the snapshot.</summary>
     public Func<ReceivedDatabase, bool>? Received { get; init; }
+
+    /// <summary>Gets the size of the database, and throws to refuse it. Its result is called at the end.</summary>
+    public Func<long, Action>? BeginTransfer { get; init; }
 
     /// <inheritdoc/>
     public void Write(ReadOnlySpan<byte> bytes)
@@ -114,6 +118,8 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
             _file = null;
             _disk.TryDelete(_temporary);
         }
+
+        Interlocked.Exchange(ref _endTransfer, null)?.Invoke();
     }
 
     private void WriteGathered(IDiskFile file)
@@ -122,6 +128,7 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
         _image ??= _length == 0 ? ArrivingImage.TryBeginAny(pages) : null;
         if (_image is not null)
         {
+            _endTransfer ??= BeginTransfer?.Invoke(_image.Size);
             pages = pages[..(int)Math.Clamp(_image.Size - _length, 0, pages.Length)];
             _image.Observe(pages, _length);
             _keyIndex.Write(_gathered.WrittenSpan[pages.Length..]);

@@ -19,14 +19,20 @@ public sealed partial class MvccStore
     // These fields require the backend's gate.
     private (long Revision, long Changes) _checkpointed;
     private bool _isCheckpointing;
-    private bool _isCheckpointRequested;
+    private volatile bool _isCheckpointRequested;
+    private volatile bool _hasCheckpointJob;
+
+    /// <summary>Whether a checkpoint is requested or being written. Thread-safe.</summary>
+    internal bool IsSavingCheckpoint => _isCheckpointRequested || _hasCheckpointJob;
+
+    private bool IsCheckpointStale => _index.Changes != _checkpointed.Changes || _compacted > _checkpointed.Revision;
 
     /// <summary>Saves a checkpoint soon, however small the index is. Thread-safe.</summary>
-    internal void RequestCheckpoint()
+    internal void RequestCheckpoint(bool onlyIfStale = false)
     {
         lock (_backend.Gate)
         {
-            _isCheckpointRequested = true;
+            _isCheckpointRequested |= IsCheckpointStale || !onlyIfStale;
             CheckpointIfDue();
         }
     }
@@ -39,9 +45,9 @@ public sealed partial class MvccStore
     {
         lock (_backend.Gate)
         {
-            bool isWanted = _index.Changes != _checkpointed.Changes || _compacted > _checkpointed.Revision;
+            bool isWanted = IsCheckpointStale || _isCheckpointing;
             bool isSmall = _index.LiveKeys + _index.HistoryCount < _options.CheckpointChanges;
-            return (isWanted || _isCheckpointing) && isSmall && _options.CheckpointPath is { } path
+            return isWanted && (isSmall || _backend.Damage.IsFound) && _options.CheckpointPath is { } path
                 ? new CheckpointJob(this, _world, path)
                 : null;
         }
@@ -66,9 +72,11 @@ public sealed partial class MvccStore
     /// <summary>Allows the next checkpoint after a pause.</summary>
     internal void EndCheckpoint(TimeSpan took)
     {
+        _hasCheckpointJob = false;
         if (!_backend.IsClosed)
         {
-            _checkpointPause.Change(_options.CheckpointPause + (PauseFactor * took), Timeout.InfiniteTimeSpan);
+            TimeSpan pause = _isCheckpointRequested ? TimeSpan.Zero : _options.CheckpointPause + (PauseFactor * took);
+            _checkpointPause.Change(pause, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -99,10 +107,10 @@ public sealed partial class MvccStore
         long size = _index.LiveKeys + _index.HistoryCount;
         bool isBehind = size >= _options.CheckpointChanges && _index.Changes - _checkpointed.Changes >= Math.Max(_options.CheckpointChanges, size / ChangedShare);
         bool isOvertaken = _checkpointed.Revision > 0 && _compacted > _checkpointed.Revision;
-        if ((isBehind || isOvertaken || _isCheckpointRequested) && !_isCheckpointing
+        if ((((isBehind || isOvertaken) && !_isCheckpointing) || _isCheckpointRequested) && !_hasCheckpointJob
             && _options.CheckpointPath is { } path)
         {
-            (_isCheckpointing, _isCheckpointRequested) = (true, false);
+            (_hasCheckpointJob, _isCheckpointing, _isCheckpointRequested) = (true, true, false);
             _backend.AddJob(new CheckpointJob(this, _world, path), isFirst: true);
         }
     }

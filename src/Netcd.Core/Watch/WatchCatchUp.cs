@@ -48,6 +48,10 @@ internal sealed class WatchCatchUp(WatcherTable table, IRevisionHistory history,
         {
             _group.ForEach(watcher => Cancel(watcher, EtcdError.Corrupt.Message()));
         }
+        catch (InvalidDatabaseException)
+        {
+            _group.ForEach(static watcher => watcher.Stream.CloseForDamage());
+        }
 
         return true;
     }

@@ -55,8 +55,8 @@ public sealed record WatchOptions
     public int MaxRecentBytes { get; init; } = 1024 * 1024;
 
     /// <summary>
-    /// Returns whether to cancel the watchers that need a damaged page. Otherwise the loop fails, and the member
-    /// disconnects its clients so that they resume at another member.
+    /// Returns whether to cancel the watchers that need a damaged page. Otherwise their streams are closed, so that
+    /// the clients resume at another member.
     /// </summary>
     internal Func<bool> CancelsOnDamage { get; init; } = static () => false;
 }

@@ -89,7 +89,7 @@ public sealed partial class WatchStream
             _hasRest = false;
             message = _rest.WithIds(_hub.HeaderIds);
         }
-        else if (!TryDequeue(out message))
+        else if (!TryDequeueIntact(out message))
         {
             return false;
         }

@@ -1,5 +1,6 @@
 using Netcd.Core.Api;
 using Netcd.Core.Watch;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -95,6 +96,11 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
             unsent = 0;
             await call.FlushAsync();
             durations?.End(turn);
+        }
+
+        if (stream.Error != EtcdError.None)
+        {
+            throw new RpcException((RpcStatusCode)stream.Error.Code(), stream.Error.Message());
         }
     }
 

@@ -7,6 +7,9 @@ internal sealed class StartingHealth : IMemberHealth
 {
     private volatile IMemberHealth? _member;
 
+    /// <summary>Explains why a member that runs without its database serves no clients, or is null.</summary>
+    public Func<string>? Repair { get; set; }
+
     /// <inheritdoc/>
     public bool IsStarting => _member is null;
 
@@ -23,7 +26,7 @@ internal sealed class StartingHealth : IMemberHealth
     public string? DiskStall => _member?.DiskStall;
 
     /// <inheritdoc/>
-    public string? Damage => _member?.Damage;
+    public string? Damage => _member?.Damage ?? Repair?.Invoke();
 
     /// <inheritdoc/>
     public ValueTask WaitForElectionAsync() => _member?.WaitForElectionAsync() ?? default;
@@ -32,5 +35,6 @@ internal sealed class StartingHealth : IMemberHealth
     public void Begin(IMemberHealth member) => _member = member;
 
     /// <inheritdoc/>
-    public ValueTask<string?> ReadAsync(bool isSerializable) => _member?.ReadAsync(isSerializable) ?? new("etcdserver: the member is starting");
+    public ValueTask<string?> ReadAsync(bool isSerializable) =>
+        _member?.ReadAsync(isSerializable) ?? new(Repair?.Invoke() ?? "etcdserver: the member is starting");
 }

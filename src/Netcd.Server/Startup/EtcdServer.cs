@@ -283,6 +283,7 @@ public sealed class EtcdServer : IAsyncDisposable
     /// <summary>Takes part in Raft and sends clients elsewhere until the member asks for a restart.</summary>
     private async Task RepairAsync(CancellationToken cancellation)
     {
+        _listeners.Status.BeginRepair(Member.DescribeRepair);
         _listeners.Clients.RefuseHttp2(true);
         _listeners.ClientHttp.Close();
         _listeners.ConsoleHttp.Close();

@@ -26,10 +26,21 @@ internal sealed record IntegrityReport(
     private const string LogName = "netcd_wal_damaged";
     private const string FindingsName = "netcd_scrub_findings_total";
     private const string SetAsideName = "netcd_damaged_files_set_aside";
+    private const string SourceName = "netcd_database_repair_lacks_source";
+    private const string RoomName = "netcd_database_repair_missing_bytes";
 
     /// <summary>The metrics that are read.</summary>
     public static string[] Names =>
-        [DivergentName, ProgressName, LastScrubName, PagesName, RepairingName, LogName, FindingsName, SetAsideName];
+    [
+        DivergentName, ProgressName, LastScrubName, PagesName, RepairingName, LogName, FindingsName, SetAsideName,
+        SourceName, RoomName,
+    ];
+
+    /// <summary>Whether a repair waits for a leader that can send an intact database.</summary>
+    public bool LacksSource { get; init; }
+
+    /// <summary>The disk space that must be freed before a repair can continue.</summary>
+    public long MissingBytes { get; init; }
 
     /// <summary>Reads a metrics page. Returns null for a member that does not check its data, such as etcd.</summary>
     public static IntegrityReport? Of(MetricsPage page, IReadOnlyList<string> divergent) =>
@@ -42,5 +53,9 @@ internal sealed record IntegrityReport(
                 page.Sum(RepairingName) > 0,
                 page.Sum(LogName) > 0,
                 page.Sum(FindingsName) > 0 || page.Sum(SetAsideName) > 0,
-                divergent);
+                divergent)
+            {
+                LacksSource = page.Sum(SourceName) > 0,
+                MissingBytes = (long)(page.Sum(RoomName) ?? 0),
+            };
 }

@@ -20,7 +20,8 @@ internal static class IntegrityRisks
             yield return new(
                 Severity.Critical,
                 $"{name} is repairing its damaged database",
-                "It still votes, but serves no clients until the leader has sent a new copy. Check its disk.",
+                "It still votes, but serves no clients until the leader has sent a new copy. "
+                + (ObstacleOf(report) ?? "Check its disk."),
                 Member: link);
         }
         else if (report.DamagedPages > 0)
@@ -30,7 +31,7 @@ internal static class IntegrityRisks
                 $"The database of {name} is damaged",
                 $"{Amounts.Count(report.DamagedPages, "page")} failed verification, and requests that need them fail. "
                 + (sample.Voters.Count > 1
-                    ? "The member repairs itself as soon as an intact member leads."
+                    ? ObstacleOf(report) ?? "The member repairs itself as soon as an intact member leads."
                     : "The member's log names the affected keys and the command that restores a backup."),
                 Member: link);
         }
@@ -61,6 +62,16 @@ internal static class IntegrityRisks
                 Member: link);
         }
     }
+
+    private static string? ObstacleOf(IntegrityReport report) => report switch
+    {
+        { MissingBytes: > 0 } =>
+            $"The repair is waiting for disk space. Free {(report.MissingBytes >> 20) + 1} MiB in its data directory.",
+        { LacksSource: true } =>
+            "The repair is waiting for a leader with an intact database. Start the missing members. If no member is "
+            + "intact, stop this one and put its intact database file back, or restore a backup.",
+        _ => null,
+    };
 
     private static IEnumerable<RiskAnswer> OfDivergence(ClusterSample sample, string id)
     {

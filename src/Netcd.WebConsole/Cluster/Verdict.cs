@@ -22,7 +22,9 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         string up = $"{sample.Up} of {total} members up";
         if (!sample.Members.Any(static member => member.Answers))
         {
-            return new("unknown", "Unknown. Cannot connect to any member.", CheckConnection(sample));
+            return sample.Members.Any(static member => member.Integrity is { IsRepairing: true })
+                ? new("unknown", "Unknown. The members that respond are waiting for a repair.", First(risks))
+                : new("unknown", "Unknown. Cannot connect to any member.", CheckConnection(sample));
         }
 
         if (spare < 0 && !sample.HasUnknown)

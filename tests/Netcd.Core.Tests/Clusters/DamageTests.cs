@@ -96,29 +96,6 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public void Members_without_a_database_keep_the_quorum_for_a_damaged_leader()
-    {
-        TestCluster cluster = Filled(3);
-        TestMember leader = cluster.Leader!;
-        foreach (TestMember member in cluster.Members)
-        {
-            DamageBalance(member);
-        }
-
-        cluster.RunFor(Second);
-        TestMember[] followers = [.. cluster.Members.Where(member => member != leader)];
-        Assert.All(followers, static member => Assert.Throws<InvalidDatabaseException>(() => member.Local("balance")));
-        Array.ForEach(followers, follower => RestartWhenAsked(cluster, follower));
-
-        cluster.RunFor(30 * Second);
-
-        Assert.Same(leader, cluster.Leader);
-        Assert.Equal(EtcdError.None, cluster.Do(() => leader.PutAsync("k30", "new")));
-        Assert.Equal(EtcdError.Stopped, Range(cluster, leader, "balance"));
-        Assert.All(cluster.Members, member => Assert.Equal(member != leader, member.Member!.IsRepairing));
-    }
-
-    [Fact]
     public void A_running_member_replaces_a_damaged_WAL()
     {
         TestCluster cluster = Filled(1, static o => o with { ScrubInterval = Second });
@@ -192,7 +169,7 @@ public sealed class DamageTests
         member.Start();
     }
 
-    private static EtcdError Range(TestCluster cluster, TestMember member, string key) => cluster.Do(async () =>
+    internal static EtcdError Range(TestCluster cluster, TestMember member, string key) => cluster.Do(async () =>
     {
         var request = new RangeRequest { Key = ByteString.CopyFrom(key, Encoding.UTF8) };
         ApplyResult result = await member.Member!.Kv.RangeAsync(default, new(request.ToByteArray()));

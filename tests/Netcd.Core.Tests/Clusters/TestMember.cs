@@ -69,6 +69,14 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
         Disk.Crash(cluster.Schedule.Random);
     }
 
+    /// <summary>Ends the process immediately. The operating system keeps what was written.</summary>
+    public void Kill()
+    {
+        _world!.Kill();
+        cluster.Network.Detach(Url);
+        Disk.Kill();
+    }
+
     public void Stop()
     {
         Member!.Stop();

@@ -173,11 +173,18 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
             return false;
         }
 
-        foreach (byte[] part in database.Chunk(1000))
+        try
         {
-            incoming.Write(part);
-        }
+            foreach (byte[] part in database.Chunk(1000))
+            {
+                incoming.Write(part);
+            }
 
-        return incoming.Complete() == PeerReceipt.Accepted;
+            return incoming.Complete() == PeerReceipt.Accepted;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 }

@@ -5,7 +5,7 @@ namespace Netcd.Simulation.Faults;
 
 /// <summary>
 /// Damages any file of a minority of the members, whether they run or not. A bit flips, or a block is zeroed, receives
-/// another block's write, or loses its own.
+/// another block's write, loses its own, or becomes unreadable.
 /// </summary>
 internal sealed class DiskDamage(SimCluster cluster, Random random)
 {
@@ -92,6 +92,14 @@ internal sealed class DiskDamage(SimCluster cluster, Random random)
         int at = PickByte(content);
         int start = at / size * size;
         byte[] block = content[start..Math.Min(start + size, content.Length)];
+        if (path == Database && random.Next(5) == 0)
+        {
+            machine.Disk.MakeUnreadable(path, at);
+            machine.Member?.Backend.ForgetVerifiedPages();
+            cluster.Trace.Line(machine.Name, $"damage: unreadable block in {path} at {at}");
+            return;
+        }
+
         int kind = isWalTail ? 0 : random.Next(5);
         if (kind < 2)
         {

@@ -58,6 +58,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Whether clusters are recovered from what some disks hold at moments of the run.</summary>
     public bool ChecksRecovery { get; init; }
 
+    /// <summary>Whether the run ends with damage to any number of members.</summary>
+    public bool EndsWithWideDamage { get; init; }
+
     /// <summary>Whether one fault of a minority is caused, and every call is timed while it lasts.</summary>
     public bool ChecksAvailability { get; init; }
 

@@ -69,6 +69,11 @@ public sealed class SimulationRun
             };
         }
 
+        if (profile.EndsWithWideDamage)
+        {
+            settings = settings with { ScrubInterval = TimeSpan.FromSeconds(1 + draw.Next(4)) };
+        }
+
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
         _plan = FaultPlan.Draw(draw, profile.Faults, profile.FaultRate, profile.Length, members);
         _faults = new FaultInjector(_cluster, [.. _plan.Where((_, i) => options.Faults?.Contains(i) ?? true)], new Random(seeds.Next()));
@@ -144,6 +149,10 @@ public sealed class SimulationRun
         if (new CalmPhase(_cluster, _stage, Wait).Run() && (_backups is null || Wait(_backups.IsUpToDate, TimeSpan.FromMinutes(2), "backups that are up to date")))
         {
             Judge();
+            if (_options.Profile.EndsWithWideDamage && !_cluster.Violations.Any)
+            {
+                new WideDamagePhase(_cluster, _stage, new Random(_cluster.Schedule.Random.Next()), Wait).Run();
+            }
         }
     }
 

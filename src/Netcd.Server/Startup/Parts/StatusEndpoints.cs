@@ -48,4 +48,7 @@ internal sealed class StatusEndpoints
         _maintenance = maintenance;
         _health.Begin(new MemberHealth(cluster, maintenance));
     }
+
+    /// <summary>Makes the health checks explain why a member that runs without its database is not ready.</summary>
+    public void BeginRepair(Func<string> describe) => _health.Repair = describe;
 }

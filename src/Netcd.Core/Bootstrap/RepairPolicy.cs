@@ -1,0 +1,204 @@
+using Netcd.Core.Backend;
+using Netcd.Storage;
+using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Bootstrap;
+
+/// <summary>
+/// Decides whether a member runs with its database or without it, and is the only writer of the
+/// <see cref="RepairRecord"/>. Each start of a member has one instance. Thread-safe.
+/// </summary>
+/// <remarks>
+/// The rule is the same wherever damage is found. A member that can run on its database keeps it until an intact
+/// leader can send a replacement and the disk has room, and takes it back if that stops being true. The file stays in
+/// place until a verified copy has arrived. A decision to do without it lasts for one start, so it cannot outlive the
+/// damage.
+/// </remarks>
+internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
+{
+    private const int ScrubBytes = 1 << 20;
+
+    // The first commit extends the new file by this much.
+    private static readonly long SpareBytes = new BoltOptions().GrowthStep;
+
+    private readonly Lock _gate = new();
+    private RepairRecord? _found;
+    private bool _isRestarting;
+    private long _leaderSize;
+
+    /// <summary>The damage that an earlier start recorded, or null. It may no longer exist.</summary>
+    public string? EarlierCause => _found?.Cause;
+
+    /// <summary>Whether the previous start decided that this one does not open the database.</summary>
+    public bool SkipsDatabase => _found?.Step is RepairStep.Fetch or RepairStep.FetchOrWait;
+
+    private string SnapshotPath => options.DataDirectory + "/member/snap";
+
+    /// <summary>Reads the record, and installs a database that was accepted. Call it before any file is read.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void BeginStart(MemberFiles files)
+    {
+        _found = RepairRecord.Read(disk, options.DataDirectory);
+        if (_found is not { Step: RepairStep.Install })
+        {
+            _leaderSize = (long)(_found?.Number ?? 0);
+        }
+        else if (disk.FileExists(files.Snapshots.DatabasePath(_found.Number)))
+        {
+            Install(files, _found.Number);
+        }
+
+        if (SkipsDatabase)
+        {
+            Record(_found!.Cause, RepairStep.Check);
+        }
+    }
+
+    /// <summary>Notes that the member starts without its database.</summary>
+    public void OnStartWithoutDatabase(string cause)
+    {
+        if (_found is null)
+        {
+            Record(cause, RepairStep.Check);
+        }
+    }
+
+    /// <summary>Verifies a database that was damaged before, so that the member does not call it intact.</summary>
+    public void OnOpened(BackendStore backend)
+    {
+        if (_found is null)
+        {
+            return;
+        }
+
+        log.Info("verifying the database, because an earlier start found damage", [("cause", _found.Cause)]);
+        for (long offset = 0; offset < backend.Size && !backend.Damage.IsFound; offset += ScrubBytes)
+        {
+            backend.Scrub(offset, ScrubBytes);
+        }
+
+        Forget();
+    }
+
+    /// <summary>Decides about damage that keeps the member from opening its database or applying an entry.</summary>
+    /// <returns>The exception with which the member restarts or stops.</returns>
+    public Exception OnUnusable(InvalidDatabaseException damage, bool hasOtherVoters)
+    {
+        try
+        {
+            return options.RepairsDatabase && hasOtherVoters
+                ? Fetch(damage.Message, RepairStep.FetchOrWait)
+                : RecoveryAdvice.ForDamage(damage, options);
+        }
+        catch (IOException e)
+        {
+            return new IOException($"{damage.Message}, and the repair cannot begin: {e.Message}", damage);
+        }
+    }
+
+    /// <summary>Returns what keeps a repair from succeeding now, or null.</summary>
+    /// <param name="hasSource">Whether a leader with an intact database can send it.</param>
+    /// <param name="ownSize">The size of this member's database, which is the estimate for the leader's.</param>
+    public RepairObstacle? FindObstacle(bool hasSource, long ownSize = 0)
+    {
+        long needed = Math.Max(ownSize, Volatile.Read(ref _leaderSize)) + SpareBytes;
+        if (needed - disk.FreeBytes(SnapshotPath) is > 0 and long missing)
+        {
+            return new($"disk space for the new database: free {(missing >> 20) + 1} MiB in {SnapshotPath}", missing);
+        }
+
+        return hasSource ? null : new(
+            "a leader that can send an intact database: start the missing members, or move leadership to an intact "
+            + $"one. If there is none, stop this member and put its intact file back at {SnapshotPath}/db, or restore "
+            + "a backup");
+    }
+
+    /// <summary>Notes the size of the database that the leader has begun to send.</summary>
+    public void OnLeaderSize(long bytes) => Volatile.Write(ref _leaderSize, bytes);
+
+    /// <summary>Gives up a database that still serves. Call it only if there is no obstacle.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public RepairRestartException GiveUp(string cause) => Fetch(cause, RepairStep.Fetch);
+
+    /// <summary>Returns to the damaged database because of an obstacle, or returns null if it cannot serve.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public RepairRestartException? TryTakeBack(RepairObstacle obstacle)
+    {
+        // A reader from before the restart in this process may still hold the file.
+        if (_found is not { Step: RepairStep.Fetch } || DirectoryLockWait.IsLocked(disk, SnapshotPath + "/db"))
+        {
+            return null;
+        }
+
+        Record(_found.Cause, RepairStep.Check);
+        return new($"the member returns to its damaged database while it waits for {obstacle.Text}");
+    }
+
+    /// <summary>Asks for another database, because the received one was discarded.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public RepairRestartException Reject(string cause, string objection)
+    {
+        Record(cause, SkipsDatabase ? _found!.Step : RepairStep.FetchOrWait);
+        return new($"the received database was discarded because {objection}");
+    }
+
+    /// <summary>Durably records that a received database is verified and that the WAL reaches its index.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public RepairRestartException Accept(string cause, ulong index)
+    {
+        Record(cause, RepairStep.Install, index);
+        return new("a verified database has arrived; the member must restart to use it");
+    }
+
+    private RepairRestartException Fetch(string cause, RepairStep step)
+    {
+        lock (_gate)
+        {
+            // Several loops can fail on the same page, and a late one must not overwrite the next start's record.
+            if (!_isRestarting)
+            {
+                Record(cause, step);
+                _isRestarting = true;
+            }
+        }
+
+        return new($"{cause}; the member must restart to fetch a database from its leader");
+    }
+
+    private void Record(string cause, RepairStep step, ulong? index = null)
+    {
+        lock (_gate)
+        {
+            new RepairRecord(cause, step, index ?? (ulong)_leaderSize).Write(disk, options.DataDirectory);
+        }
+    }
+
+    private void Forget()
+    {
+        RepairRecord.Delete(disk, options.DataDirectory);
+        _found = null;
+    }
+
+    /// <summary>After a crash in between, the next start continues or finds the new database in place.</summary>
+    private void Install(MemberFiles files, ulong index)
+    {
+        string aside =
+            disk.FileExists(files.DatabasePath) ? DamagedFiles.SetAside(disk, options, files.DatabasePath) : "";
+        disk.Rename(files.Snapshots.DatabasePath(index), files.DatabasePath);
+        disk.SyncDirectory(files.SnapshotPath);
+        if (disk.FileExists(MemberFiles.ReceivedChecksumPath(options)))
+        {
+            disk.Rename(MemberFiles.ReceivedChecksumPath(options), MemberFiles.ChecksumPath(options));
+        }
+
+        Forget();
+        files.Snapshots.RemoveTemporary();
+        files.Snapshots.ReleaseDatabases(index);
+        log.Warn(
+            "replaced the damaged database with a verified copy from another member; check the disk, then delete the "
+            + "damaged file",
+            [("damaged-file", aside), ("snapshot-index", index)]);
+    }
+}

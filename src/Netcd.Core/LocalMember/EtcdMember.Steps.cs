@@ -1,0 +1,192 @@
+using System.Diagnostics.CodeAnalysis;
+using Netcd.Core.Alarms;
+using Netcd.Core.Api;
+using Netcd.Core.Apply;
+using Netcd.Core.Auth;
+using Netcd.Core.Consensus;
+using Netcd.Core.Integrity;
+using Netcd.Core.Leases;
+using Netcd.Core.Maintenance;
+using Netcd.Core.Maintenance.AutoCompaction;
+using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
+using Netcd.Core.Peers;
+using Netcd.Core.Proposals;
+using Netcd.Core.Requests;
+using Netcd.Core.World;
+
+namespace Netcd.Core.LocalMember;
+
+/// <content>The steps of the constructor. Each uses only the parts that earlier steps have built.</content>
+public sealed partial class EtcdMember
+{
+    /// <summary>Loads the replicated state from the database.</summary>
+    [MemberNotNull(nameof(_auth), nameof(Alarms), nameof(Lessor), nameof(Store), nameof(Storage), nameof(Quota))]
+    private void LoadState(SharedParts shared, CheckpointLoad keyIndex)
+    {
+        var (options, _, _, _, _, metrics, log) = _environment;
+        _auth = new AuthStore(shared.Tokens, shared.Passwords, metrics, log);
+        _auth.Restore(Backend);
+        Alarms = new AlarmStore(metrics, log);
+        Alarms.Restore(Backend);
+        Lessor = NewLessor();
+        Store = NewStore(keyIndex);
+        Storage = new StorageVersion(Backend, Membership, log);
+        Quota = new SpaceQuota(Backend, options.QuotaBackendBytes, log);
+    }
+
+    /// <summary>Builds Raft, its WAL and its connections.</summary>
+    [MemberNotNull(nameof(Connections), nameof(_peerSynchronizer), nameof(_pending), nameof(AppliedIndex))]
+    [MemberNotNull(nameof(_walLoop), nameof(Raft), nameof(_selfRemoval), nameof(_headStart), nameof(Transfer))]
+    private void BuildConsensus(SharedParts shared)
+    {
+        var (options, world, files, peers, _, _, log) = _environment;
+        Connections = new PeerConnections(Membership, peers, world.Clock);
+        _peerSynchronizer =
+            new PeerSynchronizer(Membership, peers, isolatedUntil: options.ForceNewCluster ? files.CommitIndex : 0);
+        _pending = new PendingRequests(world) { Durations = shared.Durations };
+        AppliedIndex = new AppliedIndex(files.AppliedIndex);
+        _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault);
+        Backend.BeforeCommit = _walLoop.EnsureAppliedIsDurable;
+        Raft = NewRaftLoop(shared.Timing, shared.RaftMetrics, shared.Divergent);
+        _selfRemoval = new SelfRemoval(Raft, Membership, world.Clock, log);
+        _headStart = new ElectionHeadStart(options, Raft, Connections, world.Clock, log);
+        Transfer = new LeaderTransfer(Raft, Membership, Connections, world.Clock, shared.Timing, log);
+    }
+
+    /// <summary>Builds the path on which requests become entries.</summary>
+    /// <returns>The alarm that both a refused proposal and the apply loop raise.</returns>
+    [MemberNotNull(nameof(Proposer))]
+    private SpaceAlarm BuildProposer(SharedParts shared)
+    {
+        var (options, world, _, _, _, _, _) = _environment;
+        var databaseRules = new DatabaseRules(Store, Membership, Quota.HasRoomFor);
+        Proposer = new Proposer(Raft, AppliedIndex, _pending, shared.Ids, options.MaxRequestBytes)
+        {
+            MaxApplyLag = world.Buggify(BuggifyPoint.SmallApplyLag) ? 2 : Proposer.UsualApplyLag,
+            PrefersRevocations = options.PriorityRequest,
+            Rules = new ProposalRules(_auth, Lessor, Alarms) { Database = databaseRules },
+        };
+        var spaceAlarm = new SpaceAlarm(MemberId, Proposer, Alarms);
+        databaseRules.QuotaExceeded += spaceAlarm.Raise;
+        return spaceAlarm;
+    }
+
+    /// <summary>Builds the classes that serve requests.</summary>
+    [MemberNotNull(nameof(Releases), nameof(Header), nameof(_watchHub), nameof(Auth), nameof(Kv), nameof(Watches))]
+    [MemberNotNull(nameof(Leases), nameof(Members), nameof(Maintenance), nameof(V2))]
+    private void BuildApis(SharedParts shared)
+    {
+        var (options, world, files, _, calls, metrics, log) = _environment;
+        TimeProvider clock = world.Clock;
+        var leader = new LeaderCalls(Raft, Membership, clock, shared.Timing);
+        Releases = new PeerReleases(Membership, calls);
+        Header = new HeaderSource(ClusterId, MemberId, Raft, Store);
+        _watchHub = NewWatchHub();
+        Store.Observe(_watchHub);
+        Auth = new AuthApi(
+            _auth, shared.Tokens, shared.Passwords, Proposer, Raft, AppliedIndex, Membership, Store,
+            shared.Timing.RequestTimeLimit, clock, log);
+        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, options.MaxTxnOps, options.MaxRequestBytes)
+        {
+            Durations = shared.Durations,
+            Scans = options.MaxConcurrentScans > 0 ? new SemaphoreSlim(options.MaxConcurrentScans) : null,
+        };
+        Watches = new WatchApi(Auth, _watchHub);
+        Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, shared.Ids, leader, calls, clock)
+        {
+            RenewsKnownAtOnce = options.FastLeaseKeepAlive ?? Membership.Release.IsSince(EtcdRelease.V37.Line),
+        };
+        Members = new ClusterApi(
+            Auth, options, Membership, Connections, Proposer, Raft, leader, calls, new PromotionMetrics(metrics),
+            clock, log);
+        Maintenance = new MaintenanceApi(
+            Auth, Proposer, Raft, AppliedIndex, Membership, Alarms, Store, Backend, Storage, Quota, Transfer,
+            Faulted, log);
+        V2 = new V2Api(Proposer, Raft, files.V2, Membership, Releases, world.ExpiryClock);
+    }
+
+    /// <summary>Builds the apply loop and the snapshots that it takes and sends.</summary>
+    [MemberNotNull(nameof(_outgoing), nameof(_snapshots), nameof(_applyLoop), nameof(_purger))]
+    private EntryApplier BuildApplyLoop(SharedParts shared, SpaceAlarm spaceAlarm)
+    {
+        var (options, world, files, peers, _, _, log) = _environment;
+        var foreign =
+            new ForeignEntries(Membership, files.AppliedIndex > files.SnapshotIndex ? files.AppliedIndex : 0);
+        V3Applier v3 = NewApplier(spaceAlarm);
+        var applier = new EntryApplier(Backend, v3, new V2Applier(files.V2, Membership), _pending, world.ExpiryClock)
+        {
+            Foreign = foreign,
+            LastOfEarlierRuns = IsRepairing ? ulong.MaxValue : files.CommitIndex,
+        };
+        var confChanges = new ConfChangeApplier(Backend, Membership, _walLoop, Raft, files.ConfState, Store)
+        {
+            Peers = _peerSynchronizer,
+            SelfRemoval = _selfRemoval,
+        };
+        _outgoing = new SnapshotSender(Store, files.V2, peers, world.Clock, log);
+        var memoryLog = new MemoryLogTrimmer(Raft, files.Log, _outgoing, options.SnapshotCatchUpEntries, world, log);
+        _snapshots = NewSnapshotTaker(memoryLog);
+        _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, shared.RaftMetrics);
+        _purger = new FilePurger(options, files, _snapshots, world, log);
+        return applier;
+    }
+
+    /// <summary>Builds the checks that the member must pass before it announces itself to its cluster.</summary>
+    [MemberNotNull(nameof(_bootstrap), nameof(_lostData), nameof(Announcer), nameof(_corruption))]
+    private void BuildStartupChecks(SharedParts shared)
+    {
+        var (options, world, files, _, _, _, log) = _environment;
+        _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
+        _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap, Fault) { Stopping = _stop.Token };
+        Announcer = new MemberAnnouncer(options, Membership, Proposer, world.Clock, log)
+        {
+            Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),
+            Permission = _lostData.Passed,
+            Stopping = _stop.Token,
+        };
+        _corruption = NewCorruptionChecker(shared.Timing.RequestTimeLimit);
+    }
+
+    /// <summary>Starts the timers that act on keys, leases and versions, and so need the member's database.</summary>
+    /// <returns>What must be disposed when the member stops.</returns>
+    private IDisposable[] StartDuties(SharedParts shared, EntryApplier applier)
+    {
+        var (options, world, _, _, calls, metrics, log) = _environment;
+        var versions = new VersionMonitor(
+            options, Raft, Membership, Announcer, Maintenance, calls, shared.Timing.RequestTimeLimit, world.Clock, log);
+        AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, world.ExpiryClock, log);
+        IDisposable[] timers =
+        [
+            versions,
+            .. compactors,
+            new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log),
+            new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Lessor),
+            new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock),
+            new CorruptionMonitor(options, _corruption, Raft, world.Clock, log),
+        ];
+        var duties = new LeaderDuties(Raft, Lessor, compactors, versions, shared.Timing);
+        applier.NewTermApplied += duties.OnNewTermApplied;
+        Raft.ViewChanged += duties.OnViewChanged;
+        return timers;
+    }
+
+    /// <summary>Builds the handler for the messages and requests of other members.</summary>
+    private PeerHandler NewPeerHandler(DatabaseRepair? repair)
+    {
+        var (options, world, files, _, _, _, log) = _environment;
+        return new PeerHandler(options, Membership, Raft, Store, files.Snapshots, world, log)
+        {
+            Storage = Storage,
+            Releases = Releases,
+            Members = Members,
+            Leases = Leases,
+            Outgoing = _outgoing,
+            SelfRemoval = _selfRemoval,
+            Bootstrap = _bootstrap,
+            LostData = _lostData,
+            Repair = repair,
+            Rejoins = new RejoinHandler(Members, Raft, options, world, log),
+        };
+    }
+}

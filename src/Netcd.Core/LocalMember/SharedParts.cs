@@ -1,0 +1,47 @@
+using Netcd.Core.Auth;
+using Netcd.Core.Auth.Passwords;
+using Netcd.Core.Auth.Tokens;
+using Netcd.Core.Consensus;
+using Netcd.Core.Integrity;
+using Netcd.Core.Requests;
+
+namespace Netcd.Core.LocalMember;
+
+/// <summary>The parts of a member that need no other part, and that several steps of its construction use.</summary>
+internal sealed class SharedParts
+{
+    public SharedParts(MemberEnvironment environment)
+    {
+        var (options, world, files, _, _, metrics, log) = environment;
+        Tokens = options.AuthTokens ?? new SimpleTokens(world, options.SimpleTokenTtl);
+        Passwords = new PasswordHashing(world, options.BcryptCost, options.PasswordParallelism);
+        Durations = new RequestDurations(metrics, files.Membership.Release, world.Clock);
+        Ids = new RequestIdGenerator(files.MemberId, world.Clock.GetUtcNow());
+        RaftMetrics = new RaftMetrics(metrics);
+        Divergent = new DivergentMembers(world.Disk, options.DataDirectory, log);
+        Timing = new RaftLoopOptions
+        {
+            MemberId = files.MemberId,
+            FirstReadContext = Ids.Next(),
+            TickInterval = options.HeartbeatInterval,
+            ElectionTimeout = options.ElectionTimeout,
+            FastFailover = options.FastFailover,
+            AdaptiveElectionTimeout = options.AdaptiveElectionTimeout,
+            PreVote = options.PreVote,
+        };
+    }
+
+    public IAuthTokens Tokens { get; }
+
+    public PasswordHashing Passwords { get; }
+
+    public RequestDurations Durations { get; }
+
+    public RequestIdGenerator Ids { get; }
+
+    public RaftMetrics RaftMetrics { get; }
+
+    public DivergentMembers Divergent { get; }
+
+    public RaftLoopOptions Timing { get; }
+}
