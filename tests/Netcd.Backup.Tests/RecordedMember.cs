@@ -48,6 +48,13 @@ internal sealed class RecordedMember
         Until(() => !waits || IsUpToDate);
     }
 
+    public void StopRecording()
+    {
+        Task? stopping = null;
+        Machine.Process!.After(TimeSpan.Zero, () => stopping = _recorder!.StopAsync());
+        Until(() => stopping is { IsCompletedSuccessfully: true });
+    }
+
     public void Put(string value) => Put(ByteString.CopyFromUtf8(value));
 
     public void Put(ByteString value)

@@ -30,8 +30,11 @@ public sealed class BackupArchive(IBackupStore store, BackupKey key)
     /// <param name="name">The file.</param>
     /// <param name="salt"><see cref="SaltBytes"/> random bytes, new for each call.</param>
     /// <param name="blocks">Its content; no block is empty.</param>
+    /// <param name="isUrgent">Returns whether to store the next block uncompressed, which is much faster.</param>
     /// <exception cref="IOException">The store failed.</exception>
-    internal void Write(string name, byte[] salt, IEnumerable<ReadOnlyMemory<byte>> blocks) => store.Write(name, Seal(name, salt, blocks));
+    internal void Write(
+        string name, byte[] salt, IEnumerable<ReadOnlyMemory<byte>> blocks, Func<bool>? isUrgent = null) =>
+        store.Write(name, Seal(name, salt, blocks, isUrgent));
 
     /// <summary>The blocks of a file as they were written. Each is valid until the next one is asked for.</summary>
     /// <exception cref="IOException">The store failed, the key is not that of the file, or the file is damaged.</exception>
@@ -80,14 +83,15 @@ public sealed class BackupArchive(IBackupStore store, BackupKey key)
         return nonce;
     }
 
-    private static Memory<byte> SealBlock(ReadOnlySpan<byte> block, AesGcm cipher, long number, MemoryStream buffer)
+    private static Memory<byte> SealBlock(
+        ReadOnlySpan<byte> block, CompressionLevel level, AesGcm cipher, long number, MemoryStream buffer)
     {
         const int headBytes = sizeof(int) + TagBytes;
         buffer.SetLength(headBytes);
         buffer.Position = headBytes;
         if (!block.IsEmpty)
         {
-            using var deflate = new DeflateStream(buffer, CompressionLevel.Fastest, leaveOpen: true);
+            using var deflate = new DeflateStream(buffer, level, leaveOpen: true);
             deflate.Write(block);
         }
 
@@ -127,7 +131,8 @@ public sealed class BackupArchive(IBackupStore store, BackupKey key)
         return length > 0;
     }
 
-    private IEnumerable<ReadOnlyMemory<byte>> Seal(string name, byte[] salt, IEnumerable<ReadOnlyMemory<byte>> blocks)
+    private IEnumerable<ReadOnlyMemory<byte>> Seal(
+        string name, byte[] salt, IEnumerable<ReadOnlyMemory<byte>> blocks, Func<bool>? isUrgent)
     {
         byte[] header = [.. Magic, .. salt, .. Fingerprint(key, salt)];
         yield return header;
@@ -136,7 +141,8 @@ public sealed class BackupArchive(IBackupStore store, BackupKey key)
         long number = 0;
         foreach (ReadOnlyMemory<byte> block in blocks.Append(default))
         {
-            yield return SealBlock(block.Span, cipher, number++, buffer);
+            var level = isUrgent?.Invoke() == true ? CompressionLevel.NoCompression : CompressionLevel.Fastest;
+            yield return SealBlock(block.Span, level, cipher, number++, buffer);
         }
     }
 

@@ -14,11 +14,13 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
     private const string BeginStep = "begin a timeline";
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConfirmLimit = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxRetryPause = TimeSpan.FromSeconds(5);
 
     private readonly RecordingContext _context = new(source, archive, schedule, new BackupStatus(world.Clock, metrics, log), world, log);
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
+    private volatile ChangeBuffer? _changes;
 
     /// <summary>How it is doing.</summary>
     public BackupStatus Status => _context.Status;
@@ -29,10 +31,28 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
     /// <summary>Stores the last changes and ends, within five seconds.</summary>
     public async Task StopAsync()
     {
+        await ConfirmEndAsync().WaitAtMostAsync(ConfirmLimit, _context.World.Clock);
         _stop.Cancel();
-        if (!await _running.WaitAtMostAsync(StopLimit, _context.World.Clock))
+        if (!await _running.WaitAtMostAsync(StopLimit - ConfirmLimit, _context.World.Clock))
         {
             Status.Note("stop", "the last changes could not be uploaded before the timeout");
+        }
+    }
+
+    /// <summary>Without this, the time since the last upload could be restored only by revision.</summary>
+    private async Task ConfirmEndAsync()
+    {
+        if (_changes is { ClosedBecause: null, Now: var asked } changes)
+        {
+            await Status.TryAsync("stop", ConfirmAsync, _stop.Token);
+        }
+
+        async Task ConfirmAsync()
+        {
+            if (await _context.Source.CatchUpAsync(changes, _stop.Token))
+            {
+                changes.ConfirmAtStop(asked);
+            }
         }
     }
 
@@ -70,6 +90,7 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
         _context.Log.Info("began a backup timeline", [("location", _context.Archive.Store.Location), ("timeline", id.Name)]);
         using CancellationTokenRegistration stopping = stop.Register(() => changes.Close("stopped"));
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        _changes = changes;
         var files = new TimelineFiles(_context, id, changes);
         var copies = new FullCopyWriter(_context, id, changes, files);
         Task copying = copies.RunAsync(ended.Token);

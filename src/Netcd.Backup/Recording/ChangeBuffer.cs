@@ -51,6 +51,12 @@ public sealed class ChangeBuffer : IBackendJournal
     /// <summary>Ends when a segment is full or the buffer is closed. For the caller of <see cref="Cut"/>.</summary>
     internal Task Due => _due.Task;
 
+    /// <summary>Whether changes arrive faster than they are stored.</summary>
+    internal bool IsBehind => Volatile.Read(ref _heldBytes) > SegmentBytes * 3 / 2;
+
+    /// <summary>A time just before a graceful stop up to which the buffer has every change, or null.</summary>
+    internal DateTimeOffset? ConfirmedAtStop { get; private set; }
+
     // A segment is due well before the buffer is full, so that a store that keeps up causes no gap.
     private long SegmentBytes => Math.Clamp(_maxBytes / 4, MinSegmentBytes, MaxSegmentBytes);
 
@@ -108,6 +114,15 @@ public sealed class ChangeBuffer : IBackendJournal
         {
             _closedBecause ??= reason;
             _due.TrySetResult();
+        }
+    }
+
+    /// <summary>Sets <see cref="ConfirmedAtStop"/>, unless the buffer is closed and may have missed changes.</summary>
+    internal void ConfirmAtStop(DateTimeOffset time)
+    {
+        lock (_gate)
+        {
+            ConfirmedAtStop = _closedBecause is null ? time : ConfirmedAtStop;
         }
     }
 

@@ -43,6 +43,7 @@ internal sealed class FullCopyWriter(
         if (_newest is { } last)
         {
             await RequireCompleteAsync(last);
+            await files.ReportRivalAsync();
             if (changes.Now - last.Copy.Time < context.Schedule.FullInterval)
             {
                 return;
@@ -63,7 +64,7 @@ internal sealed class FullCopyWriter(
             throw new IOException($"{context.Archive.Store.Location} lost or damaged {timeline.PathOf(copy.Name)}");
         }
 
-        (_newest, _isExpiryDue) = (stored, true);
+        (_newest, _isExpiryDue) = (stored, !_hasSeenDamage);
         context.Log.Info("saved a full backup", [("timeline", timeline.Name), ("revision", copy.Revision), ("size-bytes", copy.Size), ("took", changes.Now - copy.Time)]);
     }
 
@@ -112,10 +113,38 @@ internal sealed class FullCopyWriter(
         catch (InvalidDataException)
         {
             _hasSeenDamage = true;
-            throw;
+            if (HasCopy || await WriteRebuiltAsync(image, copy, cancellation) is not { } rebuilt)
+            {
+                throw;
+            }
+
+            copy = rebuilt;
         }
 
         return new(copy, before);
+    }
+
+    private async Task<FullCopy?> WriteRebuiltAsync(SourceImage damaged, FullCopy copy, CancellationToken cancellation)
+    {
+        SourceImage? built = null;
+        if (damaged.ScratchPath is { } path)
+        {
+            var builder = new RebuiltImage(context, timeline, path);
+            await context.InBackgroundAsync(() => built = builder.Build(damaged, cancellation));
+        }
+
+        using SourceImage? image = built;
+        if (image is null)
+        {
+            return null;
+        }
+
+        copy = copy with { Size = image.Size };
+        await files.WriteAsync(copy.Name, image.Blocks(cancellation));
+        context.Log.Warn(
+            "the database is damaged, so its full copy was rebuilt from the earlier backup",
+            [("timeline", timeline.Name), ("revision", copy.Revision)]);
+        return copy;
     }
 
     /// <param name="Copy">The copy.</param>

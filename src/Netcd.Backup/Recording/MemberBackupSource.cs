@@ -43,13 +43,24 @@ public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     public async Task<SourceImage> OpenImageAsync(CancellationToken cancellation)
     {
         BackendImage image = await member.Backend.OpenImageAsync();
-        return new SourceImage(image.Read, (long)image.ConsistentIndex, image.Dispose);
+        return new SourceImage(image.Read, (long)image.ConsistentIndex, image.Dispose)
+        {
+            ScratchPath = member.TemporaryPath("backup"),
+        };
     }
 
     /// <inheritdoc/>
     public async Task<bool> LacksAsync(KeyValue put, CancellationToken cancellation)
     {
         using SourceImage image = await OpenImageAsync(cancellation);
-        return image.Lacks(put);
+        try
+        {
+            return image.Lacks(put);
+        }
+        catch (Storage.InvalidDatabaseException)
+        {
+            // A damaged record proves nothing, and must not keep the changes from being recorded.
+            return false;
+        }
     }
 }

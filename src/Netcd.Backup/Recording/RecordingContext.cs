@@ -16,7 +16,8 @@ internal sealed record RecordingContext(IBackupSource Source, BackupArchive Arch
     }
 
     /// <summary>Writes a file in the background.</summary>
-    public Task WriteAsync(string name, IEnumerable<ReadOnlyMemory<byte>> blocks) => InBackgroundAsync(() => Archive.Write(name, RandomBytes(BackupArchive.SaltBytes), blocks));
+    public Task WriteAsync(string name, IEnumerable<ReadOnlyMemory<byte>> blocks, Func<bool> isUrgent) =>
+        InBackgroundAsync(() => Archive.Write(name, RandomBytes(BackupArchive.SaltBytes), blocks, isUrgent));
 
     /// <summary>Runs a call of the store, which may block for long, away from everything that serves clients.</summary>
     public Task InBackgroundAsync(Action work)

@@ -15,11 +15,13 @@ internal sealed class SegmentWriter(
     // Long enough for an election.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CutPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxClockStep = TimeSpan.FromSeconds(2);
 
     // A cut without blocks is not written: it only moves the status on, once everything before it is stored.
     private readonly CutQueue _cuts = new();
+    private Task _uploading = Task.CompletedTask;
     private long _position = changes.Start;
     private DateTimeOffset _from = timeline.Began;
     private DateTimeOffset _confirmed = timeline.Began;
@@ -29,15 +31,13 @@ internal sealed class SegmentWriter(
     /// <summary>Runs until the buffer is closed and stored. After a stop, the store gets one more try.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        Task uploading = Task.CompletedTask;
         bool isCurrent = true;
         while (changes.ClosedBecause is null)
         {
             await changes.Due.WaitAtMostAsync((isCurrent && context.Status.Revision > 0) || Interval < RetryPause ? Interval : RetryPause, context.World.Clock);
             CheckClock();
             isCurrent = changes.ClosedBecause is null && await ConfirmAsync(stop);
-            Cut(endsPeriod: false);
-            uploading = uploading.IsCompleted ? TryUploadAsync() : uploading;
+            CutAndUpload();
         }
 
         if (!stop.IsCancellationRequested)
@@ -45,8 +45,13 @@ internal sealed class SegmentWriter(
             context.Status.Gap(changes.ClosedBecause);
         }
 
+        if (changes.ConfirmedAtStop is { } end && end > _confirmed && end - _confirmed <= Interval + MaxSilence)
+        {
+            _confirmed = end;
+        }
+
         Cut(endsPeriod: true);
-        await uploading;
+        await _uploading;
 
         // Changes without a copy cannot be restored, so they must not delay the next timeline.
         while (!await TryUploadAsync() && copies.HasCopy && !stop.IsCancellationRequested)
@@ -71,7 +76,7 @@ internal sealed class SegmentWriter(
         bool isCurrent;
         try
         {
-            isCurrent = await answer.WaitAtMostAsync(AnswerLimit, context.World.Clock) && await answer && changes.ClosedBecause is null;
+            isCurrent = await UploadWhileWaitingAsync(answer) && await answer && changes.ClosedBecause is null;
         }
         catch (OperationCanceledException)
         {
@@ -94,6 +99,32 @@ internal sealed class SegmentWriter(
         }
 
         return isCurrent;
+    }
+
+    /// <summary>Under a bulk load, the buffer would overflow before the cluster has responded.</summary>
+    /// <returns>Whether the response came in time.</returns>
+    private async Task<bool> UploadWhileWaitingAsync(Task answer)
+    {
+        for (DateTimeOffset limit = changes.Now + AnswerLimit; changes.Now < limit;)
+        {
+            if (await answer.WaitAtMostAsync(CutPause, context.World.Clock))
+            {
+                return true;
+            }
+
+            if (changes.Due.IsCompleted && changes.ClosedBecause is null)
+            {
+                CutAndUpload();
+            }
+        }
+
+        return false;
+    }
+
+    private void CutAndUpload()
+    {
+        Cut(endsPeriod: false);
+        _uploading = _uploading.IsCompleted ? TryUploadAsync() : _uploading;
     }
 
     private void Cut(bool endsPeriod)

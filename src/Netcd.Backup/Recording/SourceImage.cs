@@ -21,6 +21,12 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
     /// <summary>Position of its last change.</summary>
     internal long Position => position ?? Revision;
 
+    /// <summary>Where a <see cref="RebuiltImage"/> may be stored, or null if the source has no place for it.</summary>
+    internal string? ScratchPath { get; init; }
+
+    /// <summary>The frozen database.</summary>
+    internal ReadTransaction Content => database;
+
     /// <summary>Its bytes.</summary>
     internal long Size => database.Size;
 

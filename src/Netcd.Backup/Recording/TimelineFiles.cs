@@ -1,6 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Recording;
 
@@ -16,6 +17,7 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
     private readonly Retention _retention = new(context.Schedule.Keep, context.Schedule.KeepWeekly);
     private volatile Segment? _lastSegment;
     private DateTimeOffset _nextSearchForRoom;
+    private bool _hasReportedRival;
 
     /// <summary>The newest segment that the store has accepted, or null.</summary>
     public Segment? LastSegment => _lastSegment;
@@ -34,7 +36,8 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
     {
         try
         {
-            await context.WriteAsync(timeline.PathOf(name), blocks);
+            // Compression is slower than a bulk load and a local disk. For a remote store, the network is the limit.
+            await context.WriteAsync(timeline.PathOf(name), blocks, () => Store is FolderStore && changes.IsBehind);
         }
         catch (IOException e) when (IsFull(e))
         {
@@ -73,6 +76,20 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
         return listed!.Copies.Contains(copy)
             && (listed with { Copies = [copy] }).Chains().Single().LastPosition >= stored;
     }
+
+    /// <summary>Logs once if a later timeline has this member's IDs, which only another server can cause.</summary>
+    public Task ReportRivalAsync() => context.InBackgroundAsync(() =>
+    {
+        if (!_hasReportedRival && timeline.MemberId != 0 && TimelineId.AllIn(Store).Any(id =>
+            id.Name != timeline.Name && id.Number >= timeline.Number
+            && (id.ClusterId, id.MemberId) == (timeline.ClusterId, timeline.MemberId)))
+        {
+            _hasReportedRival = true;
+            context.Log.Error(
+                "another server with the same IDs writes to this backup location; give each cluster its own",
+                [("location", Store.Location), ("own-timeline", timeline.Name)]);
+        }
+    });
 
     /// <summary>Deletes the expired files that a verified copy of this timeline replaces. Never throws.</summary>
     /// <returns>Whether it succeeded.</returns>

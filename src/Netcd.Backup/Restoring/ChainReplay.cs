@@ -32,10 +32,13 @@ public sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long, 
         return WriteTo(path, chain with { Segments = [.. chain.Segments.Take(before + 1)] }, record => record.Time > target.Time || record.Revision > target.Revision);
     }
 
+    /// <summary>Returns the temporary file that a failure leaves behind.</summary>
+    internal static string WorkingPath(string path) => path + ".replay";
+
     /// <summary>The same up to the first change that is too late.</summary>
     internal (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, Func<ChangeRecord, bool> isTooLate)
     {
-        string working = path + ".replay";
+        string working = WorkingPath(path);
         Download(chain, working);
         (long, DateTimeOffset) reached;
         using (BoltDatabase database = BoltDatabase.Open(disk, working, Unsynced, NullLog.Instance))
