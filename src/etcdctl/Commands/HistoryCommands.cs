@@ -27,6 +27,7 @@ internal static class HistoryCommands
         Restored,
         Recreated,
         Compacted,
+        Expired,
     }
 
     /// <summary>history.</summary>
@@ -50,8 +51,9 @@ internal static class HistoryCommands
         Description =
             """
             A key can be restored until its last value is compacted. Existing keys are not changed.
-            Leases are not restored, so a restored key does not expire.
-            Exits with status 0 only if every deleted key that it finds is restored.
+            A key gets its lease back if that lease still exists. With --prefix, released locks and keys whose lease is
+            gone are listed and skipped, because they would never expire and a lock would stay taken.
+            Exits with status 0 only if it restores a key, and every deleted key that it does not skip.
 
               etcdctl undelete --prefix --dry-run config/
               etcdctl undelete --prefix config/
@@ -60,6 +62,7 @@ internal static class HistoryCommands
         [
             Flag.Switch("prefix", "restore all deleted keys that have the given prefix"),
             Flag.Switch("dry-run", "list the keys that would be restored without restoring them"),
+            Flag.Switch("include-expired", "with --prefix, also restore released locks and keys whose lease is gone"),
         ],
         Run = UndeleteAsync,
     };
@@ -95,6 +98,7 @@ internal static class HistoryCommands
         KeyRange range = isPrefix ? KeyRange.Prefix(key) : KeyRange.One(key);
         int done = 0;
         int lost = 0;
+        int skipped = 0;
         foreach (var part in (await TryAsync(session, past.FindDeletionsAsync(range))).Chunk(ConcurrentRestores))
         {
             Task<Outcome>[] restores = [.. part.Select(gone => RestoreAsync(session, past, gone.Key, gone.Value))];
@@ -112,9 +116,19 @@ internal static class HistoryCommands
                 {
                     context.Out.Line(outcome == Outcome.Restored ? name : $"{name} exists again and was not changed");
                 }
+                else if (outcome == Outcome.Expired)
+                {
+                    skipped++;
+                    context.Complain($"Skipped {name}: its lease is gone, or it is a released lock.\n");
+                }
             }
 
             await session.TryAsync(all, explain: static error => $"{error}; run the command again to restore the rest");
+        }
+
+        if (skipped > 0)
+        {
+            context.Complain("To restore the skipped keys too, add --include-expired.\n");
         }
 
         if (lost > 0)
@@ -126,6 +140,11 @@ internal static class HistoryCommands
         if (done > 0 && isPrefix && past.CompactedAt > 0)
         {
             context.Complain($"Keys deleted before the compaction at revision {past.CompactedAt} cannot be found.\n");
+        }
+
+        if (done == 0 && skipped > 0)
+        {
+            throw new CommandException(ExitCode.Error, "all deleted keys were skipped");
         }
 
         string missing = $"no deleted key {(isPrefix ? "begins with" : "is named")} {GoQuote.Quote(key.Span)}";
@@ -147,16 +166,25 @@ internal static class HistoryCommands
             return Outcome.Compacted;
         }
 
-        try
+        bool hasLease = last.Lease != 0 && (await session.Client.Leases.TimeToLiveAsync(last.Lease)).TTL >= 0;
+
+        // The key of a lock or an election is named after its lease, which outlives the release of the lock.
+        bool isLock = key.Span.EndsWith(Encoding.ASCII.GetBytes($"/{last.Lease:x}"));
+        if (last.Lease != 0 && (!hasLease || isLock)
+            && session.Flags.Bool("prefix") && !session.Flags.Bool("include-expired"))
         {
-            return session.Flags.Bool("dry-run") || await session.Client.TryPutAsync(key, last.Value, ifRevision: 0)
-                ? Outcome.Restored
-                : Outcome.Recreated;
+            return Outcome.Expired;
         }
-        catch (EtcdException e)
+
+        var put = new PutRequest { Key = key, Value = last.Value, Lease = hasLease ? last.Lease : 0 };
+        var create = new TxnRequest
         {
-            throw new CommandException(ExitCode.Error, e.Message);
-        }
+            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = 0 } },
+            Success = { new RequestOp { RequestPut = put } },
+        };
+        return session.Flags.Bool("dry-run") || (await session.Client.Kv.TxnAsync(create)).Succeeded
+            ? Outcome.Restored
+            : Outcome.Recreated;
     }
 
     private static async Task<T> TryAsync<T>(CtlSession session, Task<T> call)

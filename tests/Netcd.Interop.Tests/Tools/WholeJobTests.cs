@@ -50,6 +50,27 @@ public sealed class WholeJobTests : IAsyncLifetime
     }
 
     [ExtendedFact]
+    public async Task Undelete_does_not_revive_locks_or_expired_keys()
+    {
+        string[] leases = [.. Enumerable.Range(0, 2).Select(_ => Run("lease", "grant", "600").StdoutText.Split()[1])];
+        string held = $"app/lock/{leases[0].TrimStart('0')}";
+        Run("put", "app/alive", "v", "--lease", leases[0]);
+        Run("put", held, "", "--lease", leases[0]);
+        Run("put", "app/expired", "v", "--lease", leases[1]);
+        Run("lease", "revoke", leases[1]);
+        await _client.Kv.DeleteAsync(KeyRange.Prefix("app/"));
+
+        CommandResult result = Run("undelete", "--prefix", "app/");
+
+        Assert.Equal((0, "app/alive\n"), (result.ExitCode, result.StdoutText));
+        Assert.Contains("Skipped app/expired", result.StderrText);
+        Assert.Contains($"Skipped {held}", result.StderrText);
+        Assert.Contains("app/alive", Run("lease", "timetolive", "--keys", leases[0]).StdoutText);
+        Assert.Equal((1, 0), Lines("undelete", "--prefix", "app/"));
+        Assert.Equal((0, 2), Lines("undelete", "--prefix", "--include-expired", "app/"));
+    }
+
+    [ExtendedFact]
     public async Task Arguments_keep_bytes_that_are_not_UTF8()
     {
         const string Script = """ "$0" --endpoints="$1" put "$(printf 'k\377')" "$(printf 'caf\351')" """;
