@@ -165,7 +165,7 @@ public sealed class VerdictTests
     {
         string text = $"\n{metric}\nnetcd_database_repairing 1\nnetcd_scrub_progress_ratio 1\n";
         var page = new MetricsPage(System.Text.Encoding.UTF8.GetBytes(text));
-        MemberSample b = Member(1, false) with { Figures = MemberFigures.Of(page, Now) with { MemberId = "2" } };
+        MemberSample b = Member(1, false) with { Figures = MemberFigures.Of(page, Now) with { MemberId = "abc" } };
 
         OverviewAnswer overview = Overview.Of(Sample(Liveness.Of([], [b])), 0);
 

@@ -61,7 +61,13 @@ internal sealed class CheckpointJob(MvccStore store, IWorld world, string path) 
                 hasMore = items.MoveNext();
             }
             while (hasMore && items.Current < store.Backend.SliceBytes);
-            store.Backend.RequireSpace();
+
+            // An index of one block is saved on a nearly full disk too, because a damaged member needs it to start.
+            if (hasMore)
+            {
+                store.Backend.RequireSpace();
+            }
+
             _file.Append(_block.Written);
         }
 

@@ -47,7 +47,9 @@ internal static class Liveness
 
                 // A member that refuses gRPC because of its disk still serves its metrics.
                 DiskStall = own.Figures?.MemberId == own.Id ? own.Figures.DiskStall : null,
-                Integrity = own.Figures?.MemberId == own.Id ? own.Figures.Integrity : null,
+
+                // If no member responds, the endpoints stand in for the members, so their IDs cannot match.
+                Integrity = own.Figures?.MemberId == own.Id || responses.Length == 0 ? own.Figures?.Integrity : null,
             };
         }
     }

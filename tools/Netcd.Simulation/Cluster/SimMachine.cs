@@ -123,7 +123,10 @@ public sealed partial class SimMachine
         };
         process.PowerLost = () =>
         {
-            Ended(process, () => Disk.Crash(_cluster.Schedule.Random), "power lost at a disk effect");
+            Ended(
+                process,
+                Disk.HasBusError ? Disk.Kill : () => Disk.Crash(_cluster.Schedule.Random),
+                Disk.HasBusError ? "killed by SIGBUS" : "power lost at a disk effect");
             StartLater(RestartPause);
         };
         Process = process;

@@ -2,6 +2,9 @@ namespace Netcd.Storage.Disk.Memory;
 
 public sealed partial class MemoryDisk
 {
+    /// <summary>Whether a mapped read of an unreadable block has ended the process, which loses no writes.</summary>
+    public bool HasBusError { get; internal set; }
+
     /// <summary>
     /// Simulates a power loss and restart. <paramref name="random"/> decides which unsynced changes survive, are lost,
     /// are torn or are reordered.
@@ -189,7 +192,7 @@ public sealed partial class MemoryDisk
     private void Restart()
     {
         _boot++;
-        _off = false;
+        _off = HasBusError = false;
         CrashAtEffect = long.MaxValue;
     }
 }

@@ -16,6 +16,7 @@ internal sealed class MemoryMapping(MemoryFile file, MemoryInode inode, long res
             file.Disk.ThrowIfStale(file);
             if (inode.Bad.Overlap(offset, length))
             {
+                file.Disk.HasBusError = true;
                 file.Disk.PowerOff();
                 throw new PowerLossException($"SIGBUS: a mapped read of {file.Path} met an unreadable block");
             }
