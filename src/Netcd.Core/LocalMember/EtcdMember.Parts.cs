@@ -22,6 +22,7 @@ public sealed partial class EtcdMember
     {
         MemberOptions options = _environment.Options;
         var limits = new LessorOptions { MinTtlSeconds = (long)Math.Ceiling(1.5 * options.ElectionTimeout.TotalSeconds), Checkpoints = options.LeaseCheckpoint };
+        limits = limits with { ExpiresInBulk = options.FairScheduling };
         if (_environment.World.Buggify(BuggifyPoint.SmallLeaseIntervals))
         {
             limits = limits with { CheckpointInterval = TimeSpan.FromSeconds(1), RevokeRate = 10 };
@@ -85,7 +86,7 @@ public sealed partial class EtcdMember
 
     private V3Applier NewApplier(SpaceAlarm spaceAlarm) => new(
         Backend,
-        new KvExecutor(Store, Lessor),
+        new KvExecutor(Store, Lessor) { InlineBytes = Store.Budget.InlineResponse },
         Lessor,
         Alarms,
         new ApplyGuards(Alarms, Quota),
@@ -127,7 +128,7 @@ public sealed partial class EtcdMember
             (files.SnapshotTerm, files.SnapshotIndex),
             new SnapshotTakerOptions(
                 _environment.Options.SnapshotCount is > 0 and var count ? count : Membership.Release.SnapshotCount,
-                _environment.World.ShareOfMemory(8, _environment.Options.SnapshotBytes)),
+                _environment.World.ShareOfMemory(16, _environment.Options.SnapshotBytes)),
             _environment.Log,
             Fault)
         {

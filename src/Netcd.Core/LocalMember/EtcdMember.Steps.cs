@@ -13,6 +13,7 @@ using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 
 namespace Netcd.Core.LocalMember;
@@ -38,13 +39,15 @@ public sealed partial class EtcdMember
     /// <summary>Builds Raft, its WAL and its connections.</summary>
     [MemberNotNull(nameof(Connections), nameof(_peerSynchronizer), nameof(_pending), nameof(AppliedIndex))]
     [MemberNotNull(nameof(_walLoop), nameof(Raft), nameof(_selfRemoval), nameof(_headStart), nameof(Transfer))]
+    [MemberNotNull(nameof(Scheduler))]
     private void BuildConsensus(SharedParts shared)
     {
-        var (options, world, files, peers, _, _, log) = _environment;
+        var (options, world, files, peers, _, metrics, log) = _environment;
         Connections = new PeerConnections(Membership, peers, world.Clock);
         _peerSynchronizer =
             new PeerSynchronizer(Membership, peers, isolatedUntil: options.ForceNewCluster ? files.CommitIndex : 0);
-        _pending = new PendingRequests(world) { Durations = shared.Durations };
+        Scheduler = new RequestScheduler(world, options.FairScheduling, options.PasswordParallelism, metrics, Fault);
+        _pending = new PendingRequests(world) { Durations = shared.Durations, Window = Scheduler.Writes };
         AppliedIndex = new AppliedIndex(files.AppliedIndex);
         _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault);
         Backend.BeforeCommit = _walLoop.EnsureAppliedIsDurable;
@@ -86,8 +89,12 @@ public sealed partial class EtcdMember
         Store.Observe(_watchHub);
         Auth = new AuthApi(
             _auth, shared.Tokens, shared.Passwords, Proposer, Raft, AppliedIndex, Membership, Store,
-            shared.Timing.RequestTimeLimit, clock, log);
-        Kv = new KvApi(Auth, Proposer, Raft, Membership, Store, Lessor, options.MaxTxnOps, options.MaxRequestBytes)
+            shared.Timing.RequestTimeLimit, clock, log)
+        {
+            Logins = Scheduler.Logins,
+        };
+        Kv = new KvApi(
+            Auth, Proposer, Raft, Membership, Store, Lessor, options.MaxTxnOps, options.MaxRequestBytes, Scheduler)
         {
             Durations = shared.Durations,
             Scans = options.MaxConcurrentScans > 0 ? new SemaphoreSlim(options.MaxConcurrentScans) : null,
@@ -161,7 +168,7 @@ public sealed partial class EtcdMember
             versions,
             .. compactors,
             new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log),
-            new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Lessor),
+            new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Lessor, Store),
             new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock),
             new CorruptionMonitor(options, _corruption, Raft, world.Clock, log),
         ];

@@ -13,6 +13,7 @@ using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Core.Watch;
 using Netcd.Core.World;
 using Netcd.Primitives;
@@ -191,6 +192,9 @@ public sealed partial class EtcdMember
 
     /// <summary>Tells the cluster who this member is.</summary>
     public MemberAnnouncer Announcer { get; private set; }
+
+    /// <summary>The queues in which requests wait for this member's resources.</summary>
+    internal RequestScheduler Scheduler { get; private set; }
 
     /// <summary>Opens a watch stream for one client.</summary>
     public WatchStream OpenWatchStream() => Watches.Open();
