@@ -89,7 +89,7 @@ public sealed partial class RaftLoop
         TickDisk();
         bool mayLead = Disk.Cause is null && _repairs.OwnDatabase == DatabaseState.Intact;
         _outgoing.Preference.OnTick(_incoming.Followers, mayLead);
-        if (_repairs.OnTick() is { } fillers)
+        if (_repairs.OnTick(Membership.View) is { } fillers)
         {
             _proposals.Forward(fillers);
         }

@@ -49,6 +49,10 @@ internal sealed class WatchCatchUp(
         {
             _group.ForEach(watcher => Cancel(watcher, EtcdError.Corrupt.Message()));
         }
+        catch (InvalidDatabaseException)
+        {
+            _group.ForEach(static watcher => watcher.Stream.CloseForDamage());
+        }
 
         return true;
     }

@@ -93,7 +93,7 @@ public sealed partial class WatchStream
             _hasRest = false;
             message = _rest.WithIds(_hub.HeaderIds);
         }
-        else if (!TryDequeue(out message))
+        else if (!TryDequeueIntact(out message))
         {
             return false;
         }

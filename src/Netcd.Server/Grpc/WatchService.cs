@@ -1,5 +1,6 @@
 using Netcd.Core.Api;
 using Netcd.Core.Watch;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -106,10 +107,15 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
                 durations?.End(turn);
             }
         }
-        catch (WatchResponseLostException e)
+        catch (Exception e) when (e is WatchResponseLostException or Storage.InvalidDatabaseException)
         {
             // Clients resume their watches after this code.
             throw new RpcException(RpcStatusCode.Internal, e.Message);
+        }
+
+        if (stream.Error != EtcdError.None)
+        {
+            throw new RpcException((RpcStatusCode)stream.Error.Code(), stream.Error.Message());
         }
     }
 

@@ -2,6 +2,9 @@ namespace Netcd.Storage.Disk.Memory;
 
 public sealed partial class MemoryDisk
 {
+    /// <summary>Whether a mapped read of an unreadable block has ended the process, which loses no writes.</summary>
+    public bool HasBusError { get; internal set; }
+
     /// <summary>
     /// Simulates a power loss and restart. <paramref name="random"/> decides which unsynced changes survive, are lost,
     /// are torn or are reordered.
@@ -146,6 +149,18 @@ public sealed partial class MemoryDisk
         }
     }
 
+    /// <summary>
+    /// Makes the 4 KiB block at an offset unreadable until it is written again. A read of it fails with EIO. A mapped
+    /// read turns the power off, because it would kill a real process.
+    /// </summary>
+    public void MakeUnreadable(string path, long offset)
+    {
+        lock (Gate)
+        {
+            (Find(path) as MemoryInode ?? throw Missing("open", path)).Bad.Add(offset);
+        }
+    }
+
     private static MemoryNode CloneOf(MemoryNode node, Dictionary<MemoryNode, MemoryNode> done)
     {
         if (done.TryGetValue(node, out MemoryNode? copy))
@@ -177,7 +192,7 @@ public sealed partial class MemoryDisk
     private void Restart()
     {
         _boot++;
-        _off = false;
+        _off = HasBusError = false;
         CrashAtEffect = long.MaxValue;
     }
 }
