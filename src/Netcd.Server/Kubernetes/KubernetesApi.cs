@@ -1,10 +1,14 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Kubernetes;
 
@@ -15,6 +19,9 @@ internal sealed class KubernetesApi : IDisposable
     private const int MaxResponseBytes = 4 << 20;
 
     private HttpClient? _http;
+
+    /// <summary>Whether the last request failed in the network or in the server, so that a retry may succeed.</summary>
+    public bool IsUnavailable { get; private set; }
 
     /// <summary>Reads a StatefulSet. Returns null if it does not exist.</summary>
     /// <exception cref="IOException">The request failed.</exception>
@@ -51,17 +58,21 @@ internal sealed class KubernetesApi : IDisposable
             throw new IOException("KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set");
         }
 
-        var trust = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
-        trust.CustomTrustStore.ImportFromPemFile(Account + "ca.crt");
+        X509ChainPolicy trust = new TrustedCertificates(Account + "ca.crt", NullLog.Instance).PolicyForServers();
 
         // A proxy in the environment is meant for the backup bucket, and cannot reach an address inside the cluster.
         var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
         handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         handler.SslOptions.CertificateChainPolicy = trust;
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, presented, chain, errors) =>
+        {
+            // Unlike .NET's own check, this accepts a cluster whose CA is an intermediate.
+            string? refusal = presented is not X509Certificate2 certificate ? "the server presented no certificate"
+                : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+                    ? ServerNames.Mismatch(certificate, host)
+                : CertificateTrust.Refuse(certificate, chain, errors);
+            return refusal is null ? true : throw new AuthenticationException(refusal);
+        };
         return new HttpClient(handler)
         {
             BaseAddress = new UriBuilder("https", host, port).Uri,
@@ -74,6 +85,7 @@ internal sealed class KubernetesApi : IDisposable
     {
         try
         {
+            IsUnavailable = false;
             _http ??= Connect();
             string scope = (await File.ReadAllTextAsync(Account + "namespace", cancellation)).Trim();
             HttpMethod method = body is null ? HttpMethod.Get : HttpMethod.Post;
@@ -85,14 +97,17 @@ internal sealed class KubernetesApi : IDisposable
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token.Trim());
             using HttpResponseMessage response = await _http.SendAsync(request, cancellation);
             string text = await response.Content.ReadAsStringAsync(cancellation);
+            IsUnavailable =
+                response.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
             return response.IsSuccessStatusCode ? JsonElement.Parse(text)
                 : response.StatusCode == HttpStatusCode.NotFound ? null
                 : throw new IOException($"{path}: HTTP {(int)response.StatusCode}: {text.Trim()}");
         }
         catch (Exception e) when (e is HttpRequestException or UnauthorizedAccessException or CryptographicException
-            or JsonException or FormatException
+            or JsonException or FormatException or InvalidDataException
             || (e is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
+            IsUnavailable = true;
             _http?.Dispose();
             _http = null;
             throw new IOException($"{path}: {e.GetBaseException().Message}", e);

@@ -52,9 +52,11 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
         while (!member.Removed.IsCompleted && !member.Faulted.IsCompleted)
         {
             set = await StepAsync(api) ?? set;
-            PodMember? self = Members().FirstOrDefault(pod => pod.Id == member.MemberId);
-            if (set is null || (self is not null && !StatefulSetRules.IsSurplus(self.Ordinal, set.Replicas))
-                || (self is null && member.Membership.View.Find(member.MemberId) is not null))
+            PodMember[] members = Members();
+            bool awaitsRemoval = members.FirstOrDefault(pod => pod.Id == member.MemberId) is { } self
+                ? StatefulSetRules.AwaitsRemoval(self.Ordinal, set, api.IsUnavailable, members.Length)
+                : member.Membership.View.Find(member.MemberId) is null;
+            if (!awaitsRemoval)
             {
                 return;
             }
@@ -62,7 +64,7 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
             if (TimeProvider.System.GetElapsedTime(began) > RemovalTimeout)
             {
                 log.Warn(
-                    "this pod is being scaled away, but its member could not be removed safely; if the cluster has "
+                    "this pod may be scaled away, but its member could not be removed safely; if the cluster has "
                     + "lost its quorum, restore the previous number of replicas");
                 return;
             }
@@ -103,19 +105,19 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
 
     private async Task ChangeAsync(KubernetesApi api, StatefulSetState set)
     {
-        if (StatefulSetRules.NextRemoval(set.Replicas, Members()) is { } surplus)
+        if (StatefulSetRules.NextRemoval(set, Members()) is { } surplus)
         {
-            await RemoveAsync(surplus, set.Replicas);
+            await RemoveAsync(surplus, set);
         }
-        else if (set.PendingRevision is { } revision && !_stopping.Task.IsCompleted)
+        else if (set.PendingRevision is not null && !_stopping.Task.IsCompleted)
         {
             var pods = new List<PodState?>();
-            for (int ordinal = 0; ordinal < set.Replicas; ordinal++)
+            for (int ordinal = set.FirstOrdinal; set.Includes(ordinal); ordinal++)
             {
                 pods.Add(await api.GetPodAsync($"{name}-{ordinal}", default));
             }
 
-            if (StatefulSetRules.NextReplacement(revision, pods, Members(), member.MemberId) is { } pod
+            if (StatefulSetRules.NextReplacement(set, pods, Members(), member.MemberId) is { } pod
                 && member.Raft.View.IsLeader)
             {
                 await api.EvictAsync(pod, default);
@@ -124,7 +126,7 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
         }
     }
 
-    private async Task RemoveAsync(PodMember surplus, int replicas)
+    private async Task RemoveAsync(PodMember surplus, StatefulSetState set)
     {
         if (surplus.Id == member.MemberId)
         {
@@ -132,7 +134,7 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
             using var limit = new CancellationTokenSource(TransferTimeout);
             try
             {
-                if (Members().FirstOrDefault(pod => pod.IsHealthy && pod.Ordinal < replicas) is { } successor)
+                if (Members().FirstOrDefault(pod => pod.IsHealthy && set.Includes(pod.Ordinal)) is { } successor)
                 {
                     await member.Transfer.MoveAsync(successor.Id, limit.Token);
                 }

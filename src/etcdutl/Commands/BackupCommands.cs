@@ -88,6 +88,7 @@ internal static class BackupCommands
         return GlobalFlags.Work(context, invocation.Flags).RunAsync("verify", isBytes: true, progress =>
         {
             var disk = new LocalDisk();
+            RequireTemporaryDirectory();
             var check = new ChainCheck(new ChainReplay(archive, disk, progress.Invoke), disk, Path.Join(Path.GetTempPath(), "etcdutl-" + Path.GetRandomFileName()));
             BackupCatalog catalog = Selected(CatalogOf(archive), archive, invocation.Flags);
             Chain[] chains = [.. catalog.Chains];
@@ -98,6 +99,22 @@ internal static class BackupCommands
                 ? $"{failed} of {chains.Length} full copies cannot be restored with their changes"
                 : "some recorded changes cannot be restored: put the missing files back, or delete those timelines");
         });
+    }
+
+    /// <summary>Keeps a read-only file system from being reported as a damaged backup.</summary>
+    private static void RequireTemporaryDirectory()
+    {
+        try
+        {
+            Directory.CreateDirectory(Path.Join(Path.GetTempPath(), "etcdutl-" + Path.GetRandomFileName())).Delete();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            string variable = OperatingSystem.IsWindows() ? "TMP" : "TMPDIR";
+            throw new OfflineException(
+                $"the backup was not checked, because the temporary directory is not writable ({e.Message}): "
+                + $"set {variable} to a directory with room for the database");
+        }
     }
 
     private static bool IsSound(ToolContext context, ChainCheck check, Chain chain, Chain? next)

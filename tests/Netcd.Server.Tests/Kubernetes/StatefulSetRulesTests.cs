@@ -19,7 +19,26 @@ public sealed class StatefulSetRulesTests
     [InlineData(1, "dhh", null)]
     [InlineData(3, "hcdhh", null)]
     public void Surplus_member_is_removed_only_if_the_rest_can_carry_on(int replicas, string members, int? ordinal) =>
-        Assert.Equal(ordinal, StatefulSetRules.NextRemoval(replicas, Members(members))?.Ordinal);
+        Assert.Equal(ordinal, StatefulSetRules.NextRemoval(new(replicas, null), Members(members))?.Ordinal);
+
+    [Theory]
+    [InlineData("-hhh", null)]
+    [InlineData("-hhhh", 4)]
+    [InlineData("hhhh", 0)]
+    [InlineData("hhd", null)]
+    public void Surplus_members_are_counted_from_the_first_ordinal(string members, int? ordinal)
+    {
+        JsonElement set = JsonElement.Parse("""{ "spec": { "replicas": 3, "ordinals": { "start": 1 } } }""");
+
+        Assert.Equal(ordinal, StatefulSetRules.NextRemoval(StatefulSetState.Read(set), Members(members))?.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, 3, true)]
+    [InlineData(true, 1, false)]
+    [InlineData(false, 3, false)]
+    public void Stopping_pod_waits_for_an_unavailable_api_server(bool isUnavailable, int members, bool waits) =>
+        Assert.Equal(waits, StatefulSetRules.AwaitsRemoval(2, null, isUnavailable, members));
 
     [Theory]
     [InlineData("ooo", "hhh", "1")]
@@ -41,7 +60,11 @@ public sealed class StatefulSetRulesTests
                 : new PodState($"{i}", "uid", pod == 'n' ? "new" : "old", members[i] != 'd', pod == 't')),
         ];
 
-        Assert.Equal(replaced, StatefulSetRules.NextReplacement("new", states, Members(members), leader: 2)?.Name);
+        Assert.All([0, 4], first => Assert.Equal(replaced, StatefulSetRules.NextReplacement(
+            new(pods.Length, "new", first),
+            states,
+            Members(new string('-', first) + members),
+            leader: (ulong)first + 2)?.Name));
     }
 
     [Theory]
