@@ -15,9 +15,12 @@ for image in "$out/netcd-$version"-image-*.tar; do
   [ -f "$image" ] || continue
   layer=$(tar -xOf "$image" ./manifest.json | jq -r '.[0].Layers[0]')
   tar -xOf "$image" "./$layer" | tar -xzO --wildcards './var/lib/dpkg/status.d/?*'
-done | sed -nE 's/^(Package|Version|Architecture): (.*)/\1 \2/p' | jq -Rn '
-  reduce (inputs | split(" ")) as [$field, $value] ([];
+done | sed -nE 's/^(Package|Source|Version|Architecture): (.*)/\1\t\2/p' | jq -Rn '
+  reduce (inputs | split("\t")) as [$field, $value] ([];
     (if $field == "Package" then . + [{}] else . end) | .[-1][$field] = $value)
+  # Source is omitted if it equals the name of the package, and includes a version only if that differs.
+  | map(.Version as $version | . + (.Source // .Package | capture("^(?<SrcName>[^ ]+)( [(](?<Full>.+)[)])?$"))
+      | . + (.Full // $version | capture("^((?<SrcEpoch>[0-9]+):)?(?<SrcVersion>.+?)(-(?<SrcRelease>[^-]+))?$")))
   | unique' >"$work/debian.json"
 jq --slurpfile debian "$work/debian.json" --argjson time "${SOURCE_DATE_EPOCH:?}" --arg runtime "$runtime" \
   --slurpfile page src/Netcd.WebConsole/web/package-lock.json '
@@ -32,9 +35,18 @@ jq --slurpfile debian "$work/debian.json" --argjson time "${SOURCE_DATE_EPOCH:?}
   | .components += [["zlib-ng", "Zlib"], ["brotli", "MIT"], ["llvm-libunwind", "Apache-2.0 WITH LLVM-exception"]
       | { type: "library", "bom-ref": .[0], name: .[0], scope: "required", licenses: [{ expression: .[1] }],
           description: "Linked in as a part of .NET \($runtime)" }]
+  # Debian publishes advisories by release and source package. Grype reads the source from the "upstream" qualifier,
+  # and Trivy from its own properties.
+  | .components += [select($debian[0] != [])
+      | { type: "operating-system", "bom-ref": "debian-12", name: "debian", version: "12",
+          description: "Only in the container image" }]
   | .components += [$debian[0][]
-      | "pkg:deb/debian/\(.Package)@\(.Version | @uri)?arch=\(.Architecture)&distro=debian-12" as $id
+      | ([.SrcName, .Full // empty] | join("@") | @uri) as $source
+      | "pkg:deb/debian/\(.Package)@\(.Version | @uri)?arch=\(.Architecture)&distro=debian-12&upstream=\($source)" as $id
       | { type: "library", "bom-ref": $id, name: .Package, version: .Version, scope: "required", purl: $id,
+          properties: [to_entries[] | select((.key | startswith("Src")) and .value)
+            | { name: "aquasecurity:trivy:\(.key)", value }],
           description: "Only in the container image" }]
   | .metadata.component["bom-ref"] as $netcd | [.components[]["bom-ref"]] as $parts
+  | .dependencies += [{ ref: "debian-12", dependsOn: [$parts[] | select(startswith("pkg:deb/"))] }]
   | .dependencies |= map(select(.ref | IN($netcd, $parts[])) | if .ref == $netcd then .dependsOn = $parts else . end)' "$work/bom.json" >"$out/netcd-$version.cdx.json"

@@ -79,6 +79,9 @@ public sealed class ArchiveTests(ReleaseFiles release)
         string[] parts = [.. bill.RootElement.GetProperty("components").EnumerateArray().Select(static c => c.GetProperty("name").GetString()!)];
         Assert.Contains("Google.Protobuf", parts);
         Assert.Contains("preact", parts);
+        Assert.Contains("debian", parts);
+        Assert.Contains("&upstream=glibc", bill.RootElement.GetRawText());
+        Assert.Contains("\"value\": \"openssl\"", bill.RootElement.GetRawText());
         Assert.Superset(new HashSet<string>(["libc6", "libssl3", "ca-certificates", "zlib-ng"]), parts.ToHashSet());
         Assert.Contains(parts, static name => name.StartsWith("Microsoft.NETCore.App.Runtime.NativeAOT", StringComparison.Ordinal));
     }
