@@ -45,7 +45,9 @@ soak_upgrade() {
 
 soak_chart() {
   install_test_tools && install_conda_package kubernetes-server 1.34.3 kube-apiserver && publish_programs &&
-    BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin tests/chart/lifecycle.py
+    install_conda_package kubernetes-client 1.34.3 kubectl &&
+    BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin UPSTREAM=$NETCD_REAL_ETCD/3.5.30 \
+      KUBECTL=$test_tools/kubernetes-client-1.34.3/bin/kubectl tests/chart/lifecycle.py
 }
 
 stages=("$@")

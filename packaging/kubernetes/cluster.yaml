@@ -126,11 +126,16 @@ metadata:
     app: "etcd"
     app.kubernetes.io/name: netcd
     app.kubernetes.io/instance: "etcd"
+  annotations:
+    netcd/instance: "netcd"
 spec:
+  type: ClusterIP
   selector:
     app: "etcd"
   ports:
-    - { name: client, port: 2379 }
+    - name: client
+      port: 2379
+      targetPort: 2379
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -219,12 +224,14 @@ spec:
             - --peer-cert-allowed-hostname=$(MEMBER).etcd.data.svc.cluster.local
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --initial-cluster=etcd-0=https://etcd-0.etcd.data.svc.cluster.local:2380,etcd-1=https://etcd-1.etcd.data.svc.cluster.local:2380,etcd-2=https://etcd-2.etcd.data.svc.cluster.local:2380
-            - --initial-cluster-state=new
             - --auto-join
             - --statefulset=etcd
             - --auto-compaction-mode=periodic
             - --auto-compaction-retention=1h
             - --quota-backend-bytes=8589934592
+          envFrom:
+            # Exists only after a restore, and keeps the members from starting an empty cluster.
+            - configMapRef: { name: etcd-restore, optional: true }
           env:
             - name: MEMBER
               valueFrom:
@@ -250,8 +257,11 @@ spec:
             timeoutSeconds: 10
           volumeMounts:
             - { name: data, mountPath: /var/lib/etcd }
+            - { name: netcd-tmp, mountPath: /tmp }
             - { name: tls, mountPath: /tls, readOnly: true }
       volumes:
+        # `etcdutl backup verify` restores into a temporary directory.
+        - { name: netcd-tmp, emptyDir: {} }
         - name: tls
           secret: { secretName: etcd-tls, defaultMode: 0440 }
   volumeClaimTemplates:

@@ -23,6 +23,12 @@ public sealed class ChartTests
     [InlineData("replicas=2", "replicas")]
     [InlineData("backups.to=s3://b/p", "backups")]
     [InlineData("restore.from=s3://b/p", "needs replicas=0")]
+    [InlineData("env[0].name=ETCD_ROOT_PASSWORD", "auth.existingSecret")]
+    [InlineData("env[0].name=ETCD_DATA_DIR", "extraArgs")]
+    [InlineData("extraArgs={--auto-compaction-mode=revision}", "number of revisions")]
+    [InlineData("storage.size=8Gi,quotaBytes=8Gi", "Lower quotaBytes")]
+    [InlineData("backup.to=/backups", "no usable volume")]
+    [InlineData("podLabels.app=shop", "podLabels")]
     public void Wrong_value_is_refused(string value, string error)
     {
         CommandResult result = ProcessRunner.Run(Helm, ["template", Chart, "--set", value], TimeSpan.FromMinutes(2));
@@ -30,6 +36,41 @@ public sealed class ChartTests
         Assert.NotEqual(0, result.ExitCode);
         Assert.Contains(error, result.StderrText);
     }
+
+    [ExtendedTheory]
+    [InlineData("storage.size=2Gi", "--quota-backend-bytes=1073741824\n")]
+    [InlineData("quotaBytes=1.5Gi", "--quota-backend-bytes=1610612736\n")]
+    [InlineData("nameOverride=store", "--statefulset=shop-store\n")]
+    [InlineData("fullnameOverride=store", "--statefulset=store\n")]
+    [InlineData("global.imageRegistry=b.example,image.repository=a.example/x/netcd", "image: b.example/x/netcd:")]
+    [InlineData("global.imagePullSecrets={login}", "- name: login\n")]
+    [InlineData("global.storageClass=fast", "storageClassName: \"fast\"")]
+    [InlineData("monitoring.enabled=true,replicas=5", "or vector(0)) < 5\n")]
+    public void Value_reaches_the_manifest(string values, string expected) =>
+        Assert.Contains(expected, ReleaseFiles.Run(Helm, "template", "shop", Chart, "--set", values));
+
+    [ExtendedFact]
+    public void Parent_chart_of_the_guide_renders_under_its_alias()
+    {
+        const string Script = """
+            set -e
+            parent=$(mktemp -d) && trap 'rm -r "$parent"' EXIT
+            mkdir "$parent/charts" && cp -rL "$1" "$parent/charts"
+            for file in Chart.yaml values.yaml; do sed -n "/^# $file/,/^\`/p" "$2" | sed '$d' >"$parent/$file"; done
+            "$0" template shop "$parent"
+            """;
+
+        string manifest = ReleaseFiles.Run(
+            "bash", "-c", Script, Helm, Chart, Path.Join(RepositoryPaths.Root, "docs/guides/kubernetes.md"));
+
+        Assert.Contains("name: shop-etcd-client\n", manifest);
+        Assert.Contains("- name: NETCD_ROOT_PASSWORD\n", manifest);
+        Assert.DoesNotMatch("(name|app): \"?shop\"?\n", manifest);
+    }
+
+    [ExtendedFact]
+    public void OpenShift_assigns_the_user_and_group() => Assert.DoesNotContain(
+        "1001", ReleaseFiles.Run(Helm, "template", Chart, "--api-versions", "security.openshift.io/v1"));
 
     [ExtendedFact]
     public void Scaling_from_three_to_five_restarts_no_pod() => Assert.Equal(PodTemplate(3), PodTemplate(5));

@@ -10,6 +10,7 @@ from pathlib import Path
 
 BIN = Path(os.environ["BIN"])
 KUBE = Path(os.environ["KUBE"])
+KUBECTL = os.environ.get("KUBECTL", KUBE / "kubectl")
 ADDRESS = "192.0.2.1"
 PORT = 22443
 NAMESPACE = "data"
@@ -46,10 +47,11 @@ class ControlPlane:
     """The control plane, with RBAC and a namespace that enforces PodSecurity's restricted level."""
 
     def __init__(self):
-        self.ca_file = Path("certs/apiserver.crt").absolute()
+        self.ca_file = Path("intermediate.crt").absolute()
         store, peer = "http://127.0.0.1:22379", "http://127.0.0.1:22380"
         run("openssl", "genrsa", "-out", "sa.key", "2048")
         Path("tokens").write_text("admin,admin,1,system:masters\n")
+        self._issue_certificates()
         self._write_kubeconfig()
         spawn(
             "store",
@@ -67,7 +69,8 @@ class ControlPlane:
             f"--advertise-address={ADDRESS}",
             f"--secure-port={PORT}",
             "--endpoint-reconciler-type=none",
-            "--cert-dir=certs",
+            "--tls-cert-file=api.crt",
+            "--tls-private-key-file=api.key",
             "--token-auth-file=tokens",
             "--authorization-mode=RBAC",
             "--service-account-issuer=test",
@@ -82,7 +85,7 @@ class ControlPlane:
             "--kubeconfig=kubeconfig",
             "--secure-port=0",
             "--leader-elect=false",
-            "--controllers=statefulset,disruption,job",
+            "--controllers=statefulset,disruption,job,garbagecollector",
         )
         metadata = {"name": NAMESPACE, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}
         self.request("POST", "/api/v1/namespaces", {"metadata": metadata})
@@ -98,6 +101,7 @@ class ControlPlane:
             method=method,
         )
         context = ssl.create_default_context(cafile=self.ca_file)
+        context.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN
         with urllib.request.urlopen(request, timeout=30, context=context) as response:
             text = response.read().decode()
             return json.loads(text) if "json" in response.headers["Content-Type"] else text
@@ -105,6 +109,29 @@ class ControlPlane:
     def helm(self, *arguments):
         """Runs helm in the namespace."""
         return run(os.environ.get("HELM", "helm"), "--kubeconfig=kubeconfig", f"--namespace={NAMESPACE}", *arguments)
+
+    def helm_refuses(self, message, *arguments):
+        """Runs helm, which must fail with a message."""
+        try:
+            self.helm(*arguments)
+        except RuntimeError as error:
+            if message in str(error):
+                return
+            raise
+        raise AssertionError(f"helm accepted {arguments}")
+
+    def kubectl(self, *arguments, **options):
+        """Runs kubectl in the namespace."""
+        return run(KUBECTL, "--kubeconfig=kubeconfig", f"--namespace={NAMESPACE}", *arguments, **options)
+
+    def _issue_certificates(self):
+        """The cluster's CA is an intermediate whose root the pods do not get, as in many companies."""
+        new = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+        server = f"-addext basicConstraints=CA:FALSE -addext subjectAltName=IP:{ADDRESS}"
+        issuer = ""
+        for name, extensions in ("root", ""), ("intermediate", ""), ("api", server):
+            run(*f"{new} -subj /CN={name} {issuer} {extensions} -keyout {name}.key -out {name}.crt".split())
+            issuer = f"-CA {name}.crt -CAkey {name}.key"
 
     def _write_kubeconfig(self):
         cluster = {"server": f"https://{ADDRESS}:{PORT}", "certificate-authority": str(self.ca_file)}

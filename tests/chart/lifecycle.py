@@ -3,21 +3,23 @@
 
 The API server and the controllers are real. There is no kubelet, container runtime, CoreDNS or kube-proxy: node.py
 simulates them. Run this through `scripts/soak.sh chart`, as root. BIN names the directory with etcd, etcdctl and
-etcdutl, KUBE the one with kube-apiserver and kube-controller-manager, and HELM the helm program.
+etcdutl, KUBE the one with kube-apiserver, kube-controller-manager and kubectl, UPSTREAM the one with etcd's own
+programs, and HELM the helm program. The argument `examples` or `load` runs only that half of the test.
 """
 
 import os
 import shutil
+import subprocess
 import sys
 import tempfile
 import time
-from pathlib import Path
 
-from control_plane import NAMESPACE, ControlPlane, run, wait_for
+from charts import CHART, released_chart
+from control_plane import NAMESPACE, PORT, ControlPlane, run, wait_for
+from examples import Examples
 from node import Node, create_network
 from workload import Workload, create_secrets
 
-CHART = Path(__file__).absolute().parents[2] / "packaging/helm/netcd"
 BACKUP_VOLUME = (
     "extraVolumes[0].name=backups,extraVolumes[0].persistentVolumeClaim.claimName=backups,"
     "extraVolumeMounts[0].name=backups,extraVolumeMounts[0].mountPath=/backups"
@@ -34,13 +36,42 @@ class Lifecycle:
         self.release = "db"
 
     def install(self):
+        storage = {"metadata": {"name": "growing"}, "provisioner": "test", "allowVolumeExpansion": True}
+        self.api.request("POST", "/apis/storage.k8s.io/v1/storageclasses", storage)
         volume = {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
         self.api.request("POST", "persistentvolumeclaims", {"metadata": {"name": "backups"}, "spec": volume})
-        self._install("backup.to=/backups/db")
+        self._install("backup.to=/backups/db,storage.className=growing", released_chart())
         self._settle(3)
         self.load.start(self.release)
         pod = self.node.ready(self.release)[0]
         run(*pod.inside("etcdctl", "endpoint", "health", "--command-timeout=1m"), env=pod.environment)
+
+    def upgrade_from_0_2_0(self):
+        pods, members = self._pod_ids(), self._member_ids()
+        self._upgrade("replicas=3")
+        self._until("all pods are replaced", lambda: self._at_most_one_is_down() and not pods & self._pod_ids())
+        self._settle(3)
+        assert members == self._member_ids(), "a member has lost its volume"
+
+    def verify_the_backup_in_a_pod(self):
+        pod = self.node.ready(self.release)[0]
+        command = pod.inside("etcdutl", "backup", "verify", "/backups/db")
+        assert "OK" in run(*command, env=pod.environment | {"TMPDIR": str(pod.mounts["/tmp"])})
+        unwritable = pod.environment | {"TMPDIR": "/dev/null"}
+        refused = subprocess.run(command, env=unwritable, capture_output=True, text=True, check=False)
+        assert refused.returncode != 0 and "set TMPDIR" in refused.stderr, refused
+
+    def grow_the_volumes(self):
+        values, members = "storage.size=32Gi,quotaBytes=16Gi", self._member_ids()
+        self.api.helm_refuses("--cascade=orphan", "upgrade", self.release, CHART, "--reuse-values", "--set", values)
+        claims = [f"data-db-{ordinal}" for ordinal in range(3)]
+        for claim in claims:
+            self.api.request("PATCH", f"persistentvolumeclaims/{claim}/status", {"status": {"phase": "Bound"}})
+        self.api.kubectl("patch", "pvc", *claims, "-p", '{"spec":{"resources":{"requests":{"storage":"32Gi"}}}}')
+        self.api.kubectl("delete", "statefulset", self.release, "--cascade=orphan")
+        self._upgrade(values)
+        self._settle(3)
+        assert members == self._member_ids(), "a member has lost its volume"
 
     def scale_up_to_five(self):
         before = self._pod_ids()
@@ -49,7 +80,8 @@ class Lifecycle:
         assert before <= self._pod_ids(), "scaling restarted a pod"
 
     def scale_down_to_three(self):
-        self._upgrade("replicas=3")
+        self.api.kubectl("scale", "statefulset", self.release, "--replicas=4")
+        self._upgrade("replicas=3", "--force-conflicts")
         self._settle(3)
 
     def lose_a_volume(self):
@@ -71,8 +103,18 @@ class Lifecycle:
         self._until("all pods are replaced", lambda: self._at_most_one_is_down() and not before & self._pod_ids())
         self._settle(3)
 
-    def scale_down_to_one(self):
+    def scale_down_to_one_during_an_api_outage(self):
+        pods = self.node.ready(self.release)
+        rule = ["ipproto", "tcp", "dport", str(PORT), "prohibit"]
+        for pod in pods:
+            run("ip", "-n", pod.network, "rule", "add", *rule)
         self._upgrade("replicas=1")
+        self._until("two pods are told to stop", lambda: sum(pod.kill_at is not None for pod in pods) == 2)
+        deadline = time.monotonic() + 20
+        self._until("their requests have timed out", lambda: time.monotonic() > deadline)
+        assert all(pod.process.poll() is None for pod in pods), "a surplus pod has exited without its removal"
+        for pod in pods:
+            run("ip", "-n", pod.network, "rule", "delete", *rule)
         self._settle(1)
 
     def scale_up_over_one_old_and_one_empty_volume(self):
@@ -95,13 +137,13 @@ class Lifecycle:
         (lost,) = self._until("the keys are read", lambda: [self.load.lost(self.release)])
         assert not lost, f"{len(lost)} acknowledged writes are lost"
 
-    def _install(self, values):
+    def _install(self, values, chart=CHART):
         create_secrets(self.api, self.release)
         tls = f"tls.serverSecret={self.release}-server,tls.peerSecret={self.release}-peer"
-        self.api.helm("install", self.release, CHART, "--set", f"{tls},{BACKUP_VOLUME},{values}")
+        self.api.helm("install", self.release, chart, "--set", f"{tls},{BACKUP_VOLUME},{values}")
 
-    def _upgrade(self, values):
-        self.api.helm("upgrade", self.release, CHART, "--reuse-values", "--set", values)
+    def _upgrade(self, values, *flags):
+        self.api.helm("upgrade", self.release, CHART, "--reuse-values", "--set", values, *flags)
 
     def _until(self, what, condition):
         return wait_for(what, lambda: self.node.sync() or condition())
@@ -110,14 +152,7 @@ class Lifecycle:
         def is_settled():
             members = self._members()
             assert sum(member.get("isLearner", False) for member in members) <= 1, "there are several learners"
-            path = f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/{self.release}"
-            pods = self.api.request("GET", path)
-            counts = [pods["status"].get(name) for name in ("replicas", "readyReplicas", "updatedReplicas")]
-            return (
-                pods["status"].get("observedGeneration") == pods["metadata"]["generation"]
-                and counts == [size] * 3
-                and len(members) == len(self.node.ready(self.release)) == size
-            )
+            return len(members) == size and self.node.is_settled(self.release, size)
 
         self._until(f"{size} members are ready and up to date", is_settled)
 
@@ -136,25 +171,29 @@ class Lifecycle:
         return {pod["metadata"]["uid"] for pod in self.node.listed}
 
 
-def main():
-    # As the first process of a PID namespace, the test takes all its programs with it when it ends.
-    if os.getpid() != 1:
-        isolated = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
-        os.execvp("unshare", [*isolated, sys.executable, "-B", __file__])
-    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
-        del os.environ[name]
-    work = os.environ["HOME"] = tempfile.mkdtemp(prefix="netcd-chart-")
-    os.chdir(work)
-    print(f"The logs are in {work}, which is kept after a failure.", flush=True)
-    create_network()
-    test = Lifecycle()
+def run_examples(test):
+    examples = Examples(test.api, test.node)
+    for step in (
+        examples.run_under_a_parent_chart_with_an_assigned_user,
+        examples.upgrade_a_dependency_from_0_2_0,
+        examples.move_from_bitnami_under_argo_cd,
+    ):
+        began = time.monotonic()
+        step()
+        print(f"{step.__name__}: {time.monotonic() - began:.0f} s", flush=True)
+
+
+def run_under_load(test):
     for step in (
         test.install,
+        test.upgrade_from_0_2_0,
+        test.verify_the_backup_in_a_pod,
+        test.grow_the_volumes,
         test.scale_up_to_five,
         test.scale_down_to_three,
         test.lose_a_volume,
         test.roll_a_broken_template_and_then_a_good_one,
-        test.scale_down_to_one,
+        test.scale_down_to_one_during_an_api_outage,
         test.scale_up_over_one_old_and_one_empty_volume,
         test.restore_into_a_new_release,
     ):
@@ -164,6 +203,26 @@ def main():
         writes = f"{len(test.load.acknowledged)} writes acknowledged, {test.load.failed} failed, none lost"
         print(f"{step.__name__}: {time.monotonic() - began:.0f} s; {writes}", flush=True)
     assert test.load.acknowledged, "no write was acknowledged"
+
+
+def main():
+    if sys.argv[1:] not in ([], ["examples"], ["load"]):
+        sys.exit(__doc__)
+    # As the first process of a PID namespace, the test takes all its programs with it when it ends.
+    if os.getpid() != 1:
+        isolated = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+        os.execvp("unshare", [*isolated, sys.executable, "-B", __file__, *sys.argv[1:]])
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        del os.environ[name]
+    work = os.environ["HOME"] = tempfile.mkdtemp(prefix="netcd-chart-")
+    os.chmod(work, 0o711)
+    os.chdir(work)
+    print(f"The logs are in {work}, which is kept after a failure.", flush=True)
+    create_network()
+    test = Lifecycle()
+    for name, half in ("examples", run_examples), ("load", run_under_load):
+        if sys.argv[1:] in ([], [name]):
+            half(test)
     shutil.rmtree(work, ignore_errors=True)
 
 

@@ -3,6 +3,7 @@
 import base64
 import itertools
 import os
+import subprocess
 import time
 import urllib.request
 from pathlib import Path
@@ -11,6 +12,8 @@ from control_plane import ADDRESS, BIN, NAMESPACE, PORT, run, spawn
 
 ACCOUNT = "/run/secrets/kubernetes.io/serviceaccount"
 SUFFIX = f"{NAMESPACE}.svc.cluster.local"
+PROGRAMS = Path("/run/programs")
+ASSIGNED_USER = 1000680000
 DNS_LAG_SECONDS = 2
 RESTART_DELAY_SECONDS = 3
 
@@ -25,6 +28,9 @@ def create_network():
         run("mount", "--bind", name, f"/etc/{name}")
     run("mount", "-t", "tmpfs", "tmpfs", "/run")
     os.makedirs(ACCOUNT)
+    # BIN may be below a home directory that the user of a pod cannot enter.
+    PROGRAMS.mkdir()
+    run("mount", "--bind", BIN, PROGRAMS)
 
 
 class Pod:
@@ -38,10 +44,11 @@ class Pod:
         self.container = self.spec["containers"][0]
         self.mounts = {mount["mountPath"]: self._volume(mount["name"]) for mount in self.container["volumeMounts"]}
         self.account = self.mounts.pop("/var" + ACCOUNT)
-        self.environment = {"KUBERNETES_SERVICE_HOST": ADDRESS, "KUBERNETES_SERVICE_PORT": str(PORT)}
-        self.environment |= {name: os.environ[name] for name in ("PATH", "DOTNET_ROOT") if name in os.environ}
-        for variable in self.container.get("env", []):
-            self.environment[variable["name"]] = self._translate(variable.get("value", self.name))
+        self.environment = self._environment(self.container)
+        self.as_user = []
+        if "runAsUser" not in self.spec["securityContext"]:
+            self.as_user = ["setpriv", f"--reuid={ASSIGNED_USER}", "--clear-groups"]
+            run("chown", "-R", str(ASSIGNED_USER), *self.mounts.values())
 
         self.network = f"pod{number}"
         run("ip", "netns", "add", self.network)
@@ -54,7 +61,7 @@ class Pod:
         """Returns the command line that runs a program in this pod."""
         script = f'mount --bind {self.account} {ACCOUNT} && exec "$@"'
         enter = ["nsenter", f"--net=/run/netns/{self.network}", "unshare", "--mount", "sh", "-c", script, "sh"]
-        return [*enter, BIN / program, *map(self._translate, arguments)]
+        return [*enter, *self.as_user, PROGRAMS / program, *map(self._translate, arguments)]
 
     def sync(self, pod):
         """Starts, restarts, probes or stops the container, as the pod in the API requires."""
@@ -74,6 +81,8 @@ class Pod:
         elif code is not None and self.exited is None:
             self.exited = now
             self._report("Running", False)
+        elif self.process is None and not self._initialize():
+            self._report("Pending", False)
         elif self.process is None or (self.exited and now > self.exited + RESTART_DELAY_SECONDS):
             self.process = spawn(self.name, *self.inside(*self.container["command"]), env=self.environment)
             self.exited = None
@@ -86,6 +95,27 @@ class Pod:
             self.process.kill()
             self.process.wait()
         run("ip", "netns", "delete", self.network)
+
+    def _initialize(self):
+        return all(
+            subprocess.call(container["command"], env=self._environment(container), stderr=subprocess.DEVNULL) == 0
+            for container in self.spec.get("initContainers", [])
+        )
+
+    def _environment(self, container):
+        variables = {"KUBERNETES_SERVICE_HOST": ADDRESS, "KUBERNETES_SERVICE_PORT": str(PORT), "HOME": "/run"}
+        variables |= {name: os.environ[name] for name in ("PATH", "DOTNET_ROOT") if name in os.environ}
+        for source in container.get("envFrom", []):
+            query = f"configmaps?fieldSelector=metadata.name={source['configMapRef']['name']}"
+            for found in self.api.request("GET", query)["items"]:
+                variables |= found["data"]
+        for variable in container.get("env", []):
+            if secret := variable.get("valueFrom", {}).get("secretKeyRef"):
+                entries = self.api.request("GET", f"secrets/{secret['name']}")["data"]
+                variables[variable["name"]] = base64.b64decode(entries[secret["key"]]).decode()
+            else:
+                variables[variable["name"]] = self._translate(variable.get("value", self.name))
+        return variables
 
     def _probe(self):
         if "readinessProbe" not in self.container:
@@ -121,7 +151,7 @@ class Pod:
         elif secret := volume.get("secret"):
             entries = self.api.request("GET", f"secrets/{secret['secretName']}")["data"]
             files = {key: base64.b64decode(value).decode() for key, value in entries.items()}
-        else:
+        elif "projected" in volume:
             token = self.api.request("POST", f"serviceaccounts/{self.spec['serviceAccountName']}/token", {"spec": {}})
             files = {"token": token["status"]["token"], "namespace": NAMESPACE, "ca.crt": self.api.ca_file.read_text()}
         directory.mkdir(parents=True, exist_ok=True)
@@ -164,6 +194,13 @@ class Node:
             and pod.status
             and pod.status["conditions"][0]["status"] == "True"
         ]
+
+    def is_settled(self, name, size):
+        """Returns whether a StatefulSet has this many pods, all of them ready and up to date."""
+        pods = self.api.request("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/{name}")
+        counts = [pods["status"].get(field) for field in ("replicas", "readyReplicas", "updatedReplicas")]
+        is_current = pods["status"].get("observedGeneration") == pods["metadata"]["generation"]
+        return is_current and counts == [size] * 3 and len(self.ready(name)) == size
 
     def _publish_names(self):
         records = []

@@ -1,11 +1,21 @@
 # The number of members: 1, 3 or 5. You can change it at any time. 0 stops all members and keeps their data.
 replicas: 3
 
+# Objects are named RELEASE, or RELEASE-ALIAS in a dependency. nameOverride gives RELEASE-NAME, and fullnameOverride
+# replaces the whole name. Never change the name of an installed cluster, because it determines the volumes.
+nameOverride: ""
+fullnameOverride: ""
+
 image:
+  # Replaces the registry in the repository. global.imageRegistry takes precedence.
+  registry: ""
   repository: netcd
   # The default is the chart's appVersion.
   tag: ""
+  # sha256:..., which takes precedence over the tag.
+  digest: ""
   pullPolicy: IfNotPresent
+# global.imagePullSecrets are added to these.
 imagePullSecrets: []
 
 clusterDomain: cluster.local
@@ -13,18 +23,35 @@ clusterDomain: cluster.local
 # Each Secret has ca.crt, tls.crt and tls.key. For a Secret that you do not name, cert-manager creates a CA and a
 # certificate. Clients and peers have separate CAs, so that an application cannot act as a member.
 tls:
+  # "mutual" requires client certificates, "server" only encrypts, and "none" serves clients over plain HTTP.
+  clients: mutual
   # Serves clients. Its ca.crt also verifies their certificates.
   serverSecret: ""
   # Identifies the members to each other.
   peerSecret: ""
 
+auth:
+  # A Secret with the password of the user root. Naming one turns authentication on.
+  existingSecret: ""
+  passwordKey: etcd-root-password
+
+# The Service NAME-client.
+service:
+  type: ClusterIP
+  port: 2379
+  # 0 lets Kubernetes choose.
+  nodePort: 0
+  labels: {}
+  annotations: {}
+
 storage:
   size: 16Gi
-  # The default is the cluster's default StorageClass.
+  # The default is global.storageClass, or else the cluster's default. "-" requests a volume without a class.
   className: ""
 
-# Writes are refused when the database reaches this size. Keep it at or below half of storage.size.
-quotaBytes: 8589934592
+# Writes are refused when the database reaches this size, in bytes or as a quantity such as 8Gi. The default is half of
+# storage.size, and at most 8Gi.
+quotaBytes: ""
 # How long old revisions are kept. "0" keeps all.
 compactionRetention: 1h
 
@@ -36,7 +63,10 @@ backup:
 
 # Restores a backup into the first member's volume. This needs replicas: 0; scale up when the Job has succeeded.
 restore:
+  # The location of a continuous backup.
   from: ""
+  # Alternatively, a file from `etcdctl snapshot save` in extraVolumeMounts.
+  snapshot: ""
   keySecret: ""
   # More arguments of `etcdutl restore`, such as --at=... or --bump-revision=...
   args: []
@@ -71,6 +101,8 @@ resources:
     cpu: 100m
     memory: 256Mi
 
+# "enabled: false" leaves the user and group IDs to the platform. That is the default on OpenShift, unless you change
+# runAsUser or set "enabled: true".
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1001
@@ -84,6 +116,8 @@ spread:
   nodes: ScheduleAnyway
   zones: ScheduleAnyway
 
+affinity: {}
+podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []

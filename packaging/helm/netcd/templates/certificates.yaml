@@ -1,11 +1,13 @@
-{{- $name := .Release.Name }}
+{{- $name := include "netcd.name" . }}
 {{- $domain := include "netcd.domain" . }}
 {{- $wildcard := printf "*.%s" $domain }}
 {{- $client := printf "%s-client" $name }}
 {{- $inNamespace := printf "%s.%s" $client .Release.Namespace }}
 {{- $certificates := dict }}
-{{- if not .Values.tls.serverSecret }}
+{{- if and (not .Values.tls.serverSecret) (ne (include "netcd.clientTls" .) "none") }}
 {{- $short := list $client $inNamespace (printf "%s.svc" $inNamespace) }}
+{{- $headless := printf "%s.%s" $name .Release.Namespace }}
+{{- $short = concat $short (list $name $headless (printf "%s.svc" $headless)) }}
 {{- $names := concat (list "localhost" $domain $wildcard (include "netcd.clientHost" .)) $short }}
 {{- $_ := set $certificates "server" $names }}
 {{- end }}

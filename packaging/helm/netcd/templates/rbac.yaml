@@ -1,6 +1,7 @@
+{{- $name := include "netcd.name" . }}
 {{- $pods := list }}
 {{- range until 5 }}
-{{- $pods = append $pods (printf "%s-%d" $.Release.Name .) }}
+{{- $pods = append $pods (printf "%s-%d" $name .) }}
 {{- end -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -19,7 +20,7 @@ metadata:
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
-    resourceNames: [{{ .Release.Name }}]
+    resourceNames: [{{ $name }}]
     verbs: [get]
   - apiGroups: [""]
     resources: [pods]
@@ -34,6 +35,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   {{- include "netcd.metadata" (list . "") | nindent 2 }}
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .Release.Name }} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ .Release.Name }}, namespace: {{ .Release.Namespace | quote }} }
+  - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace | quote }} }

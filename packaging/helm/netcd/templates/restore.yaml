@@ -2,17 +2,29 @@
 The restore is a Job and not an init container, because an init container would run again after a lost volume and bring
 the old data back beside the running cluster.
 */}}
-{{- $name := .Release.Name }}
+{{- $name := include "netcd.name" . }}
+{{- $source := .Values.restore.from | default .Values.restore.snapshot }}
 {{- if gt (int .Values.replicas) 0 }}
-{{- if .Values.restore.from }}
-{{- fail "restore.from needs replicas=0. When the restore Job has succeeded, clear restore.from and raise replicas." }}
+{{- if $source }}
+{{- fail "A restore needs replicas=0. When its Job has succeeded, clear restore.from or .snapshot and raise replicas." }}
 {{- end }}
 {{- $job := lookup "batch/v1" "Job" .Release.Namespace (printf "%s-restore" $name) }}
 {{- if and $job (not (dig "status" "succeeded" 0 $job)) }}
-{{- fail (printf "The Job %s-restore has not succeeded, so the cluster would start empty. Check its log." $name) }}
+{{- fail (printf "The Job %s-restore has not succeeded, so the members would have no data. Check its log." $name) }}
 {{- end }}
-{{- else if .Values.restore.from }}
+{{- else if $source }}
 {{- $url := printf "https://%s-0.%s:2380" $name (include "netcd.domain" .) -}}
+# This outlives the Job and forbids the members to bootstrap. If the restore fails or its volume is lost, they wait
+# instead of starting an empty cluster. Unlike a lookup, it also works with `helm template`.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "netcd.metadata" (list . "-restore") | nindent 2 }}
+  annotations:
+    {{- include "netcd.keep" . | nindent 4 }}
+data:
+  ETCD_INITIAL_CLUSTER_STATE: existing
+---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -21,7 +33,7 @@ metadata:
   labels:
     {{- include "netcd.labels" . | nindent 4 }}
   annotations:
-    helm.sh/resource-policy: keep
+    {{- include "netcd.keep" . | nindent 4 }}
 spec:
   {{- include "netcd.volumeSpec" . | nindent 2 }}
 ---
@@ -32,6 +44,11 @@ metadata:
 spec:
   backoffLimit: 0
   template:
+    {{- with .Values.podLabels }}
+    metadata:
+      labels:
+        {{- toYaml . | nindent 8 }}
+    {{- end }}
     spec:
       {{- include "netcd.pod" . | nindent 6 }}
       restartPolicy: Never
@@ -40,8 +57,11 @@ spec:
           {{- include "netcd.container" . | nindent 10 }}
           command:
             - etcdutl
+            {{- if .Values.restore.snapshot }}
+            - snapshot
+            {{- end }}
             - restore
-            - {{ quote .Values.restore.from }}
+            - {{ quote $source }}
             - --data-dir=/var/lib/etcd/data
             - --name={{ $name }}-0
             - --initial-advertise-peer-urls={{ $url }}
@@ -54,6 +74,10 @@ spec:
             {{- end }}
           {{- with .Values.env }}
           env:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          {{- with .Values.envFrom }}
+          envFrom:
             {{- toYaml . | nindent 12 }}
           {{- end }}
           volumeMounts:

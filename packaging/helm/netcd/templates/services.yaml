@@ -16,9 +16,26 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
+  {{- $service := .Values.service | default dict }}
   {{- include "netcd.metadata" (list . "-client") | nindent 2 }}
+    {{- with $service.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  annotations:
+    netcd/instance: {{ include "netcd.instance" . | quote }}
+    {{- with $service.annotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 spec:
+  {{- with $service.type }}
+  type: {{ . }}
+  {{- end }}
   selector:
     {{- include "netcd.selector" . | nindent 4 }}
   ports:
-    - { name: client, port: 2379 }
+    - name: client
+      port: {{ include "netcd.port" . }}
+      targetPort: 2379
+      {{- with $service.nodePort }}
+      nodePort: {{ . }}
+      {{- end }}

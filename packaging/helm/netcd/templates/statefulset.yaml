@@ -1,11 +1,11 @@
-{{- $name := .Release.Name }}
-{{- $domain := include "netcd.domain" . }}
-{{- $isShared := eq (include "netcd.serverSecret" .) (include "netcd.peerSecret" .) }}
-{{- $peerFiles := ternary "/tls" "/peer-tls" $isShared }}
-{{- /* A fourth and a fifth member join as learners, so scaling between 3 and 5 restarts no pod. */}}
-{{- $initial := list }}
-{{- range until (ternary 1 3 (eq (int .Values.replicas) 1)) }}
-{{- $initial = append $initial (printf "%s-%d=https://%s-%d.%s:2380" $name . $name . $domain) }}
+{{- $name := include "netcd.name" . }}
+{{- $hasTls := ne (include "netcd.clientTls" .) "none" }}
+{{- $isShared := include "netcd.sharesCertificate" . }}
+{{- $hasPassword := (.Values.auth).existingSecret }}
+{{- $flags := include "netcd.effectiveFlags" . | fromJson }}
+{{- $needsTmp := true }}
+{{- range .Values.extraVolumeMounts }}
+{{- $needsTmp = and $needsTmp (ne (clean .mountPath) "/tmp") }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -27,6 +27,9 @@ spec:
     metadata:
       labels:
         {{- include "netcd.labels" . | nindent 8 }}
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -45,52 +48,62 @@ spec:
             matchLabels:
               {{- include "netcd.selector" $ | nindent 14 }}
         {{- end }}
+      {{- if or $hasPassword .Values.envFrom }}
+      # Helm cannot see into Secrets, and the server would run without authentication.
+      initContainers:
+        - name: check-password
+          {{- include "netcd.container" . | nindent 10 }}
+          command:
+            - sh
+            - -c
+            - |
+              requested=${NETCD_ROOT_PASSWORD+yes}$ETCD_ROOT_PASSWORD$ETCD_ROOT_PASSWORD_FILE
+              if [ -n "$requested" ] && [ -z "$NETCD_ROOT_PASSWORD" ]; then
+                echo "Authentication would be off. Set auth.existingSecret to a Secret with a non-empty password." >&2
+                exit 1
+              fi
+          {{- with .Values.envFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          {{- if $hasPassword }}
+          env:
+            - name: NETCD_ROOT_PASSWORD
+              {{- include "netcd.password" . | nindent 14 }}
+          {{- end }}
+      {{- end }}
       containers:
         - name: etcd
           {{- include "netcd.container" . | nindent 10 }}
           command:
             - etcd
-            - --name=$(MEMBER)
-            - --data-dir=/var/lib/etcd/data
-            - --listen-client-urls=https://0.0.0.0:2379
-            - --advertise-client-urls=https://$(MEMBER).{{ $domain }}:2379
-            - --cert-file=/tls/tls.crt
-            - --key-file=/tls/tls.key
-            - --trusted-ca-file=/tls/ca.crt
-            - --client-cert-auth
-            - --listen-peer-urls=https://0.0.0.0:2380
-            - --initial-advertise-peer-urls=https://$(MEMBER).{{ $domain }}:2380
-            - --peer-cert-file={{ $peerFiles }}/tls.crt
-            - --peer-key-file={{ $peerFiles }}/tls.key
-            - --peer-trusted-ca-file={{ $peerFiles }}/ca.crt
-            - --peer-client-cert-auth
-            - --peer-cert-allowed-hostname=$(MEMBER).{{ $domain }}
-            - --listen-metrics-urls=http://0.0.0.0:2381
-            - --initial-cluster={{ join "," $initial }}
-            - --initial-cluster-state=new
-            - --auto-join
-            - --statefulset={{ $name }}
-            - --auto-compaction-mode=periodic
-            - --auto-compaction-retention={{ .Values.compactionRetention }}
-            - --quota-backend-bytes={{ int64 .Values.quotaBytes }}
-            {{- with .Values.backup.to }}
-            - {{ printf "--backup-to=%s" . | quote }}
+            {{- include "netcd.flags" . | nindent 12 }}
+          envFrom:
+            {{- with .Values.envFrom }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
-            {{- if .Values.backup.keySecret }}
-            - --backup-key-file=/backup-key/key
-            {{- end }}
-            {{- range .Values.extraArgs }}
-            - {{ quote . }}
+            {{- if not (hasKey $flags "initial-cluster-state") }}
+            # Exists only after a restore, and keeps the members from starting an empty cluster.
+            - configMapRef: { name: {{ $name }}-restore, optional: true }
             {{- end }}
           env:
             - name: MEMBER
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }
             # These let `kubectl exec POD -- etcdctl ...` work without flags.
-            - { name: ETCDCTL_ENDPOINTS, value: "https://localhost:2379" }
+            - { name: ETCDCTL_ENDPOINTS, value: "{{ include "netcd.scheme" . }}://localhost:2379" }
+            {{- if $hasTls }}
             - { name: ETCDCTL_CACERT, value: /tls/ca.crt }
             - { name: ETCDCTL_CERT, value: /tls/tls.crt }
             - { name: ETCDCTL_KEY, value: /tls/tls.key }
+            {{- end }}
+            {{- if $hasPassword }}
+            - { name: ETCDCTL_USER, value: root }
+            - name: ETCDCTL_PASSWORD
+              {{- include "netcd.password" . | nindent 14 }}
+            - name: NETCD_ROOT_PASSWORD
+              {{- include "netcd.password" . | nindent 14 }}
+            {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -110,7 +123,12 @@ spec:
             timeoutSeconds: 10
           volumeMounts:
             - { name: data, mountPath: /var/lib/etcd }
+            {{- if $needsTmp }}
+            - { name: netcd-tmp, mountPath: /tmp }
+            {{- end }}
+            {{- if $hasTls }}
             - { name: tls, mountPath: /tls, readOnly: true }
+            {{- end }}
             {{- if not $isShared }}
             - { name: peer-tls, mountPath: /peer-tls, readOnly: true }
             {{- end }}
@@ -121,8 +139,14 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
+        {{- if $needsTmp }}
+        # `etcdutl backup verify` restores into a temporary directory.
+        - { name: netcd-tmp, emptyDir: {} }
+        {{- end }}
+        {{- if $hasTls }}
         - name: tls
           secret: { secretName: {{ include "netcd.serverSecret" . }}, defaultMode: 0440 }
+        {{- end }}
         {{- if not $isShared }}
         - name: peer-tls
           secret: { secretName: {{ include "netcd.peerSecret" . }}, defaultMode: 0440 }
