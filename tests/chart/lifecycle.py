@@ -187,7 +187,6 @@ def run_under_load(test):
     for step in (
         test.install,
         test.upgrade_from_0_2_0,
-        test.verify_the_backup_in_a_pod,
         test.grow_the_volumes,
         test.scale_up_to_five,
         test.scale_down_to_three,
@@ -196,6 +195,7 @@ def run_under_load(test):
         test.scale_down_to_one_during_an_api_outage,
         test.scale_up_over_one_old_and_one_empty_volume,
         test.restore_into_a_new_release,
+        test.verify_the_backup_in_a_pod,
     ):
         began = time.monotonic()
         step()
