@@ -41,8 +41,8 @@ jq --slurpfile debian "$work/debian.json" --argjson time "${SOURCE_DATE_EPOCH:?}
       | { type: "operating-system", "bom-ref": "debian-12", name: "debian", version: "12",
           description: "Only in the container image" }]
   | .components += [$debian[0][]
-      | ([.SrcName, .Full // empty] | join("@") | @uri) as $source
-      | "pkg:deb/debian/\(.Package)@\(.Version | @uri)?arch=\(.Architecture)&distro=debian-12&upstream=\($source)" as $id
+      | ([.SrcName, .Full // empty] | join("@") | @uri) as $src
+      | "pkg:deb/debian/\(.Package)@\(.Version | @uri)?arch=\(.Architecture)&distro=debian-12&upstream=\($src)" as $id
       | { type: "library", "bom-ref": $id, name: .Package, version: .Version, scope: "required", purl: $id,
           properties: [to_entries[] | select((.key | startswith("Src")) and .value)
             | { name: "aquasecurity:trivy:\(.key)", value }],

@@ -6,7 +6,7 @@ the old data back beside the running cluster.
 {{- $source := .Values.restore.from | default .Values.restore.snapshot }}
 {{- if gt (int .Values.replicas) 0 }}
 {{- if $source }}
-{{- fail "A restore needs replicas=0. When its Job has succeeded, clear restore.from or .snapshot and raise replicas." }}
+{{- fail "A restore needs replicas=0. When its Job has succeeded, clear the restore values and raise replicas." }}
 {{- end }}
 {{- $job := lookup "batch/v1" "Job" .Release.Namespace (printf "%s-restore" $name) }}
 {{- if and $job (not (dig "status" "succeeded" 0 $job)) }}
