@@ -32,6 +32,17 @@ public sealed class SignInTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_changed_password_leads_back_to_the_sign_in()
+    {
+        await SignInAsync();
+        await using EtcdClient root = _etcd.CreateClient();
+
+        await root.Auth.ChangePasswordAsync("root", "new");
+
+        Assert.Equal(401, await StatusAsync("GET", "keys"));
+    }
+
+    [Fact]
     public async Task The_cookie_of_a_browser_is_useless_without_its_proof()
     {
         await SignInAsync("proof");

@@ -109,6 +109,10 @@ public sealed class AuthApi
     /// <summary>Identifies the caller from its credentials. An anonymous caller is not an error.</summary>
     public EtcdError Identify(in Credentials credentials, out AuthCaller caller) => Identify(credentials.Token, credentials.CommonName, out caller);
 
+    /// <summary>Keeps the caller's simple token from expiring until the result is disposed.</summary>
+    public IDisposable? HoldToken(in Credentials credentials) =>
+        credentials.Token is { } token ? _tokens.Hold(token) : null;
+
     /// <summary>Identifies the caller, and rejects an anonymous caller while authentication is enabled.</summary>
     public EtcdError RequireUser(in Credentials credentials, out AuthCaller caller)
     {

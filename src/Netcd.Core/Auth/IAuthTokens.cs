@@ -30,6 +30,10 @@ public interface IAuthTokens
     /// <param name="caller">The user and the revision that the token stands for.</param>
     bool TryFind(string token, ulong revision, out AuthCaller caller);
 
+    /// <summary>Counts a token as in use until the result is disposed. The token can still be revoked.</summary>
+    /// <returns>Null if the token is invalid, or if use does not extend its life.</returns>
+    IDisposable? Hold(string token) => null;
+
     /// <summary>Index of the entry that makes the token known to a member; 0 when the token does not come from the log.</summary>
     ulong EntryOf(string token);
 

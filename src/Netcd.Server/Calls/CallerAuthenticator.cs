@@ -41,6 +41,9 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
         return new(token, token is null && certificatesNameUsers ? CommonNameOf(call) : null);
     }
 
+    /// <summary>Keeps the token of a long call from expiring, because the client cannot send it a new one.</summary>
+    public IDisposable? HoldToken(RpcCall call) => auth.HoldToken(CredentialsOf(call));
+
     /// <summary>The user of a call; while authentication is off, the name in its certificate. Null for nobody.</summary>
     public string? UserOf(RpcCall call)
     {

@@ -37,6 +37,7 @@ internal sealed class LeaseService(LeaseApi leases, CallerAuthenticator callers,
     /// <summary>Requests that have arrived together are answered together: answers leave when there is something to wait for.</summary>
     private async ValueTask KeepAlive(RpcCall call)
     {
+        using IDisposable? token = callers.HoldToken(call);
         Credentials credentials = callers.CredentialsOf(call);
         int unsent = 0;
         while (true)

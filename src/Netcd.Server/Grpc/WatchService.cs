@@ -23,6 +23,7 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
 
     private async ValueTask Watch(RpcCall call)
     {
+        using IDisposable? token = callers.HoldToken(call);
         WatchStream stream = watches.Open();
         Task writing = WriteAndCloseAsync(call, stream);
         try

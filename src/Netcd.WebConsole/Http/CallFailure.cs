@@ -12,6 +12,8 @@ internal static class CallFailure
     {
         RpcStatusCode.Unauthenticated => ConsoleException.Unauthenticated("Your session has ended."),
         RpcStatusCode.InvalidArgument when e.Message.Contains("user name is empty", StringComparison.Ordinal) => ConsoleException.Unauthenticated("This cluster requires authentication."),
+        RpcStatusCode.InvalidArgument when e.Message.Contains("authentication failed", StringComparison.Ordinal) =>
+            ConsoleException.Unauthenticated("Your password was changed, or your user was deleted."),
         RpcStatusCode.PermissionDenied => new(403, "forbidden", "Permission denied.", "Ask an administrator for access."),
         RpcStatusCode.OutOfRange when e.Message.Contains("compacted", StringComparison.Ordinal) => new(410, "compacted", "This revision has been compacted.", "Choose a newer revision."),
         RpcStatusCode.ResourceExhausted when e.Message.Contains("space exceeded", StringComparison.Ordinal) =>

@@ -14,6 +14,25 @@ public sealed class SimpleTokensTests
     public SimpleTokensTests() => _tokens = new SimpleTokens(_world, TimeSpan.FromSeconds(300));
 
     [Fact]
+    public void A_held_token_expires_only_after_its_release()
+    {
+        string token = _tokens.Assign("alice", _tokens.NewSeed(), 1);
+        using (_tokens.Hold(token))
+        {
+            _world.ManualClock.Advance(TimeSpan.FromDays(1));
+
+            // A login removes the expired tokens.
+            _tokens.Assign("bob", _tokens.NewSeed(), 2);
+        }
+
+        _world.ManualClock.Advance(TimeSpan.FromSeconds(299));
+        Assert.True(_tokens.TryFind(token, 1, out _));
+        _world.ManualClock.Advance(TimeSpan.FromSeconds(301));
+        Assert.Null(_tokens.Hold(token));
+        Assert.False(_tokens.TryFind(token, 1, out _));
+    }
+
+    [Fact]
     public void A_token_has_the_text_of_etcd_and_stands_for_its_user_at_the_current_revision()
     {
         string seed = _tokens.NewSeed();

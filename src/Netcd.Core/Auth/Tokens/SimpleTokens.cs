@@ -89,7 +89,7 @@ public sealed class SimpleTokens : IAuthTokens
     {
         caller = default;
         long now = _world.ExpiryClock.GetTimestamp();
-        if (!_logins.TryGetValue(token, out Login? login) || login.Expires < now)
+        if (!_logins.TryGetValue(token, out Login? login) || login.IsExpired(now))
         {
             return false;
         }
@@ -98,6 +98,10 @@ public sealed class SimpleTokens : IAuthTokens
         caller = new AuthCaller(login.User, revision);
         return true;
     }
+
+    /// <inheritdoc/>
+    public IDisposable? Hold(string token) =>
+        TryFind(token, 0, out _) && _logins.TryGetValue(token, out Login? login) ? new Usage(this, login) : null;
 
     /// <inheritdoc/>
     public ulong EntryOf(string token)
@@ -127,13 +131,13 @@ public sealed class SimpleTokens : IAuthTokens
         while (_order.TryPeek(out Login? login) && (login.IsDropped || login.NextLook < now))
         {
             _order.Dequeue();
-            if (login.Expires < now)
+            if (login.IsExpired(now))
             {
                 Remove(login);
             }
             else if (!login.IsDropped)
             {
-                login.NextLook = login.Expires;
+                login.NextLook = login.Expires < now ? now + _ttl : login.Expires;
                 _order.Enqueue(login);
             }
         }
@@ -145,9 +149,32 @@ public sealed class SimpleTokens : IAuthTokens
         _logins.TryRemove(new KeyValuePair<string, Login>(login.Token, login));
     }
 
+    private sealed class Usage : IDisposable
+    {
+        private readonly SimpleTokens _tokens;
+        private Login? _login;
+
+        public Usage(SimpleTokens tokens, Login login)
+        {
+            (_tokens, _login) = (tokens, login);
+            login.AddHolders(1);
+        }
+
+        public void Dispose()
+        {
+            if (Interlocked.Exchange(ref _login, null) is { } login)
+            {
+                // In this order, the token never appears to be both unused and past its time.
+                login.Expires = _tokens._world.ExpiryClock.GetTimestamp() + _tokens._ttl;
+                login.AddHolders(-1);
+            }
+        }
+    }
+
     private sealed class Login(string token, string user, long expires)
     {
         private long _expires = expires;
+        private int _holders;
 
         public string Token => token;
 
@@ -163,5 +190,9 @@ public sealed class SimpleTokens : IAuthTokens
         public long NextLook { get; set; } = expires;
 
         public bool IsDropped { get; set; }
+
+        public bool IsExpired(long now) => Volatile.Read(ref _holders) == 0 && Expires < now;
+
+        public void AddHolders(int count) => Interlocked.Add(ref _holders, count);
     }
 }

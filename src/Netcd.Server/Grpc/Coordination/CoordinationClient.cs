@@ -68,7 +68,7 @@ internal sealed class CoordinationClient(CoordinationApis apis, RpcCall call)
     public KeyWatch Watch(WatchCreateRequest request)
     {
         ThrowIf(apis.Watches.Open(_credentials, request, out WatchStream stream));
-        return new(apis.Watches, stream, call.Cancellation);
+        return new(apis.Watches, stream, apis.Callers.HoldToken(call), call.Cancellation);
     }
 
     private static void ThrowIf(EtcdError error)

@@ -12,6 +12,7 @@ internal sealed class KeyWatch : IDisposable
 {
     private readonly WatchApi _watches;
     private readonly WatchStream _stream;
+    private readonly IDisposable? _tokenHold;
     private readonly CancellationToken _cancellation;
     private readonly CancellationTokenRegistration _registration;
     private readonly PooledBuffer _buffer = new(256);
@@ -19,11 +20,13 @@ internal sealed class KeyWatch : IDisposable
     /// <summary>Takes a watch over.</summary>
     /// <param name="watches">Closes the stream.</param>
     /// <param name="stream">A stream with this watch alone; closed with it.</param>
+    /// <param name="tokenHold">Keeps the caller's token valid. It is disposed with the watch.</param>
     /// <param name="cancellation">Ends the watch.</param>
-    public KeyWatch(WatchApi watches, WatchStream stream, CancellationToken cancellation)
+    public KeyWatch(WatchApi watches, WatchStream stream, IDisposable? tokenHold, CancellationToken cancellation)
     {
         _watches = watches;
         _stream = stream;
+        _tokenHold = tokenHold;
         _cancellation = cancellation;
         _registration = cancellation.UnsafeRegister(static s => ((WatchStream)s!).Dispose(), stream);
     }
@@ -51,6 +54,7 @@ internal sealed class KeyWatch : IDisposable
     {
         _registration.Dispose();
         _watches.Close(_stream);
+        _tokenHold?.Dispose();
         _buffer.Dispose();
     }
 
