@@ -1,7 +1,6 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 
 namespace Netcd.Server.Jwt;
 
@@ -93,9 +92,12 @@ internal static class JwtKeyFiles
     private static void RequireEd25519(AsnReader algorithm) =>
         Require(algorithm.ReadObjectIdentifier() == Ed25519Oid, "the key is not an Ed25519 key");
 
+    /// <summary>Decodes a PEM file according to its byte order mark.</summary>
+    private static string TextOf(byte[] file) => new StreamReader(new MemoryStream(file)).ReadToEnd();
+
     private static byte[] Pem(string label, byte[] file)
     {
-        string text = Encoding.UTF8.GetString(file);
+        string text = TextOf(file);
         foreach ((PemFields fields, ReadOnlyMemory<char> at) in Blocks(text))
         {
             if (at.Span[fields.Label].SequenceEqual(label))
@@ -118,7 +120,7 @@ internal static class JwtKeyFiles
     private static T ReadPem<T>(T key, byte[] file, Func<X509Certificate2, T?> ofCertificate)
         where T : AsymmetricAlgorithm
     {
-        string text = Encoding.UTF8.GetString(file);
+        string text = TextOf(file);
         if (text.Contains("-----BEGIN CERTIFICATE-----", StringComparison.Ordinal))
         {
             using X509Certificate2 certificate = X509Certificate2.CreateFromPem(text);

@@ -152,7 +152,7 @@ internal static class UserCommands
     private static LineAnswer Line(IMessage response, ResponseHeader header, string text) => new(response, MessageShapes.HeaderOnly, text, header);
 
     private static string ReadPassword(CtlContext context, Invocation invocation, string user) =>
-        invocation.Flags.Bool(Interactive.Name) ? PasswordPrompt.AskNew(context, user) : InputLines.ReadWord(context.In);
+        invocation.Flags.Bool(Interactive.Name) ? PasswordPrompt.AskNew(context, user) : PasswordPrompt.ReadNew(context);
 
     private static string Only(Invocation invocation, string problem) =>
         invocation.Arguments.Count == 1 ? invocation.Arguments[0] : throw CommandException.BadArguments(problem);

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Unicode;
 using Netcd.CommandLine.Commands;
 
 namespace Netcd.Etcdctl.Session;
@@ -36,7 +37,7 @@ internal static class InputLines
             bytes.Add((byte)next);
         }
 
-        return Encoding.UTF8.GetString([.. bytes]).TrimEnd('\r');
+        return DecodePassword([.. bytes]).TrimEnd('\r');
     }
 
     /// <summary>All of it.</summary>
@@ -47,21 +48,8 @@ internal static class InputLines
         return all.ToArray();
     }
 
-    /// <summary>The next word of the next line; empty when there is none.</summary>
-    public static string ReadWord(Stream input)
-    {
-        var bytes = new List<byte>();
-        int next = input.ReadByte();
-        while (next == ' ')
-        {
-            next = input.ReadByte();
-        }
-
-        for (; next > ' '; next = input.ReadByte())
-        {
-            bytes.Add((byte)next);
-        }
-
-        return Encoding.UTF8.GetString([.. bytes]);
-    }
+    /// <summary>Refuses other encodings, because they would silently result in a different password.</summary>
+    private static string DecodePassword(ReadOnlySpan<byte> line) => Utf8.IsValid(line) && !line.Contains((byte)0)
+        ? Encoding.UTF8.GetString(line).TrimStart('\uFEFF')
+        : throw CommandException.BadArguments("the password on standard input is not UTF-8: save its file as UTF-8");
 }

@@ -31,6 +31,23 @@ internal static class PasswordPrompt
         return first == second ? first : throw CommandException.BadArguments("given passwords are different");
     }
 
+    /// <summary>Reads a new password without a prompt. As in etcdctl, it is the first word of the input.</summary>
+    public static string ReadNew(CtlContext context)
+    {
+        string line = InputLines.ReadUpToEnd(context.In).Trim(' ', '\t');
+        string word = string.Concat(line.TakeWhile(static c => c > ' '));
+        if (word.Length == 0)
+        {
+            context.Warn("Warning: the first line of standard input is empty, so the password is empty.");
+        }
+        else if (word != line)
+        {
+            context.Warn("Warning: with --interactive=false, the password is only the first word of standard input.");
+        }
+
+        return word;
+    }
+
     private static string ReadHidden()
     {
         var text = new StringBuilder();
