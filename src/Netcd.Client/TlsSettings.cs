@@ -20,6 +20,7 @@ internal sealed class TlsSettings
     public TlsSettings(EtcdTlsOptions options)
     {
         _options = options;
+        HomeDirectory.EnsureDefined();
         try
         {
             _certificate = ClientCertificates.Load(options);

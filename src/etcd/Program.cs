@@ -3,11 +3,13 @@ using System.Globalization;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
 using Netcd.Etcd;
+using Netcd.Rpc.Certificates;
 using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
 
 ProcessSignals.StopIgnoringInterrupts();
 ProcessSignals.IgnoreUnused();
+HomeDirectory.EnsureDefined();
 
 // Handle a request on the thread that polled its socket, which saves a thread switch per request. Only half of the
 // processors get such a thread, because all of its connections stall whenever it waits for a processor. The runtime

@@ -2,7 +2,9 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl;
 using Netcd.Etcdctl.Session;
+using Netcd.Rpc.Certificates;
 
+HomeDirectory.EnsureDefined();
 var error = new StandardStream(2);
 var context = new CtlContext
 {

@@ -76,6 +76,22 @@ groups:
           summary: "etcd member {{ $labels.instance }} is running out of file descriptors"
           description: "New clients are refused at the limit. Raise LimitNOFILE, or look for clients that do not close connections."
 
+      - alert: EtcdCertificateExpiresSoon
+        expr: netcd_certificate_file_expiry_timestamp_seconds{job="etcd"} - time() < 21 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate of etcd member {{ $labels.instance }} expires within three weeks"
+          description: "It belongs to --{{ $labels.flag }}. Run `etcdctl doctor` for the remedy."
+
+      - alert: EtcdCertificateExpiring
+        expr: netcd_certificate_file_expiry_timestamp_seconds{job="etcd", flag!~".*auto-tls"} - time() < 7 * 86400
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "A certificate of etcd member {{ $labels.instance }} expires within a week, or has expired"
+          description: "Replace the file that --{{ $labels.flag }} names. The member needs no restart."
+
       - alert: EtcdBackupFailing
         expr: netcd_backup_failing{job="etcd"} == 1 or netcd_backup_lag_seconds{job="etcd"} > 300
         for: 5m

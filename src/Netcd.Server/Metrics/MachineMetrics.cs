@@ -24,5 +24,12 @@ internal static class MachineMetrics
             .. client?.CertificateEnds is { } shown ? [new(["client"], shown.ToUnixTimeSeconds())] : (KeyValuePair<string[], double>[])[],
             .. peer?.CertificateEnds is { } told ? [new(["peer"], told.ToUnixTimeSeconds())] : (KeyValuePair<string[], double>[])[],
         ]);
+        registry.GaugesFrom("netcd_certificate_file_expiry_timestamp_seconds",
+            "Expiry time of the certificate or CA file that a flag names, in seconds since the Unix epoch.",
+            ["flag"], () =>
+        [
+            .. (client?.Expiries ?? []).Concat(peer?.Expiries ?? []).Select(
+                static file => new KeyValuePair<string[], double>([file.Flag], file.Time.ToUnixTimeSeconds())),
+        ]);
     }
 }

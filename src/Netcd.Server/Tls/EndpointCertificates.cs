@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates;
@@ -11,11 +12,15 @@ internal sealed class EndpointCertificates
 {
     private static readonly string[] ClientUses = ["1.3.6.1.5.5.7.3.2", "2.5.29.37.0"];
 
+    private readonly TlsEndpointOptions _options;
+
     /// <summary>Reads the files.</summary>
     /// <exception cref="InvalidDataException">Settings contradict each other, or a file is missing or broken.</exception>
     public EndpointCertificates(TlsEndpointOptions options, ILog log)
     {
         Check(options);
+        HomeDirectory.EnsureDefined();
+        _options = options;
         Own = new CertificateSource(options.CertFile, options.KeyFile, log);
         Outgoing = options.ClientCertFile.Length > 0 ? new CertificateSource(options.ClientCertFile, options.ClientKeyFile, log) : Own;
         Trusted = new TrustedCertificates(options.TrustedCaFile, log);
@@ -38,6 +43,29 @@ internal sealed class EndpointCertificates
     public bool CanConnect =>
         Outgoing.Current.TargetCertificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault() is not { } uses
         || uses.EnhancedKeyUsages.Cast<Oid>().Any(static use => ClientUses.Contains(use.Value));
+
+    /// <summary>Returns when each file stops working.</summary>
+    /// <param name="flagPrefix">The start of this port's flags, such as <c>peer-</c>.</param>
+    /// <param name="isGenerated">Whether the member generated its own certificate.</param>
+    public IEnumerable<CertificateExpiry> Expiries(string flagPrefix, bool isGenerated)
+    {
+        yield return new(flagPrefix + (isGenerated ? "auto-tls" : "cert-file"), _options.CertFile, EndOf(Own.Current));
+        if (Outgoing != Own)
+        {
+            yield return new(flagPrefix + "client-cert-file", _options.ClientCertFile, EndOf(Outgoing.Current));
+        }
+
+        // A bundle often keeps a retired CA, so only the expiry of its last CA is certain to matter.
+        if (Trusted.PolicyForClients().CustomTrustStore is { Count: > 0 } bundle)
+        {
+            yield return new(flagPrefix + "trusted-ca-file", _options.TrustedCaFile, bundle.Max(EndOf));
+        }
+    }
+
+    private static DateTimeOffset EndOf(SslStreamCertificateContext chain) =>
+        chain.IntermediateCertificates.Append(chain.TargetCertificate).Min(EndOf);
+
+    private static DateTimeOffset EndOf(X509Certificate2 certificate) => certificate.NotAfter.ToUniversalTime();
 
     private static void Check(TlsEndpointOptions options)
     {

@@ -2,13 +2,20 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Network.Tls;
 
-/// <summary>The certificates of <c>--auto-tls</c> and <c>--peer-auto-tls</c>: made once, then kept in the data directory.</summary>
+/// <summary>The certificates of <c>--auto-tls</c> and <c>--peer-auto-tls</c>: kept in the data directory.</summary>
 internal static class SelfSignedCertificate
 {
+    /// <summary>
+    /// How long before its expiry a certificate is renewed. It is short, because a client that trusts a copy of the
+    /// certificate rejects the new one.
+    /// </summary>
+    public static readonly TimeSpan RenewalPeriod = TimeSpan.FromDays(1);
+
     private static readonly Oid ServerUse = new("1.3.6.1.5.5.7.3.1");
     private static readonly Oid ClientUse = new("1.3.6.1.5.5.7.3.2");
 
@@ -46,6 +53,43 @@ internal static class SelfSignedCertificate
         Write(keyFile, key.ExportECPrivateKeyPem());
         log.Info("created key file", [("path", keyFile)]);
         return (certFile, keyFile);
+    }
+
+    /// <summary>
+    /// Renews a generated certificate that is about to expire, and logs a failure. The key is kept, so a single rename
+    /// completes the renewal.
+    /// </summary>
+    public static void RenewIfDue(string certFile, string keyFile, ulong years, DateTimeOffset now, ILog log)
+    {
+        try
+        {
+            using X509Certificate2 old = X509Certificate2.CreateFromPemFile(certFile, keyFile);
+            using ECDsa? key = old.GetECDsaPrivateKey();
+            bool isGenerated = old is { Subject: "O=etcd", Issuer: "O=etcd" };
+            if (key is null || !isGenerated || old.NotAfter.ToUniversalTime() - now > RenewalPeriod)
+            {
+                return;
+            }
+
+            var request = new CertificateRequest(old.SubjectName, key, HashAlgorithmName.SHA512);
+            foreach (X509Extension extension in old.Extensions)
+            {
+                request.CertificateExtensions.Add(extension);
+            }
+
+            DateTimeOffset end = now.AddDays(365.0 * Math.Clamp(years, 1, 1000));
+            using X509Certificate2 renewed = request.CreateSelfSigned(now - RenewalPeriod, end);
+            Write(certFile + ".tmp", renewed.ExportCertificatePem());
+            File.Move(certFile + ".tmp", certFile, overwrite: true);
+            log.Warn(
+                "renewed the generated certificate; clients that trust a copy of it need the new file",
+                [("path", certFile), ("expiry", $"{end:u}")]);
+        }
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            log.Error("failed to renew the generated certificate", [("path", certFile), ("error", e.Message)]);
+        }
     }
 
     private static CertificateRequest RequestOf(ECDsa key, IEnumerable<string> hosts, bool alsoForClients)
@@ -103,7 +147,8 @@ internal static class SelfSignedCertificate
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        using var file = new StreamWriter(path, options);
-        file.WriteLine(pem);
+        using var file = new FileStream(path, options);
+        file.Write(Encoding.ASCII.GetBytes(pem + "\n"));
+        file.Flush(flushToDisk: true);
     }
 }

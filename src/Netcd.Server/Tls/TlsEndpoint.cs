@@ -16,8 +16,11 @@ public sealed class TlsEndpoint
     private readonly CipherSuitesPolicy? _suites;
     private readonly bool _isSelfSigned;
     private readonly string? _serverName;
+    private readonly string _flagPrefix;
+    private readonly ExpiryCheck _expiryCheck;
 
-    private TlsEndpoint(TlsEndpointOptions options, TlsOptions common, bool isSelfSigned, string serverName, ILog log)
+    private TlsEndpoint(
+        string kind, TlsEndpointOptions options, TlsOptions common, bool isSelfSigned, string serverName, ILog log)
     {
         _serverName = serverName.Length > 0 ? serverName : null;
         RequiresClientCertificate = options.ClientCertAuth || options.TrustedCaFile.Length > 0;
@@ -25,6 +28,12 @@ public sealed class TlsEndpoint
         _versions = TlsProtocolChoice.Versions(common);
         _suites = TlsProtocolChoice.CipherSuites(common);
         _isSelfSigned = isSelfSigned;
+        _flagPrefix = kind == "peer" ? "peer-" : "";
+        _expiryCheck = new(
+            isSelfSigned ? Renew : null, () => _certificates.Value.Expiries(_flagPrefix, isSelfSigned), log);
+
+        void Renew(DateTimeOffset now) => SelfSignedCertificate.RenewIfDue(
+            options.CertFile, options.KeyFile, common.SelfSignedCertValidityYears, now, log);
     }
 
     /// <summary>Whether connections without a valid certificate are refused.</summary>
@@ -33,7 +42,18 @@ public sealed class TlsEndpoint
     /// <summary>When the certificate in use expires; null: it was not needed so far.</summary>
     public DateTimeOffset? CertificateEnds => _certificates.IsValueCreated ? Certificates.Own.Current.TargetCertificate.NotAfter : null;
 
-    private EndpointCertificates Certificates => _certificates.Value;
+    /// <summary>When each of the port's files expires. It is empty if the files have not been needed yet.</summary>
+    internal IEnumerable<CertificateExpiry> Expiries =>
+        _certificates.IsValueCreated ? Certificates.Expiries(_flagPrefix, _isSelfSigned) : [];
+
+    private EndpointCertificates Certificates
+    {
+        get
+        {
+            _expiryCheck.RunIfDue(DateTimeOffset.UtcNow);
+            return _certificates.Value;
+        }
+    }
 
     /// <summary>TLS of the client port. Its files are read now when a URL needs them; else they may be missing, as in etcd.</summary>
     /// <returns>Null when the port has no TLS settings.</returns>
@@ -122,7 +142,7 @@ public sealed class TlsEndpoint
 
         TlsEndpointOptions files = hasFiles ? options : WithGenerated(kind, options, urls, all, log);
         log.Info($"starting with {kind} TLS", [("tls-info", Describe(files)), ("cipher-suites", all.Tls.CipherSuites)]);
-        var port = new TlsEndpoint(files, all.Tls, isSelfSigned: !hasFiles, serverName, log);
+        var port = new TlsEndpoint(kind, files, all.Tls, isSelfSigned: !hasFiles, serverName, log);
         if (urls.Concat(moreUrls).Any(static url => url.IsSecure))
         {
             _ = port.Certificates;

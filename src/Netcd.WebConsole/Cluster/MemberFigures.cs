@@ -14,6 +14,7 @@ public sealed record MemberFigures
         "netcd_last_backup_timestamp_seconds", "netcd_backup_failing", "netcd_backup_gaps_total", "netcd_audit_lost_events_total", "process_start_time_seconds",
         "etcd_debugging_mvcc_compact_revision", "etcd_server_id", "etcd_server_has_leader",
         "netcd_disk_wal_stall_seconds", "netcd_disk_backend_stall_seconds",
+        "netcd_certificate_file_expiry_timestamp_seconds",
         .. IntegrityReport.Names,
     ];
 
@@ -68,6 +69,9 @@ public sealed record MemberFigures
     /// <summary>When the first of the certificates ends that it shows to clients and members.</summary>
     public DateTimeOffset? CertificateEnds { get; init; }
 
+    /// <summary>When each certificate file expires, with the flag that names it. Only netcd reports this.</summary>
+    internal IReadOnlyList<(string Flag, DateTimeOffset Expiry)> CertificateFiles { get; init; } = [];
+
     /// <summary>Its clock minus the clock of this side, to a second.</summary>
     public TimeSpan? ClockDifference { get; init; }
 
@@ -115,6 +119,11 @@ public sealed record MemberFigures
             Started = TimeOf(page.Sum("process_start_time_seconds")),
             DiskFree = (long?)page.Sum("netcd_disk_free_bytes"),
             CertificateEnds = page.CertificateEnds is { } shown && !(shown > told) ? shown : told,
+            CertificateFiles =
+            [
+                .. page.Values("netcd_certificate_file_expiry_timestamp_seconds")
+                    .Select(static file => (LabelOf(file.Labels, "flag"), TimeOf(file.Value) ?? default)),
+            ],
             ClockDifference = page.ClockDifference,
             Reached = [.. LabelsOf(page, "etcd_network_active_peers", "Remote")],
             MemberId = LabelsOf(page, "etcd_server_id", "server_id").FirstOrDefault(),

@@ -124,14 +124,9 @@ internal static class RiskList
                 name);
         }
 
-        if (member.Figures?.CertificateEnds is { } ends && ends - sample.At is var left && left < TimeSpan.FromDays(30))
+        foreach (RiskAnswer risk in CertificateRisks.OfMember(name, member.Figures, sample.At))
         {
-            yield return new(
-                left < TimeSpan.FromDays(7) ? Severity.Critical : Severity.Warning,
-                left <= TimeSpan.Zero ? $"A certificate of {name} has expired" : $"A certificate of {name} expires in {Amounts.Of(left)}",
-                "Clients and members reject an expired certificate. Replace the file; no restart is needed.",
-                null,
-                name);
+            yield return risk;
         }
 
         if (member.SyncMs is >= SlowSyncMs and var sync)

@@ -75,10 +75,27 @@ internal static class DoctorCommand
         found = found with
         {
             Next = found.Next is { } next ? next with { Command = commands.Complete(next.Command) } : null,
-            Risks = [.. found.Risks.Select(risk => risk with { Command = commands.Complete(risk.Command) })],
+            Risks =
+            [
+                .. CheckOwnCertificates(session.Options.Tls, sample.At).Concat(found.Risks)
+                    .OrderBy(static risk => Severity.Rank(risk.Severity))
+                    .Select(risk => risk with { Command = commands.Complete(risk.Command) }),
+            ],
         };
         session.Print(new JsonAnswer<OverviewAnswer>(found, Write));
         return found.State == "healthy" && found.Risks.All(static risk => risk.Severity != Severity.Critical) ? ExitCode.Success : ExitCode.Error;
+    }
+
+    private static IEnumerable<RiskAnswer> CheckOwnCertificates(EtcdTlsOptions? tls, DateTimeOffset now)
+    {
+        try
+        {
+            return CertificateRisks.OfClient(tls, now);
+        }
+        catch (InvalidDataException e)
+        {
+            return [new(Severity.Warning, "Your certificates cannot be checked", e.Message, null, null)];
+        }
     }
 
     /// <summary>A client that can also look at a cluster which is down.</summary>
