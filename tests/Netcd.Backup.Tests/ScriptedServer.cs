@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 
@@ -25,7 +26,10 @@ internal sealed class ScriptedServer : IDisposable
         });
     }
 
-    public string Url => $"http://{_listener.LocalEndpoint}";
+    public string Url => $"{(Certificate is null ? "http" : "https")}://{_listener.LocalEndpoint}";
+
+    /// <summary>The certificate for TLS, or null for plain HTTP.</summary>
+    public SslStreamCertificateContext? Certificate { get; init; }
 
     /// <summary>The headers of each request, followed by the start of its body.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
@@ -43,13 +47,25 @@ internal sealed class ScriptedServer : IDisposable
     private async Task ServeAsync(TcpClient client)
     {
         using TcpClient connection = client;
-        using var reader = new StreamReader(client.GetStream(), Encoding.Latin1);
+        Stream stream = Certificate is null ? client.GetStream() : new SslStream(client.GetStream());
+        if (stream is SslStream tls)
+        {
+            var options = new SslServerAuthenticationOptions { ServerCertificateContext = Certificate };
+            await tls.AuthenticateAsServerAsync(options);
+        }
+
+        using var reader = new StreamReader(stream, Encoding.Latin1);
         var head = new StringBuilder();
         int length = 0;
         while (await reader.ReadLineAsync() is { Length: > 0 } line)
         {
             head.AppendLine(line);
             length = line.Split(": ") is ["Content-Length", var number] ? int.Parse(number) : length;
+        }
+
+        if (head.Length == 0)
+        {
+            return;
         }
 
         char[] content = new char[length];
@@ -64,6 +80,6 @@ internal sealed class ScriptedServer : IDisposable
             : _responses.TryDequeue(out var next) ? next
             : Error(400, "Unexpected");
         string response = $"HTTP/1.1 {status} X\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}";
-        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(response));
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(response));
     }
 }

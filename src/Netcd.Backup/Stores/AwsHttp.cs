@@ -1,8 +1,12 @@
 using System.Net;
+using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Stores;
 
@@ -62,6 +66,7 @@ internal static class AwsHttp
 
     private static HttpClient Create(IWebProxy? proxy, X509ChainPolicy? trust)
     {
+        HomeDirectory.EnsureDefined();
         var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
@@ -72,17 +77,24 @@ internal static class AwsHttp
             Proxy = proxy,
         };
         handler.SslOptions.CertificateChainPolicy = trust;
+        handler.SslOptions.RemoteCertificateValidationCallback = Accept;
         return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
+    }
+
+    /// <summary>Unlike .NET's own check, this also accepts a chain that ends at a trusted intermediate CA.</summary>
+    private static bool Accept(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
+    {
+        string? refusal = presented is not X509Certificate2 certificate ? "the server presented no certificate"
+            : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+                ? ServerNames.Mismatch(certificate, (sender as SslStream)?.TargetHostName ?? "")
+            : CertificateTrust.Refuse(certificate, chain, errors);
+        return refusal is null ? true : throw new AuthenticationException(refusal);
     }
 
     private static X509ChainPolicy ReadBundle(AwsSettings settings, string path)
     {
-        var trust = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
+        X509ChainPolicy trust = new TrustedCertificates("", NullLog.Instance).PolicyForServers();
+        trust.TrustMode = X509ChainTrustMode.CustomRootTrust;
         try
         {
             trust.CustomTrustStore.ImportFromPem(settings.ReadFile("AWS_CA_BUNDLE", path));

@@ -12,13 +12,16 @@ internal static class CredentialSources
 {
     private const string TokenFile = "AWS_WEB_IDENTITY_TOKEN_FILE";
     private const string ContainerUrl = "AWS_CONTAINER_CREDENTIALS_FULL_URI";
+    private const string RelativeUrl = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI";
     private const string ContainerTokenFile = "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE";
 
     // Besides loopback, the AWS SDKs send a token without TLS only to the agents of ECS and of EKS Pod Identity.
     private static readonly string[] AgentHosts = ["169.254.170.2", "169.254.170.23", "[fd00:ec2::23]"];
 
+    private static readonly string[] ChainKeys = ["source_profile", "credential_source"];
+
     private static readonly string[] UnsupportedKeys =
-        ["role_arn", "credential_process", "sso_session", "sso_start_url", "login_session"];
+        [.. ChainKeys, "role_arn", "credential_process", "sso_session", "sso_start_url", "login_session"];
 
     /// <summary>Returns the function that fetches credentials. Nothing is requested yet.</summary>
     /// <exception cref="IOException">No source is configured, or its settings are incomplete.</exception>
@@ -32,10 +35,19 @@ internal static class CredentialSources
             return () => keys;
         }
 
-        if (settings.Get(TokenFile, "web_identity_token_file") is { } tokenFile)
+        if ((settings.Variable("AWS_ACCESS_KEY") ?? settings.Variable("AWS_SECRET_KEY")) is not null)
+        {
+            throw new IOException(
+                "only some AWS tools read AWS_ACCESS_KEY and AWS_SECRET_KEY: rename them to AWS_ACCESS_KEY_ID and "
+                + "AWS_SECRET_ACCESS_KEY, or unset them");
+        }
+
+        bool chainsRoles = ChainKeys.Any(settings.Profile.ContainsKey);
+        if (!chainsRoles && settings.Get(TokenFile, "web_identity_token_file") is { } tokenFile)
         {
             string role = settings.Get("AWS_ROLE_ARN", "role_arn") ?? Required("AWS_ROLE_ARN");
-            Uri sts = AwsHttp.Url(settings.Endpoint("STS") ?? $"https://sts.{settings.Domain}", "AWS_ENDPOINT_URL_STS");
+            var endpoints = new AwsEndpoints(settings);
+            Uri sts = AwsHttp.Url(endpoints.Custom("STS") ?? endpoints.AmazonSts(), "AWS_ENDPOINT_URL_STS");
             return () => AssumeRole(settings, http, sts, role, tokenFile);
         }
 
@@ -47,13 +59,24 @@ internal static class CredentialSources
                 + "or export keys with `aws configure export-credentials --format env`");
         }
 
-        if (settings.Profile.ContainsKey("aws_access_key_id"))
+        if (settings.Variable("AWS_ROLE_ARN") is not null)
+        {
+            throw new IOException($"AWS_ROLE_ARN needs a web identity: set {TokenFile}, or unset AWS_ROLE_ARN");
+        }
+
+        if (settings.Profile.ContainsKey("aws_access_key_id") || settings.Profile.ContainsKey("aws_secret_access_key"))
         {
             return () => ReadProfile(settings);
         }
 
         if (settings.Variable(ContainerUrl) is { } address)
         {
+            // The AWS tools prefer the relative URI, so both must name the same credentials.
+            if (settings.Variable(RelativeUrl) is { } relative && !address.EndsWith(relative, StringComparison.Ordinal))
+            {
+                throw new IOException($"netcd does not support {RelativeUrl}: unset it to use {ContainerUrl}");
+            }
+
             Uri url = AwsHttp.Url(address, ContainerUrl);
             return url.Scheme == "https" || url.IsLoopback || AgentHosts.Contains(url.Host)
                 ? () => AskAgent(settings, url.Scheme == "https" ? http : AwsHttp.Direct, url)

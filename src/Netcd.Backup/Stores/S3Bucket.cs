@@ -16,8 +16,9 @@ internal sealed record S3Bucket(string Url, (string Name, string Value)[] Upload
 
     private static string UrlOf(string name, AwsSettings settings)
     {
-        string? custom = settings.Endpoint("S3");
-        Uri server = AwsHttp.Url(custom ?? $"https://s3.{settings.Domain}", "AWS_ENDPOINT_URL");
+        var endpoints = new AwsEndpoints(settings);
+        string? custom = endpoints.Custom("S3");
+        Uri server = AwsHttp.Url(custom ?? endpoints.AmazonS3(), "AWS_ENDPOINT_URL");
         bool isVirtual = settings.Get(Style, "s3.addressing_style")?.ToLowerInvariant() switch
         {
             // Amazon's certificates do not cover the host names of buckets with dots.
