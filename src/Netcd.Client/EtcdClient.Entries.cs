@@ -17,6 +17,13 @@ public sealed partial class EtcdClient : IEtcdClient
     public EtcdConnectionState ConnectionState => _shared.Calls.State;
 
     /// <inheritdoc/>
+    public event Action<EtcdConnectionState>? ConnectionStateChanged
+    {
+        add => _monitor.Add(value);
+        remove => _monitor.Remove(value);
+    }
+
+    /// <inheritdoc/>
     public async Task<EtcdEntry?> GetAsync(EtcdBytes key, ReadOptions options = default, CancellationToken cancellation = default)
     {
         RangeResponse found = await Tell(Kv.GetAsync(ToRequest(key, options), cancellation)).ConfigureAwait(false);
@@ -63,7 +70,13 @@ public sealed partial class EtcdClient : IEtcdClient
             lease = (await Tell(Leases.GrantAsync((long)Math.Ceiling(options.TimeToLive.TotalSeconds), cancellation: cancellation)).ConfigureAwait(false)).ID;
         }
 
-        return (await Tell(Kv.PutAsync(key, value, lease, cancellation)).ConfigureAwait(false)).Header.Revision;
+        PutResponse written = await Tell(Kv.PutAsync(key, value, lease, cancellation)).ConfigureAwait(false);
+        if (lease != options.LeaseId && _keyLeases.Exchange(Options.Namespace.Append(key), lease) is not 0 and var old)
+        {
+            await Leases.RevokeIfUnusedAsync(old, cancellation).ConfigureAwait(false);
+        }
+
+        return written.Header.Revision;
     }
 
     /// <inheritdoc/>
@@ -129,7 +142,7 @@ public sealed partial class EtcdClient : IEtcdClient
             }
             catch (RpcException e) when (!_shared.Calls.IsFinal(e))
             {
-                await pause.WaitAsync(cancellation).ConfigureAwait(false);
+                await _shared.Calls.Lifetime.DelayAsync(pause.Next(), cancellation).ConfigureAwait(false);
             }
         }
     }

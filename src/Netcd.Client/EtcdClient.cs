@@ -32,6 +32,8 @@ public sealed partial class EtcdClient : IDisposable
     private readonly SharedCalls _shared;
     private readonly EtcdClient? _parent;
     private readonly EndpointSync? _sync;
+    private readonly ConnectionMonitor _monitor;
+    private readonly KeyLeases _keyLeases;
 
     /// <summary>Creates a client of the member at 127.0.0.1:2379.</summary>
     public EtcdClient()
@@ -60,6 +62,8 @@ public sealed partial class EtcdClient : IDisposable
         CallRunner calls = shared.Calls;
         _shared = shared;
         _parent = parent;
+        _monitor = parent?._monitor ?? new ConnectionMonitor(calls, options.OnBackgroundError);
+        _keyLeases = parent?._keyLeases ?? new KeyLeases();
         Options = options;
         var keys = new KeyNamespace(options.Namespace);
         Kv = new KvClient(calls, keys);
@@ -169,7 +173,10 @@ public sealed partial class EtcdClient : IDisposable
     /// </exception>
     public Task LogInAsync(CancellationToken cancellation = default) => _shared.Calls.LogInAsync(cancellation);
 
-    /// <summary>Closes the connections. Calls in progress fail.</summary>
+    /// <summary>
+    /// Closes the connections. Calls in progress, watches and mirrors fail. Sessions, locks and leaderships are
+    /// reported as lost, and their keys expire with their leases. Dispose them first to release them immediately.
+    /// </summary>
     public void Dispose()
     {
         _sync?.Dispose();

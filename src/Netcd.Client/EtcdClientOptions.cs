@@ -109,6 +109,12 @@ public sealed record EtcdClientOptions
     /// </summary>
     public Action<string, RpcStatus>? OnFailure { get; init; }
 
+    /// <summary>
+    /// Called with a description and the cause when a mirror stops or an event handler throws. It runs on any thread
+    /// and must not throw.
+    /// </summary>
+    public Action<string, Exception>? OnBackgroundError { get; init; }
+
     /// <summary>Opens connections instead of the client's own sockets, for tests and tunnels.</summary>
     public Func<EndPoint, CancellationToken, ValueTask<Stream>>? Dial { get; init; }
 

@@ -187,6 +187,12 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
                 isOutdated = true;
                 await Task.Delay(Pause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
+            catch (Exception e) when (_etcd is EtcdClient { Leases.Closed.IsCancellationRequested: false } client)
+            {
+                client.Options.OnBackgroundError?.Invoke(
+                    $"The mirror of \"{_range.Start}\" has stopped, and its copy no longer changes.", e);
+                throw;
+            }
         }
     }
 

@@ -19,6 +19,17 @@ public interface IEtcdClient : IAsyncDisposable
     /// </summary>
     EtcdConnectionState ConnectionState => EtcdConnectionState.Connected;
 
+    /// <summary>
+    /// Occurs with the new value when <see cref="ConnectionState"/> changes, in order and on one thread at a time. A
+    /// state that lasts less than 100 ms may be skipped.
+    /// </summary>
+    event Action<EtcdConnectionState>? ConnectionStateChanged
+    {
+        // The default state never changes.
+        add { }
+        remove { }
+    }
+
     /// <summary>Reads a key.</summary>
     /// <param name="key">The key.</param>
     /// <param name="options">How to read.</param>

@@ -10,7 +10,8 @@ public readonly record struct PutOptions
 
     /// <summary>
     /// The time after which the key is deleted unless it is written again, rounded up to whole seconds. Zero keeps the
-    /// key. It creates a lease in an extra call, and cannot be combined with <see cref="LeaseId"/>.
+    /// key. It cannot be combined with <see cref="LeaseId"/>. Each such write creates a lease, and revokes the lease of
+    /// this client's previous write of the key, which takes up to three extra calls. Attach no other keys to it.
     /// </summary>
     public TimeSpan TimeToLive { get; init; }
 }

@@ -83,7 +83,12 @@ public static class EtcdClientServiceExtensions
     private static EtcdClient Create(IServiceProvider services, string name, Func<EtcdClientOptions, EtcdClientOptions>? configure)
     {
         var log = new ClientLog(services.GetRequiredService<ILoggerFactory>().CreateLogger("Netcd.Client"));
-        EtcdClientOptions options = ClientSettings.Read(services.GetService<IConfiguration>(), name) with { OnRetry = log.OnRetry, OnFailure = log.OnFailure };
+        EtcdClientOptions options = ClientSettings.Read(services.GetService<IConfiguration>(), name) with
+        {
+            OnRetry = log.OnRetry,
+            OnFailure = log.OnFailure,
+            OnBackgroundError = log.OnBackgroundError,
+        };
         return ClientSettings.CreateClient(configure is null ? options : configure(options), name);
     }
 }

@@ -1,8 +1,10 @@
 using Netcd.Client;
+using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Embedded;
 using Netcd.Protocol.Errors;
 using Netcd.Server.Hosting;
+using Netcd.Server.Startup.Parts;
 using Netcd.Telemetry.Logging;
 using Netcd.Testing.Network;
 using EtcdUrl = Netcd.Server.Hosting.EtcdUrl;
@@ -163,10 +165,16 @@ public sealed class InMemoryEtcd : IAsyncDisposable
         await started.WaitAsync(cancellation);
         if (_options.RootPassword is { } password)
         {
-            await using EtcdClient client = CreateClient(new EtcdClientOptions { Token = "" });
-            await client.Auth.AddUserAsync("root", password, cancellation);
-            await client.Auth.GrantRoleAsync("root", "root", cancellation);
-            await client.Auth.EnableAsync(cancellation);
+            // This uses no client, whose timeouts would fail the start on a busy machine.
+            foreach (InMemoryMember each in Members)
+            {
+                EtcdMember member = each.Member
+                    ?? throw new MemberStartException($"member {each.Name} has stopped: {each.Failure?.Message}");
+
+                // After the first member, this only waits until the others have applied its changes.
+                await member.Kv.ReadBarrierAsync();
+                await RootAccount.EnableAsync(member.Auth, member.Members, password, Log, cancellation);
+            }
         }
     }
 }

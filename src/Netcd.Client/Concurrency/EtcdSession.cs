@@ -34,7 +34,7 @@ internal sealed class EtcdSession(EtcdClient client, LeaseHandle lease) : IEtcdS
         }
 
         long started = client.Options.Clock.GetTimestamp();
-        if (await _queues.EnterAsync(name, wait, cancellation).ConfigureAwait(false) is not { } turn)
+        if (await EnterAsync(name, wait, cancellation).ConfigureAwait(false) is not { } turn)
         {
             return null;
         }
@@ -76,7 +76,7 @@ internal sealed class EtcdSession(EtcdClient client, LeaseHandle lease) : IEtcdS
         EtcdBytes name, EtcdBytes value, CancellationToken cancellation)
     {
         // The lease has one place in the queue of the cluster, so its users line up here.
-        IDisposable turn = await _queues.EnterAsync(name, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false)
+        IDisposable turn = await EnterAsync(name, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false)
             ?? throw new UnreachableException();
         try
         {
@@ -88,6 +88,20 @@ internal sealed class EtcdSession(EtcdClient client, LeaseHandle lease) : IEtcdS
         {
             turn.Dispose();
             throw;
+        }
+    }
+
+    private async Task<IDisposable?> EnterAsync(EtcdBytes name, TimeSpan wait, CancellationToken cancellation)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, client.Leases.Closed);
+        try
+        {
+            return await _queues.EnterAsync(name, wait, stop.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw new ObjectDisposedException(typeof(EtcdClient).FullName);
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class AuthTokenSource(Func<Task<string>> authenticate, bool canR
     {
         if (options.TokenProvider is { } tokens)
         {
-            return new(() => InvokeAsync(tokens, nameof(options.TokenProvider), options), canRenew: true);
+            return new(() => InvokeAsync(tokens, nameof(options.TokenProvider), options, calls), canRenew: true);
         }
 
         if (options.Token is { } token)
@@ -48,7 +48,7 @@ internal sealed class AuthTokenSource(Func<Task<string>> authenticate, bool canR
         async Task<string> LogInAsync(string name)
         {
             string password = options.PasswordProvider is { } passwords
-                ? await InvokeAsync(passwords, nameof(options.PasswordProvider), options).ConfigureAwait(false)
+                ? await InvokeAsync(passwords, nameof(options.PasswordProvider), options, calls).ConfigureAwait(false)
                 : options.Password;
             return await AuthenticateAsync(calls, name, password).ConfigureAwait(false);
         }
@@ -132,11 +132,12 @@ internal sealed class AuthTokenSource(Func<Task<string>> authenticate, bool canR
 
     /// <summary>Runs a callback of the application outside the gate and within the request timeout.</summary>
     private static async Task<string> InvokeAsync(
-        Func<CancellationToken, ValueTask<string>> callback, string name, EtcdClientOptions options)
+        Func<CancellationToken, ValueTask<string>> callback, string name, EtcdClientOptions options, CallRunner calls)
     {
         TimeSpan limit = options.RequestTimeout is { } timeout ? Timeouts.Clamp(timeout) : Timeout.InfiniteTimeSpan;
         using var timer = new CancellationTokenSource(limit, options.Clock);
-        CancellationToken expired = timer.Token;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, calls.Lifetime.Ended);
+        CancellationToken expired = stop.Token;
         try
         {
             return await Task.Run(() => callback(expired).AsTask(), expired).WaitAsync(expired).ConfigureAwait(false)
@@ -144,6 +145,7 @@ internal sealed class AuthTokenSource(Func<Task<string>> authenticate, bool canR
         }
         catch (Exception e)
         {
+            calls.Lifetime.ThrowIfEnded();
             string reason = expired.IsCancellationRequested ? "It did not return within RequestTimeout." : e.Message;
             throw new RpcException(new RpcStatus(RpcStatusCode.Unavailable, $"{name} failed. {reason}"), e);
         }

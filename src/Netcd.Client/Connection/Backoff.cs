@@ -13,10 +13,13 @@ internal sealed class Backoff(TimeProvider clock)
     public void Reset() => _next = First;
 
     /// <summary>Pauses.</summary>
-    public Task WaitAsync(CancellationToken cancellation)
+    public Task WaitAsync(CancellationToken cancellation) => Task.Delay(Next(), clock, cancellation);
+
+    /// <summary>Returns the length of the next pause.</summary>
+    public TimeSpan Next()
     {
         TimeSpan pause = _next;
         _next = pause * 2 < Longest ? pause * 2 : Longest;
-        return Task.Delay(pause * (0.8 + (0.4 * Random.Shared.NextDouble())), clock, cancellation);
+        return pause * (0.8 + (0.4 * Random.Shared.NextDouble()));
     }
 }

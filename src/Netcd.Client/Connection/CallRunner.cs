@@ -42,6 +42,9 @@ internal sealed class CallRunner : IDisposable
     /// <summary>Time for waits and timers of the streams.</summary>
     public TimeProvider Clock => _options.Clock;
 
+    /// <summary>Ends when the client is disposed.</summary>
+    public ClientLifetime Lifetime => _members.Lifetime;
+
     /// <summary>Limit per call; null for none.</summary>
     public TimeSpan? Limit => _timeout;
 
@@ -172,24 +175,8 @@ internal sealed class CallRunner : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _members.Dispose();
 
-    private Task<TResponse> TellAsync<TResponse>(string path, Func<Task<TResponse>> call)
-    {
-        Task<TResponse> running = CallTelemetry.IsOn ? CallTelemetry.WatchAsync(path, call) : call();
-        return _options.OnFailure is { } told ? Awaited() : running;
-
-        async Task<TResponse> Awaited()
-        {
-            try
-            {
-                return await running.ConfigureAwait(false);
-            }
-            catch (RpcException e)
-            {
-                told(path, e.Status);
-                throw;
-            }
-        }
-    }
+    private Task<TResponse> TellAsync<TResponse>(string path, Func<Task<TResponse>> call) =>
+        CallTelemetry.ObserveAsync(path, call, _options.OnFailure);
 
     /// <summary>Makes a call. What may be done twice is asked of other members too when the answer is late.</summary>
     private Task<TResponse> RunAsync<TResponse>(
@@ -304,6 +291,7 @@ internal sealed class CallRunner : IDisposable
 
     private void ReportRetry(FailedAttempt attempt)
     {
+        Lifetime.ThrowIfEnded();
         ClientMetrics.Retried(attempt.Method, attempt.Status.Code);
         _options.OnRetry?.Invoke(attempt);
     }
@@ -351,7 +339,7 @@ internal sealed class CallRunner : IDisposable
         (Member member, TimeSpan wait) = _members.Next();
         if (wait > TimeSpan.Zero)
         {
-            await Task.Delay(wait, _options.Clock, cancellation).ConfigureAwait(false);
+            await Lifetime.DelayAsync(wait, cancellation).ConfigureAwait(false);
         }
 
         string token = _tokens is null ? "" : await _tokens.GetAsync().WaitAsync(cancellation).ConfigureAwait(false);
@@ -362,7 +350,7 @@ internal sealed class CallRunner : IDisposable
     private async Task PauseAsync(TimeSpan wait, long started, RpcException? last, CancellationToken cancellation)
     {
         TimeSpan? remaining = Remaining(started, last);
-        await Task.Delay(remaining < wait ? remaining.Value : wait, _options.Clock, cancellation).ConfigureAwait(false);
+        await Lifetime.DelayAsync(remaining < wait ? remaining.Value : wait, cancellation).ConfigureAwait(false);
         Remaining(started, last);
     }
 

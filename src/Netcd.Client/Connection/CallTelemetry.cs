@@ -24,6 +24,26 @@ internal static class CallTelemetry
     /// <summary>Whether anybody listens.</summary>
     public static bool IsOn => Spans.HasListeners() || Durations.Enabled;
 
+    /// <summary>Makes a call, and reports it to the listeners and its failure to the application.</summary>
+    public static Task<T> ObserveAsync<T>(string path, Func<Task<T>> call, Action<string, RpcStatus>? onFailure)
+    {
+        Task<T> running = IsOn ? WatchAsync(path, call) : call();
+        return onFailure is null ? running : ReportAsync();
+
+        async Task<T> ReportAsync()
+        {
+            try
+            {
+                return await running.ConfigureAwait(false);
+            }
+            catch (RpcException e)
+            {
+                onFailure(path, e.Status);
+                throw;
+            }
+        }
+    }
+
     /// <summary>Makes a call so that listeners see it.</summary>
     /// <param name="path">Its wire path.</param>
     /// <param name="call">Makes it.</param>

@@ -18,8 +18,12 @@ internal sealed class MemberSet : IDisposable
     {
         _clock = clock;
         _options = options;
+        Lifetime = new ClientLifetime(clock);
         Replace(endpoints);
     }
+
+    /// <summary>Ends when the set is disposed.</summary>
+    public ClientLifetime Lifetime { get; }
 
     /// <summary>Whether another attempt at any endpoint is of no use.</summary>
     public bool IsHopeless => _members.All(static member => member.IsHopeless);
@@ -39,6 +43,7 @@ internal sealed class MemberSet : IDisposable
     /// </summary>
     public (Member Member, TimeSpan Wait) Next()
     {
+        Lifetime.ThrowIfEnded();
         uint start = Interlocked.Increment(ref _next) - 1;
         long now = _clock.GetTimestamp();
         Member[] members = _members;
@@ -89,6 +94,7 @@ internal sealed class MemberSet : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
+        Lifetime.End();
         lock (_known)
         {
             foreach (Member member in _known.Values)

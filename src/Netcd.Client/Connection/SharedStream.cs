@@ -99,7 +99,8 @@ internal abstract class SharedStream<TRequest, TResponse>(CallRunner calls, stri
                 catch (Exception e) when (e is RpcException failure ? !calls.IsFinal(failure) : e is OperationCanceledException)
                 {
                     LastFailure = e as RpcException ?? LastFailure;
-                    await pause.WaitAsync(open.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    using var stop = CancellationTokenSource.CreateLinkedTokenSource(open.Token, calls.Lifetime.Ended);
+                    await pause.WaitAsync(stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
                 catch (Exception e)
                 {

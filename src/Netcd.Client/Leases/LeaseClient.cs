@@ -17,6 +17,9 @@ public sealed class LeaseClient
 
     internal LeaseClient(CallRunner calls, RenewalStream renewals, KeyNamespace keys) => (_calls, _renewals, _keys) = (calls, renewals, keys);
 
+    /// <summary>Canceled when the client is disposed.</summary>
+    internal CancellationToken Closed => _calls.Lifetime.Ended;
+
     /// <summary>Creates a lease without renewing it.</summary>
     /// <param name="ttl">The time to live in seconds. The server may grant more.</param>
     /// <param name="id">The lease's ID, or 0 to let the server choose.</param>
@@ -56,6 +59,24 @@ public sealed class LeaseClient
     internal Task EndAsync(long id) =>
         _calls.CallAsync("/etcdserverpb.Lease/LeaseRevoke", new LeaseRevokeRequest { ID = id }, LeaseRevokeResponse.Parser, Repeat.IfLate, CancellationToken.None);
 
+    /// <summary>Revokes a lease if it has no keys in any namespace. After a failure, it is left to expire.</summary>
+    internal async Task RevokeIfUnusedAsync(long id, CancellationToken cancellation)
+    {
+        try
+        {
+            var unfiltered = new LeaseClient(_calls, _renewals, new KeyNamespace(default));
+            if (await unfiltered.TimeToLiveAsync(id, keys: true, cancellation).ConfigureAwait(false)
+                is { TTL: > 1, Keys.Count: 0 })
+            {
+                await RevokeAsync(id, cancellation).ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The write that made the lease unnecessary has succeeded, and must not be reported as failed.
+        }
+    }
+
     /// <summary>Returns the remaining time to live of a lease, which is -1 if the lease does not exist.</summary>
     /// <param name="id">The lease's ID.</param>
     /// <param name="keys">Whether to return the keys that are attached to the lease.</param>
@@ -91,7 +112,7 @@ public sealed class LeaseClient
         {
             yield return response;
             TimeSpan pause = Timeouts.Clamp(TimeSpan.FromSeconds(response.TTL / 3.0));
-            await Task.Delay(pause, _calls.Clock, cancellation).ConfigureAwait(false);
+            await _calls.Lifetime.DelayAsync(pause, cancellation).ConfigureAwait(false);
         }
     }
 }

@@ -87,7 +87,7 @@ public sealed class LeaseHandle : IAsyncDisposable
     private async Task RenewAsync(long asked)
     {
         using CancellationTokenSource expiry = new(Timeouts.Clamp(Left(TimeToLive, asked)), _clock);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, expiry.Token);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, expiry.Token, _leases.Closed);
         using IDisposable usage = _stream.Use();
         ClientMetrics.SessionOpened();
         try

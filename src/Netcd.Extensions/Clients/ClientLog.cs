@@ -11,6 +11,9 @@ internal sealed partial class ClientLog(ILogger log)
 
     public void OnFailure(string method, RpcStatus status) => LogFailure(method, status.Code, status.Message);
 
+    [LoggerMessage(3, LogLevel.Error, "{Description}")]
+    public partial void OnBackgroundError(string description, Exception cause);
+
     [LoggerMessage(1, LogLevel.Information, "{Method} failed at {Endpoint} and will be retried: {Code} {Reason}")]
     private partial void LogRetry(string method, string endpoint, RpcStatusCode code, string reason);
 

@@ -21,6 +21,7 @@ public sealed class RpcChannel : IDisposable
     private readonly HttpMessageInvoker _http;
     private readonly Uri _base;
     private readonly Connector _connector;
+    private readonly CancellationTokenSource _closed = new();
 
     /// <summary>Creates a channel; connects at the first call.</summary>
     /// <param name="endPoint">An <see cref="IPEndPoint"/>, a <see cref="DnsEndPoint"/> or a <see cref="UnixDomainSocketEndPoint"/>.</param>
@@ -61,6 +62,9 @@ public sealed class RpcChannel : IDisposable
     public EndPoint EndPoint => _endPoint;
 
     internal RpcChannelOptions Options => _options;
+
+    /// <summary>Canceled when the channel is disposed.</summary>
+    internal CancellationToken Closed => _closed.Token;
 
     /// <summary>The cause of a transport failure: a server that closes a new connection makes it fail in many ways.</summary>
     internal Exception CauseOf(Exception failure) => _connector.Refusal ?? failure;
@@ -104,7 +108,12 @@ public sealed class RpcChannel : IDisposable
         new(OpenStream(path, options), parser);
 
     /// <summary>Closes the connection; open calls fail.</summary>
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        // The HTTP client keeps a connection open for as long as it has calls, so they must be canceled.
+        _ = _closed.CancelAsync();
+        _http.Dispose();
+    }
 
     private static async ValueTask<RpcMessage> ReadOnlyAsync(RpcClientStream stream)
     {

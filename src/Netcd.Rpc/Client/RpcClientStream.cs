@@ -33,7 +33,7 @@ public sealed partial class RpcClientStream : IAsyncDisposable
         _body = request.Content as DuplexContent;
         _message = request.Content as MessageContent;
         _callerToken = options.Cancellation;
-        _cancellation = CancellationTokenSource.CreateLinkedTokenSource(options.Cancellation);
+        _cancellation = CancellationTokenSource.CreateLinkedTokenSource(options.Cancellation, channel.Closed);
         if (options.Timeout is { } timeout)
         {
             Deadline = timeout;
@@ -186,7 +186,7 @@ public sealed partial class RpcClientStream : IAsyncDisposable
         {
             (await _sent.ConfigureAwait(false)).Dispose();
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
+        catch (Exception e) when (IsSendFailure(e))
         {
             // The reader has got the failure, or nobody reads.
             _status ??= TransportErrors.Of(e, _channel.EndPoint);
@@ -208,6 +208,9 @@ public sealed partial class RpcClientStream : IAsyncDisposable
             throw new RpcException(new RpcStatus(RpcStatusCode.Internal, $"grpc: failed to unmarshal the received message: {e.Message}"), e);
         }
     }
+
+    private static bool IsSendFailure(Exception e) =>
+        e is HttpRequestException or OperationCanceledException or IOException or ObjectDisposedException;
 
     private async Task<HttpResponseMessage> SendAsync(HttpMessageInvoker http)
     {
@@ -255,7 +258,7 @@ public sealed partial class RpcClientStream : IAsyncDisposable
             HttpResponseMessage response = await _sent.ConfigureAwait(false);
             return ResponseMetadata.StatusOf(response.Headers) ?? ResponseMetadata.StatusOf(response.TrailingHeaders);
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
+        catch (Exception e) when (IsSendFailure(e))
         {
             return null;
         }
@@ -273,6 +276,11 @@ public sealed partial class RpcClientStream : IAsyncDisposable
         {
             _status ??= new RpcStatus(RpcStatusCode.Canceled, "context canceled");
             return new OperationCanceledException("context canceled", e, _callerToken);
+        }
+
+        if (_channel.Closed.IsCancellationRequested)
+        {
+            return Failure(new(RpcStatusCode.Canceled, "grpc: the client connection is closing"), e);
         }
 
         if (_cancellation.IsCancellationRequested)
