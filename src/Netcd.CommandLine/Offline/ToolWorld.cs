@@ -64,7 +64,8 @@ public sealed class ToolWorld(IDisk disk) : IToolWorld
 
         public void Run()
         {
-            Volatile.Write(ref _isAwake, 0);
+            // This is a full fence, so that the turn cannot look for work before the flag is cleared.
+            Interlocked.Exchange(ref _isAwake, 0);
             if (_isStopped)
             {
                 return;

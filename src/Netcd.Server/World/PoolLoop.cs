@@ -33,6 +33,9 @@ internal sealed class PoolLoop(Action turn, Action<Exception> onFault, bool bloc
 
     public void Wake()
     {
+        // Without this fence, the read below could pass the caller's last write, on x64 too. The caller would then rely
+        // on a scheduled turn that starts, and looks for work, before that write is visible.
+        Interlocked.MemoryBarrier();
         int seen = Volatile.Read(ref _state);
         while (seen is Idle or Running)
         {

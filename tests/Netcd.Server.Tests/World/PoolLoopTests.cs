@@ -10,6 +10,28 @@ public sealed class PoolLoopTests
 
     private readonly RealWorld _world = new(new LocalDisk());
 
+    /// <summary>A missing fence shows only now and then, and only if both threads have a processor.</summary>
+    [Fact]
+    public void A_turn_sees_the_write_before_the_last_wake()
+    {
+        long[] written = new long[32], seen = new long[32];
+        ILoop loop = _world.CreateLoop(
+            "reader", () => Volatile.Write(ref seen[16], Volatile.Read(ref written[16])), Fail);
+        long count = 0;
+        for (long end = Environment.TickCount64 + 500; Environment.TickCount64 < end;)
+        {
+            for (int burst = Random.Shared.Next(20_000); burst > 0; burst--)
+            {
+                Volatile.Write(ref written[16], ++count);
+                loop.Wake();
+            }
+
+            Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref seen[16]) == count, Limit), "a wake-up was lost");
+        }
+
+        loop.Stop();
+    }
+
     [Fact]
     public async Task A_loop_woken_from_a_turn_runs_next_on_the_same_thread()
     {
