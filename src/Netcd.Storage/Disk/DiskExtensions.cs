@@ -16,6 +16,11 @@ public static class DiskExtensions
         string parent = ParentOf(path);
         if (!disk.DirectoryExists(path))
         {
+            if (path == parent)
+            {
+                throw new FileNotFoundException($"mkdir {path}: no such drive or directory", path);
+            }
+
             CreateDurableDirectory(disk, parent);
             disk.CreateDirectory(path);
         }

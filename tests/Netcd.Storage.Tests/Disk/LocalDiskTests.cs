@@ -1,12 +1,10 @@
 using System.Diagnostics;
-using System.Runtime.Versioning;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Local;
 using Netcd.TestSupport;
 
 namespace Netcd.Storage.Tests.Disk;
 
-[UnsupportedOSPlatform("windows")]
 public sealed class LocalDiskTests() : RealDiskTests(new LocalDisk())
 {
     private readonly LocalDisk _disk = new();

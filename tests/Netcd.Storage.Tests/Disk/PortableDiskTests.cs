@@ -1,13 +1,11 @@
-using System.Runtime.Versioning;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Local;
 using Netcd.TestSupport;
 
 namespace Netcd.Storage.Tests.Disk;
 
-/// <summary>The disk of Windows and macOS, on Linux.</summary>
-[UnsupportedOSPlatform("windows")]
-public sealed class PortableDiskTests() : RealDiskTests(new PortableDisk())
+/// <summary>The disk of Windows and macOS.</summary>
+public sealed class PortableDiskTests() : RealDiskTests(PortableDisk.Create())
 {
     [Theory]
     [InlineData("log/1", "log/2", "log/2")]
@@ -15,7 +13,7 @@ public sealed class PortableDiskTests() : RealDiskTests(new PortableDisk())
     public void A_locked_file_stays_open_and_locked_when_it_is_renamed(string from, string to, string now)
     {
         using var folder = new TempFolder();
-        var disk = new PortableDisk();
+        IDisk disk = PortableDisk.Create();
         disk.CreateDirectory(folder["log"]);
         using IDiskFile file = disk.Open(folder["log/1"], OpenMode.CreateNew);
         Assert.True(file.TryLock(LockKind.OpenFileDescription, exclusive: true));
@@ -33,7 +31,7 @@ public sealed class PortableDiskTests() : RealDiskTests(new PortableDisk())
     public void A_file_takes_the_place_of_one_that_is_locked()
     {
         using var folder = new TempFolder();
-        var disk = new PortableDisk();
+        IDisk disk = PortableDisk.Create();
         using IDiskFile old = disk.Open(folder["db"], OpenMode.CreateNew);
         using IDiskFile next = disk.Open(folder["db.tmp"], OpenMode.CreateNew);
         Assert.True(old.TryLock(LockKind.Flock, exclusive: true));

@@ -6,7 +6,6 @@ namespace Netcd.Storage.Tests.Disk;
 
 /// <summary>What every real disk does.</summary>
 /// <param name="disk">The disk.</param>
-[UnsupportedOSPlatform("windows")]
 public abstract class RealDiskTests(IDisk disk) : IDisposable
 {
     private readonly TempFolder _temp = new();
@@ -17,7 +16,8 @@ public abstract class RealDiskTests(IDisk disk) : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    [Fact]
+    [UnixFact]
+    [UnsupportedOSPlatform("windows")]
     public void Files_and_directories_are_created_for_their_owner_alone()
     {
         disk.CreateDirectory(_temp["a/b"]);
@@ -116,24 +116,31 @@ public abstract class RealDiskTests(IDisk disk) : IDisposable
     public void Names_are_listed_in_ordinal_order_renamed_and_deleted()
     {
         Assert.Empty(disk.List(_temp["nothing"]));
-        foreach (string name in (string[])["b", "B", "a"])
+        foreach (string name in (string[])["b", "C", "a"])
         {
             disk.Open(_temp[name], OpenMode.CreateNew).Dispose();
         }
 
         disk.CreateDirectory(_temp["dir/sub"]);
-        Assert.Equal(["B", "a", "b", "dir"], disk.List(_temp.Path));
+        Assert.Equal(["C", "a", "b", "dir"], disk.List(_temp.Path));
         disk.Rename(_temp["a"], _temp["b"]);
         disk.Rename(_temp["dir"], _temp["moved"]);
-        Assert.Equal(["B", "b", "moved"], disk.List(_temp.Path));
+        Assert.Equal(["C", "b", "moved"], disk.List(_temp.Path));
         disk.SyncDirectory(_temp.Path);
         disk.Delete(_temp["b"]);
         disk.Delete(_temp["b"]);
         disk.DeleteDirectory(_temp["moved"]);
         disk.DeleteDirectory(_temp["moved"]);
-        Assert.Equal(["B"], disk.List(_temp.Path));
+        Assert.Equal(["C"], disk.List(_temp.Path));
         Assert.Throws<FileNotFoundException>(() => disk.Rename(_temp["gone"], _temp["x"]));
         Assert.Throws<FileNotFoundException>(() => disk.SyncDirectory(_temp["gone"]));
+    }
+
+    [LinuxFact]
+    public void A_failed_sync_is_an_error()
+    {
+        using IDiskFile device = disk.Open("/dev/null", OpenMode.ReadWrite);
+        Assert.Equal("fsync /dev/null: invalid argument", Assert.Throws<IOException>(device.Sync).Message);
     }
 
     [LinuxFact]

@@ -52,6 +52,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>How long clients of registers and of all key-value requests wait for an answer before they ask somebody else something else.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(8);
 
+    /// <summary>Whether the disks of the initial members have the rules of Windows for open files.</summary>
+    public bool HasWindowsDisks { get; init; }
+
     /// <summary>Whether members back up, and moments of the run are restored.</summary>
     public bool ChecksBackups { get; init; }
 

@@ -19,6 +19,13 @@ public static class Profiles
         new("checkpoint", "members save their key index and defragment in small slices, compact, crash and fall behind", [1, 1, 3], [PowerLossAtEffect, PowerLoss, Kill, Kill, Stop, Isolate, SlowLoop]) { Branches = [BuggifyPoint.SmallCheckpointInterval, BuggifyPoint.SmallSlices], FaultRate = 1.5, LeaseClients = 3, CompactionInterval = TimeSpan.FromMilliseconds(300) },
         new("crash", "members are killed and come back", Many, [Kill, Kill, Stop, ChangeSettings, Pause]),
         new("crash-disk", "members lose power: unsynced writes are lost, torn, reordered", Many, [PowerLoss, PowerLossAtEffect, PowerLossAtEffect, PowerLossOfAll]) { FaultRate = 1 },
+        new("windows", "members that cannot replace open files receive snapshots, defragment and crash", Three,
+            [Isolate, Isolate, Kill, PowerLossAtEffect, PowerLossAtEffect])
+        {
+            HasWindowsDisks = true,
+            Branches = [BuggifyPoint.SnapshotEarly, BuggifyPoint.LogCutShort],
+            FaultRate = 1,
+        },
         new("partition", "the network splits, one way and both ways", Many, [Isolate, Deafen, Mute, Split, CutLink]),
         new("elections", "leaders die soon after their election, again and again", [5], [KillLeaders]) { Branches = [BuggifyPoint.SmallRaftBatches], FaultRate = 0.3, KvClients = 6, LeaseClients = 0, WatchClients = 0 },
         new("network", "messages are lost, late, doubled, out of order", Many, [Loss, SlowNetwork, Disorder, Clog]),

@@ -70,6 +70,11 @@ public sealed class SimulationRun
         }
 
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
+        foreach (SimMachine machine in _cluster.Machines)
+        {
+            machine.Disk.HasWindowsRules = profile.HasWindowsDisks;
+        }
+
         _plan = FaultPlan.Draw(draw, profile.Faults, profile.FaultRate, profile.Length, members);
         _faults = new FaultInjector(_cluster, [.. _plan.Where((_, i) => options.Faults?.Contains(i) ?? true)], new Random(seeds.Next()));
         _stage = new SimStage(_cluster, new Random(seeds.Next()));

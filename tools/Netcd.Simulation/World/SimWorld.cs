@@ -19,6 +19,7 @@ public sealed class SimWorld : IWorld
         _schedule = schedule;
         _clock = new SimClock(this, schedule);
         SimulatedDisk = disk;
+        Disk = disk.HasWindowsRules ? new WindowsDisk(disk) : disk;
         Context = new SimContext(schedule, this);
     }
 
@@ -26,7 +27,7 @@ public sealed class SimWorld : IWorld
     public TimeProvider Clock => _clock;
 
     /// <inheritdoc/>
-    public IDisk Disk => SimulatedDisk;
+    public IDisk Disk { get; }
 
     /// <summary>The disk with its faults.</summary>
     public MemoryDisk SimulatedDisk { get; }

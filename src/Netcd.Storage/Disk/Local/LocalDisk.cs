@@ -6,7 +6,8 @@ namespace Netcd.Storage.Disk.Local;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LocalDisk : IDisk
 {
-    private readonly IDisk _system = OperatingSystem.IsLinux() && Environment.Is64BitProcess ? new LinuxDisk() : new PortableDisk();
+    private readonly IDisk _system =
+        OperatingSystem.IsLinux() && Environment.Is64BitProcess ? new LinuxDisk() : PortableDisk.Create();
 
     /// <inheritdoc/>
     public bool FileExists(string path) => _system.FileExists(path);

@@ -9,6 +9,21 @@ internal sealed class PortableDisk : IDisk
 {
     private readonly Lock _gate = new();
     private readonly HashSet<PortableFile> _open = [];
+    private Action? _onClosed;
+
+    /// <summary>Creates the disk. On Windows, it adds the handling of open files.</summary>
+    public static IDisk Create()
+    {
+        var disk = new PortableDisk();
+        if (!OperatingSystem.IsWindows())
+        {
+            return disk;
+        }
+
+        var windows = new WindowsDisk(disk);
+        disk._onClosed = windows.DeleteDiscarded;
+        return windows;
+    }
 
     public bool FileExists(string path) => File.Exists(path);
 
@@ -178,5 +193,13 @@ internal sealed class PortableDisk : IDisk
         {
             _open.Remove(file);
         }
+
+        // The lock file of a file that was deleted while it was locked could not be removed then.
+        if (OperatingSystem.IsWindows() && !File.Exists(file.FullPath))
+        {
+            PortableLock.Clear(file.FullPath);
+        }
+
+        _onClosed?.Invoke();
     }
 }

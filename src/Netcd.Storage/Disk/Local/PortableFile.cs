@@ -79,10 +79,7 @@ internal sealed class PortableFile : IDiskFile
 
     public void SyncData() => Sync();
 
-    public void Sync() => PortableDisk.Try("fsync", Path, () =>
-    {
-        RandomAccess.FlushToDisk(Handle);
-    });
+    public void Sync() => PortableSync.Run(Handle, Path);
 
     public bool TryLock(LockKind kind, bool exclusive)
     {

@@ -69,6 +69,7 @@ public sealed partial class MemoryDisk
         {
             var nodes = new Dictionary<MemoryNode, MemoryNode>();
             var copy = new MemoryDisk { _sequence = _sequence, Effects = Effects, Capacity = Capacity };
+            copy.HasWindowsRules = HasWindowsRules;
             foreach (NameChange change in _pendingNames)
             {
                 copy._pendingNames.Add(change with
@@ -177,6 +178,7 @@ public sealed partial class MemoryDisk
     private void Restart()
     {
         _boot++;
+        _users.Clear();
         _off = false;
         CrashAtEffect = long.MaxValue;
     }

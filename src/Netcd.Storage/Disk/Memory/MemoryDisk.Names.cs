@@ -72,6 +72,7 @@ public sealed partial class MemoryDisk
                 throw new IOException($"rename {from} {to}: {(node is MemoryDirectory ? "not" : "is")} a directory");
             }
 
+            ThrowIfUsedBy<IDisposable>(replaced, "rename", $"{from} {to}");
             Before(new(DiskOperationKind.Rename, from));
             Change(node, source, oldName, target, newName);
         }
@@ -85,6 +86,7 @@ public sealed partial class MemoryDisk
             (MemoryDirectory parent, string name) = Parent(path, "unlink");
             if (parent.Names.GetValueOrDefault(name) is MemoryNode node)
             {
+                ThrowIfUsedBy<IFileMapping>(node, "unlink", path);
                 Before(new(DiskOperationKind.Delete, path));
                 Change(node is MemoryInode ? node : throw new IOException($"unlink {path}: is a directory"), parent, name, null, "");
             }
@@ -172,6 +174,7 @@ public sealed partial class MemoryDisk
             }
             else
             {
+                ThrowIfUsedBy<IFileMapping>(node, "unlink", $"{path}/{child}");
                 Before(new(DiskOperationKind.Delete, $"{path}/{child}"));
                 Change(node, directory, child, null, "");
             }

@@ -11,8 +11,10 @@ public sealed partial class MemoryDisk : IDisk
 {
     internal const int NoSpaceErrno = 28;
     private const int InputOutputErrno = 5;
+    private const int PermissionDeniedErrno = 13;
 
     private readonly List<NameChange> _pendingNames = [];
+    private readonly Dictionary<IDisposable, MemoryNode> _users = [];
     private MemoryDirectory _root = new();
     private long _sequence;
     private int _boot;
@@ -39,6 +41,12 @@ public sealed partial class MemoryDisk : IDisk
     /// Chooses the bit that <see cref="DiskFault.BitRot"/> flips. If it is null, the first bit read is flipped.
     /// </summary>
     public Random? FaultRandom { get; set; }
+
+    /// <summary>
+    /// Whether the rules of Windows apply: an open file cannot be replaced, and a mapped file cannot be deleted or
+    /// shortened. Both can be renamed.
+    /// </summary>
+    public bool HasWindowsRules { get; set; }
 
     internal Lock Gate { get; } = new();
 
@@ -72,7 +80,9 @@ public sealed partial class MemoryDisk : IDisk
                 Change(node, null, "", parent, name);
             }
 
-            return new MemoryFile(this, (MemoryInode)node, path, mode != OpenMode.Read, _boot);
+            var file = new MemoryFile(this, (MemoryInode)node, path, mode != OpenMode.Read, _boot);
+            AddUser(file, node);
+            return file;
         }
     }
 
@@ -116,6 +126,31 @@ public sealed partial class MemoryDisk : IDisk
 
         ThrowIfOff();
         return fault;
+    }
+
+    /// <summary>Records a handle or a mapping of a file, if the rules depend on them.</summary>
+    internal void AddUser(IDisposable user, MemoryNode file)
+    {
+        if (HasWindowsRules)
+        {
+            _users.Add(user, file);
+        }
+    }
+
+    internal void RemoveUser(IDisposable user)
+    {
+        lock (Gate)
+        {
+            _users.Remove(user);
+        }
+    }
+
+    internal void ThrowIfUsedBy<TUser>(MemoryNode? file, string operation, string path)
+    {
+        if (_users.Any(user => user.Key is TUser && user.Value == file))
+        {
+            throw new IOException($"{operation} {path}: permission denied", PermissionDeniedErrno);
+        }
     }
 
     internal void ThrowIfStale(MemoryFile file)

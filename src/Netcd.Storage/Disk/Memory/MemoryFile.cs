@@ -70,6 +70,11 @@ internal sealed class MemoryFile(MemoryDisk disk, MemoryInode inode, string path
         lock (disk.Gate)
         {
             ThrowIfReadOnly();
+            if (length < inode.Length)
+            {
+                disk.ThrowIfUsedBy<IFileMapping>(inode, "truncate", path);
+            }
+
             var operation = new DiskOperation(DiskOperationKind.SetLength, path, length);
             disk.Before(operation);
             inode.SetLength(length, disk.NextSequence());
@@ -119,7 +124,9 @@ internal sealed class MemoryFile(MemoryDisk disk, MemoryInode inode, string path
         {
             ThrowIfUnusable();
             disk.Before(new(DiskOperationKind.Map, path));
-            return new MemoryMapping(this, inode, reserve);
+            var mapping = new MemoryMapping(this, inode, reserve);
+            disk.AddUser(mapping, inode);
+            return mapping;
         }
     }
 
@@ -128,6 +135,7 @@ internal sealed class MemoryFile(MemoryDisk disk, MemoryInode inode, string path
         lock (disk.Gate)
         {
             _disposed = true;
+            disk.RemoveUser(this);
             inode.Locks.RemoveAll(l => l.Holder == this);
         }
     }

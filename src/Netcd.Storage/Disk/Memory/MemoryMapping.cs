@@ -18,5 +18,9 @@ internal sealed class MemoryMapping(MemoryFile file, MemoryInode inode, long res
         }
     }
 
-    public void Dispose() => _disposed = true;
+    public void Dispose()
+    {
+        _disposed = true;
+        file.Disk.RemoveUser(this);
+    }
 }
