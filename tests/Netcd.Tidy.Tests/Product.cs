@@ -21,6 +21,7 @@ internal static class Product
 
     /// <summary>Sources below a folder of the repository, generated ones left out.</summary>
     public static IEnumerable<string> Sources(string folder) => Directory.EnumerateFiles(Path.Join(Root, folder), "*.cs", SearchOption.AllDirectories)
+        .Select(static path => path.Replace('\\', '/'))
         .Where(static path => !path.Contains("/obj/", StringComparison.Ordinal) && !path.Contains("/bin/", StringComparison.Ordinal));
 
     /// <summary>A type with all that is nested in it, lambdas and state machines too.</summary>

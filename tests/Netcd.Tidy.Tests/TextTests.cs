@@ -46,6 +46,7 @@ public sealed partial class TextTests
 
     private static IEnumerable<string> Pages() => Directory.EnumerateFiles(Product.Root, "*.md")
         .Concat(((string[])["docs", "src", "tests", "tools", "bench", "scripts"]).SelectMany(static folder => Directory.EnumerateFiles(Path.Join(Product.Root, folder), "*.md", SearchOption.AllDirectories)))
+        .Select(static path => path.Replace('\\', '/'))
         .Where(static path => !path.Contains("/bin/", StringComparison.Ordinal) && !path.Contains("/obj/", StringComparison.Ordinal) && !path.Contains("/node_modules/", StringComparison.Ordinal));
 
     private static string Relative(string path) => Path.GetRelativePath(Product.Root, path);

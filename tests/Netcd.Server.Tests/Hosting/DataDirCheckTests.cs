@@ -7,13 +7,13 @@ using DataDirCheck = Netcd.Network.Startup.DataDirCheck;
 
 namespace Netcd.Server.Tests.Hosting;
 
-[SupportedOSPlatform("linux")]
 public sealed class DataDirCheckTests : IDisposable
 {
     private readonly TempFolder _folder = new();
     private readonly RecordingLog _log = new();
 
-    [Fact]
+    [UnixFact]
+    [UnsupportedOSPlatform("windows")]
     public void A_missing_directory_is_made_for_its_owner_only()
     {
         EtcdOptions options = At("new");
@@ -54,7 +54,8 @@ public sealed class DataDirCheckTests : IDisposable
         Assert.Contains(_log.Lines, l => l is { Level: LogLevel.Info, Message: "server has been already initialized" });
     }
 
-    [Fact]
+    [UnixFact]
+    [UnsupportedOSPlatform("windows")]
     public void Strange_files_and_open_modes_are_warned_of()
     {
         EtcdOptions options = At("strange");

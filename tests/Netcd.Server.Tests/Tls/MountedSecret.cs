@@ -17,6 +17,13 @@ internal sealed class MountedSecret : IDisposable
     /// <param name="files">Names, and the files to take the content from.</param>
     public void Update(params (string Name, string Source)[] files)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            // Symbolic links need a privilege there.
+            Array.ForEach(files, file => File.Copy(file.Source, this[file.Name], overwrite: true));
+            return;
+        }
+
         string version = $"..version{++_version}";
         Directory.CreateDirectory(this[version]);
         foreach ((string name, string source) in files)

@@ -112,6 +112,9 @@ public sealed partial class MemoryDisk : IDisk
             ThrowIfOff();
         }
 
+        // Faults see the same paths on every system.
+        operation =
+            OperatingSystem.IsWindows() ? operation with { Path = operation.Path.Replace('\\', '/') } : operation;
         DiskFault fault = Faults?.Invoke(operation) ?? DiskFault.None;
         switch (fault)
         {
