@@ -45,6 +45,9 @@ public sealed class AlarmStore
     /// <summary>The type of alarm whose rules hold when entries are applied, or <see cref="AlarmType.None"/>. Thread-safe.</summary>
     public AlarmType InForce => (AlarmType)_inForce;
 
+    /// <summary>Raised on the apply loop after an alarm has become active.</summary>
+    internal event Action? Raised;
+
     /// <summary>Whether any alarm is active. Thread-safe.</summary>
     public bool AnyActive => _alarms.Length > 0;
 
@@ -180,6 +183,7 @@ public sealed class AlarmStore
 
         _alarms = [.. alarms[..at], alarm, .. alarms[at..]];
         GaugeOf(alarm).Set(1);
+        Raised?.Invoke();
         return true;
     }
 

@@ -94,6 +94,9 @@ public sealed record MemberOptions
     /// </summary>
     public long AutoCompactionBytes { get; init; }
 
+    /// <summary><c>--auto-disarm-nospace</c>: whether the member clears its NOSPACE alarm once it has room.</summary>
+    public bool AutoDisarmNoSpace { get; init; } = true;
+
     /// <summary>
     /// <c>--max-concurrent-scans</c>: the maximum number of concurrent range requests that have no small limit. Zero or
     /// less means no limit.

@@ -159,7 +159,7 @@ public sealed partial class EtcdMember
             Stopping = _stop.Token,
         };
         _versions = new VersionMonitor(options, Raft, Membership, Announcer, Maintenance, calls, loopOptions.RequestTimeLimit, clock, log);
-        _compactors = CompactorFactory.Start(options, Store, Proposer, world.ExpiryClock, log);
+        _compactors = CompactorFactory.Start(options, Store, Proposer, world, log);
         _leaseClock = new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log);
         _laggingLeader = new LaggingLeaderMonitor(environment, Raft, AppliedIndex, Lessor, Store);
         _v2Expiry = new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock);
@@ -350,6 +350,7 @@ public sealed partial class EtcdMember
         _ = _lostData.RunAsync();
         _ = _headStart.RunAsync(_lostData.Released, _stop.Token);
         _integrity.Start(Fault, _stop.Token);
+        _ = new SpaceRecovery(_environment, Store, Alarms, Proposer, Quota.LimitBytes).RunAsync(_stop.Token);
         if (_environment.Options.AutoPromoteLearners)
         {
             _ = new LearnerPromoter(Members, _environment.Clock, _environment.Log).RunAsync(_stop.Token);

@@ -53,6 +53,9 @@ internal static class MemberTexts
         # Writes are rejected once the database reaches this size (8 GiB). A larger one slows backups and new members.
         quota-backend-bytes: 8589934592
 
+        # Above this size (5 GiB), old values are compacted early, so that a burst of writes does not reach the quota.
+        auto-compaction-size: 5368709120
+
         """;
 
     /// <summary>Its systemd unit, which packages install too.</summary>

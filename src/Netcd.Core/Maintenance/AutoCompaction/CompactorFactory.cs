@@ -2,6 +2,7 @@ using Netcd.Core.Bootstrap;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
+using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -13,8 +14,9 @@ namespace Netcd.Core.Maintenance.AutoCompaction;
 internal static class CompactorFactory
 {
     /// <summary>Running compactors; none when automatic compaction is off.</summary>
-    public static AutoCompactor[] Start(MemberOptions options, MvccStore store, Proposer proposer, TimeProvider clock, ILog log)
+    public static AutoCompactor[] Start(MemberOptions options, MvccStore store, Proposer proposer, IWorld world, ILog log)
     {
+        TimeProvider clock = world.ExpiryClock;
         AutoCompactor? byRetention = options switch
         {
             { AutoCompactByRevision: true, AutoCompactionRevisions: > 0 } => new RevisionCompactor(options.AutoCompactionRevisions, clock, CurrentRevision, CompactAsync, log),
@@ -24,7 +26,12 @@ internal static class CompactorFactory
         AutoCompactor? bySize = options.AutoCompactionBytes > 0
             ? new SizeCompactor(options.AutoCompactionBytes, clock, () => (store.Backend.SizeInUse, store.CompactedRevision, store.CurrentRevision), CompactAndWaitAsync, log)
             : null;
-        AutoCompactor[] compactors = [.. new[] { byRetention, bySize }.OfType<AutoCompactor>()];
+        AutoCompactor? resumed = byRetention is PeriodicCompactor
+            ? new ResumedCompactor(
+                options.AutoCompactionPeriod, new SideFile(world.Disk, options.DataDirectory, "revision-times"), clock,
+                () => (store.CompactedRevision, store.CurrentRevision), CompactAsync, log)
+            : null;
+        AutoCompactor[] compactors = [.. new[] { byRetention, resumed, bySize }.OfType<AutoCompactor>()];
         Array.ForEach(compactors, static compactor => compactor.Start());
         return compactors;
 

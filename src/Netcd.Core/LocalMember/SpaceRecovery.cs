@@ -1,0 +1,120 @@
+using Netcd.Core.Alarms;
+using Netcd.Core.Mvcc;
+using Netcd.Core.Proposals;
+using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.LocalMember;
+
+/// <summary>Shrinks the database file and clears this member's NOSPACE alarm once compaction has made room.</summary>
+/// <remarks>
+/// Only the first member that reaches the quota raises the alarm, but the files of the others are just as full. Every
+/// member therefore shrinks its file during any member's alarm, and the alarm's owner leaves them time to finish.
+/// </remarks>
+internal sealed class SpaceRecovery(
+    MemberEnvironment environment, MvccStore store, AlarmStore alarms, Proposer proposer, long quota)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinTimeBetweenClears = TimeSpan.FromMinutes(5);
+
+    private readonly long _maxSize = quota - Math.Max(quota / 4, 2L * environment.Options.MaxRequestBytes);
+    private readonly TimeProvider _clock = environment.Clock;
+    private TaskCompletionSource? _raised;
+    private long? _lastClear;
+
+    private bool IsSound => !alarms.IsActive(AlarmType.Corrupt) && !store.Backend.Damage.IsFound;
+
+    /// <summary>Runs until the member stops.</summary>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        if (!environment.Options.AutoDisarmNoSpace || _maxSize <= 0 || environment.Files.IsRepairing)
+        {
+            return;
+        }
+
+        alarms.Raised += () => Volatile.Read(ref _raised)?.TrySetResult();
+        try
+        {
+            // An alarm from before the restart may be older than any compaction.
+            for (long compacted = 0; ; compacted = store.CompactedRevision)
+            {
+                var raised = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                Interlocked.Exchange(ref _raised, raised);
+                await RecoverAsync(compacted, cancellation);
+                await raised.Task.WaitAsync(cancellation);
+            }
+        }
+        catch (Exception e)
+        {
+            if (!cancellation.IsCancellationRequested)
+            {
+                BackgroundTasks.Report(e, environment.Log, "space recovery");
+            }
+        }
+    }
+
+    private async Task RecoverAsync(long compactedBefore, CancellationToken cancellation)
+    {
+        bool wasFull = false;
+        while (alarms.IsActive(AlarmType.Nospace))
+        {
+            long inUse = store.Backend.SizeInUse;
+            wasFull |= store.Backend.Size > _maxSize;
+            await Task.Delay(Interval, _clock, cancellation);
+
+            // Without a full file or a compaction, nothing has changed since the alarm was raised.
+            bool isFreed = (wasFull || store.CompactedRevision > compactedBefore) && inUse <= _maxSize;
+            bool isCompacting = store.Backend.SizeInUse < inUse;
+            if (isFreed && !isCompacting && IsSound)
+            {
+                long started = _clock.GetTimestamp();
+                bool isSmall = store.Backend.Size <= _maxSize || await ShrinkAsync();
+                await Task.Delay(_clock.GetElapsedTime(started) + (isSmall ? Grace : RetryDelay), _clock, cancellation);
+                await ClearAsync();
+            }
+        }
+    }
+
+    private async Task<bool> ShrinkAsync()
+    {
+        try
+        {
+            environment.Log.Info("defragmenting to recover from the NOSPACE alarm");
+            await store.Backend.DefragmentAsync();
+        }
+        catch (IOException e)
+        {
+            environment.Log.Warn("failed to defragment", [("error", e.Message)]);
+        }
+
+        return store.Backend.Size <= _maxSize;
+    }
+
+    private async Task ClearAsync()
+    {
+        var own = new AlarmRecord(environment.Files.MemberId, AlarmType.Nospace);
+        bool isTooSoon = _lastClear is { } last && _clock.GetElapsedTime(last) < MinTimeBetweenClears;
+        if (isTooSoon || !IsSound || store.Backend.Size > _maxSize || !alarms.Get(own.Alarm).Contains(own))
+        {
+            return;
+        }
+
+        var request = new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Deactivate,
+            MemberID = own.MemberId,
+            Alarm = own.Alarm,
+        };
+        if ((await proposer.ProposeAsync(InternalRequestKind.Alarm, request)).Error == EtcdError.None)
+        {
+            _lastClear = _clock.GetTimestamp();
+            environment.Log.Info(
+                "cleared the NOSPACE alarm because the database has room again",
+                [("current-db-size-bytes", store.Backend.Size), ("quota-size-bytes", quota)]);
+        }
+    }
+}

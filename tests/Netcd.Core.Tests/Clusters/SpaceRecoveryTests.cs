@@ -1,0 +1,94 @@
+using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
+
+namespace Netcd.Core.Tests.Clusters;
+
+public sealed class SpaceRecoveryTests
+{
+    private const int Quota = 1_000_000;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Every_member_accepts_writes_again_after_a_compaction(bool isEnabled)
+    {
+        TestCluster cluster = Start(isEnabled);
+        Fill(cluster);
+        Assert.True(HasAlarmAfter(cluster, 20));
+
+        Compact(cluster);
+
+        Assert.Equal(!isEnabled, HasAlarmAfter(cluster, 20));
+        Assert.All(cluster.Members, m => Assert.Equal(isEnabled, m.Member!.Backend.Size < Quota / 2));
+        Assert.All(cluster.Members, m => Assert.Equal(isEnabled, cluster.Do(() => m.PutAsync("k", "v")) == default));
+    }
+
+    [Fact]
+    public void An_alarm_that_returns_is_not_cleared_again_for_five_minutes()
+    {
+        TestCluster cluster = Start(isEnabled: true);
+        foreach (bool isHeld in (bool[])[false, true])
+        {
+            Fill(cluster);
+            Compact(cluster);
+            Assert.Equal(isHeld, HasAlarmAfter(cluster, 30));
+        }
+
+        Assert.False(HasAlarmAfter(cluster, 300));
+    }
+
+    [Fact]
+    public void An_alarm_raised_by_hand_stays()
+    {
+        TestCluster cluster = Start(isEnabled: true);
+        var alarm = new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Activate,
+            MemberID = cluster.Members[0].Id,
+            Alarm = AlarmType.Nospace,
+        };
+        cluster.Do(async () => await cluster.Members[0].Member!.Maintenance.AlarmAsync(default, alarm));
+        Assert.True(HasAlarmAfter(cluster, 30));
+    }
+
+    [Fact]
+    public void Periodic_compaction_keeps_its_retention_across_crashes()
+    {
+        TestCluster cluster =
+            new TestCluster(7, 1, static o => o with { AutoCompactionPeriod = TimeSpan.FromSeconds(50) }).Start();
+        TestMember only = cluster.Members[0];
+        for (int revision = 2; revision < 8; revision++)
+        {
+            cluster.Do(() => only.PutAsync("k", "v"));
+            cluster.RunFor(TimeSpan.FromSeconds(20));
+            Assert.InRange(only.Member!.Store.CompactedRevision, revision < 5 ? -1 : revision - 3, revision - 2);
+            only.Crash();
+            only.Start();
+            cluster.Run(() => only.IsAnnounced && cluster.Leader is not null);
+        }
+    }
+
+    private static TestCluster Start(bool isEnabled) => new TestCluster(
+        5, 3, o => o with { QuotaBackendBytes = Quota, MaxRequestBytes = 60_000, AutoDisarmNoSpace = isEnabled })
+        .Start();
+
+    private static void Fill(TestCluster cluster)
+    {
+        while (cluster.Do(() => cluster.Members[0].PutAsync("hot", new string('x', 50_000))) == EtcdError.None)
+        {
+            cluster.RunFor(TimeSpan.FromMilliseconds(200));
+        }
+    }
+
+    private static void Compact(TestCluster cluster) => cluster.Do(async () =>
+        await cluster.Leader!.Member!.Proposer.ProposeAsync(
+            InternalRequestKind.Compaction,
+            new CompactionRequest { Revision = cluster.Leader.Member.Store.CurrentRevision }));
+
+    private static bool HasAlarmAfter(TestCluster cluster, int seconds)
+    {
+        cluster.RunFor(TimeSpan.FromSeconds(seconds));
+        return cluster.Members[0].Member!.Alarms.AnyActive;
+    }
+}
