@@ -33,7 +33,7 @@ public sealed partial class KvApi : KvRequests
     private readonly AuthApi _auth;
     private readonly Proposer _proposer;
     private readonly RequestScheduler? _scheduler;
-    private readonly ClientWrites _writes;
+    private readonly QuotaWrites _writes;
     private readonly RaftLoop _raft;
     private readonly ClusterMembership _membership;
     private readonly Lessor _lessor;
@@ -55,7 +55,7 @@ public sealed partial class KvApi : KvRequests
         int maxTxnOps, int maxRequestBytes, RequestScheduler? scheduler = null)
     {
         _scheduler = scheduler;
-        _writes = new ClientWrites(proposer, scheduler);
+        _writes = new QuotaWrites(new(proposer, scheduler), store, auth, lessor, raft, membership, scheduler);
         _auth = auth;
         _proposer = proposer;
         _raft = raft;
@@ -79,6 +79,9 @@ public sealed partial class KvApi : KvRequests
 
     /// <summary>The error for a request that needs a damaged database page.</summary>
     internal EtcdError DamageError => DatabaseRules.DamageError(_membership);
+
+    /// <summary>Enforces the quotas of prefixes and users.</summary>
+    internal QuotaWrites Quotas => _writes;
 
     private KvReader Reader => field ??= new KvReader(_auth, Store, _lessor, _membership, Durations, _scheduler);
 
@@ -153,7 +156,7 @@ public sealed partial class KvApi : KvRequests
 
         EtcdError error = KvRequestChecks.Put(put);
         return error == EtcdError.None
-            ? _writes.ProposeAsync(InternalRequestKind.Put, request, caller, default, origin)
+            ? _writes.PutAsync(put, request, caller, origin)
             : Refused(error);
     }
 

@@ -76,6 +76,9 @@ public sealed class WatchApi
     /// <summary>Returns the number of synced watchers on this member whose range contains a key.</summary>
     public int CountOf(ReadOnlySpan<byte> key) => _hub.CountOf(key);
 
+    /// <summary>The open streams that have created a watcher, with their users.</summary>
+    internal IEnumerable<KeyValuePair<WatchStream, string?>> Streams => _users;
+
     /// <summary>Closes a stream and removes all its watchers.</summary>
     public void Close(WatchStream stream)
     {

@@ -24,12 +24,23 @@ internal sealed class FlowTotals
         }
     }
 
+    /// <summary>Returns the totals and starts again from zero.</summary>
+    public KeyValuePair<Flow, FlowCost>[] Drain()
+    {
+        lock (_lock)
+        {
+            KeyValuePair<Flow, FlowCost>[] flows = [.. _flows];
+            _flows.Clear();
+            return flows;
+        }
+    }
+
     /// <summary>Returns the totals, the most expensive flow first.</summary>
     public KeyValuePair<Flow, FlowCost>[] Ranked()
     {
         lock (_lock)
         {
-            return [.. _flows.OrderByDescending(static flow => flow.Value.Worked + flow.Value.Waited)];
+            return [.. _flows.OrderByDescending(static flow => flow.Value.Weight)];
         }
     }
 }

@@ -42,6 +42,9 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
     /// <summary>Reader: roughly how many entries a scan of a range visits.</summary>
     public long Estimate(KeyRange range) => RangeEstimate.Of(Volatile.Read(ref _root), range);
 
+    /// <inheritdoc cref="HistoryLog.TryGet"/>
+    public bool TryGetSuperseded(long place, out HistoryNode node) => _history.TryGet(place, out node);
+
     /// <summary>Reader: one key as of a revision.</summary>
     public KeyAt Find(ReadOnlySpan<byte> key, long revision)
     {

@@ -1,0 +1,163 @@
+using System.Text;
+using Netcd.Core.Mvcc;
+using Netcd.Core.Mvcc.Index;
+using Netcd.Core.Scheduling;
+using Netcd.Core.Usage;
+using Netcd.Protocol.Errors;
+
+namespace Netcd.Core.Quotas;
+
+/// <summary>Tracks how much of one rule's limits is used. Thread-safe.</summary>
+/// <remarks>
+/// An exact running total would cost each put a lookup of the value that it replaces. The account instead keeps an
+/// upper bound: the last measurement plus everything that was put since. Only a write that does not fit within that
+/// bound causes a new measurement, and only a measurement can refuse a write.
+/// </remarks>
+internal sealed class QuotaAccount(QuotaRule rule, MvccStore store)
+{
+    /// <summary>The pause after a measurement, as a multiple of its duration.</summary>
+    private const int PauseFactor = 3;
+
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private volatile Measurement? _measured;
+    private Task<EtcdError>? _measuring;
+    private long _waitingBytes;
+
+    // These totals only grow. The apply loop writes the first three, and the others change under the lock.
+    private long _changes;
+    private long _created;
+    private long _putBytes;
+    private KeyUsage _reserved;
+    private KeyUsage _released;
+
+    public QuotaRule Rule => rule;
+
+    public byte[] Prefix { get; } = Encoding.UTF8.GetBytes(rule.Name);
+
+    public WriteRate? Rate { get; } = rule.WriteRate is { } rate ? new WriteRate(rate, store.Clock) : null;
+
+    /// <summary>The account of the longest other prefix that contains this one.</summary>
+    public QuotaAccount? Parent { get; set; }
+
+    /// <summary>Changes the size of the requests that this account holds back, and returns the new size.</summary>
+    public long AddWaiting(long bytes) => Interlocked.Add(ref _waitingBytes, bytes);
+
+    /// <summary>Counts a change that readers can already see. Apply loop only.</summary>
+    public void OnChange(in KeyChange change)
+    {
+        _created += change.IsCreate ? 1 : 0;
+        _putBytes += change.IsDelete ? 0 : change.KeyValue.Length;
+        Volatile.Write(ref _changes, _changes + 1);
+    }
+
+    /// <summary>Returns whether a write fits within the upper bound.</summary>
+    public bool HasRoom(long keys, long bytes) =>
+        rule is { Bytes: null, Keys: null }
+        || (_measured is { } last && last.IsOf(store)
+            && !(last.Used.Keys + _created - last.Put.Keys + _reserved.Keys - _released.Keys + keys > rule.Keys)
+            && !(last.Used.LiveBytes + _putBytes - last.Put.LiveBytes + _reserved.LiveBytes - _released.LiveBytes
+                + bytes > rule.Bytes));
+
+    /// <summary>Reserves room for a write if that needs no measurement.</summary>
+    public bool TryReserve(KeyUsage growth)
+    {
+        lock (_lock)
+        {
+            bool fits = growth == default || HasRoom(growth.Keys, growth.LiveBytes);
+            _reserved += fits ? growth : default;
+            return fits;
+        }
+    }
+
+    /// <summary>Reserves room after <see cref="RefreshAsync"/>, or returns the limit that is in the way.</summary>
+    public string? Reserve(KeyUsage growth)
+    {
+        lock (_lock)
+        {
+            KeyUsage after = _measured!.Used + _reserved - _measured.Released + growth;
+            string? limit = growth.Keys > 0 && after.Keys > rule.Keys ? $"{rule.Keys} keys"
+                : after.LiveBytes > rule.Bytes ? $"{rule.Bytes} bytes"
+                : null;
+            _reserved += limit is null ? growth : default;
+            return limit;
+        }
+    }
+
+    /// <summary>Ends a reservation after its write was applied or has failed.</summary>
+    public void Release(KeyUsage growth)
+    {
+        lock (_lock)
+        {
+            _released += growth;
+        }
+    }
+
+    /// <summary>Waits for a measurement that includes every write that has completed on this member.</summary>
+    public async Task<EtcdError> RefreshAsync(HeavyWork work)
+    {
+        (long changes, long released) = (Volatile.Read(ref _changes), _released.LiveBytes);
+        EtcdError error = EtcdError.None;
+        while (error == EtcdError.None && !IsFresh(_measured))
+        {
+            Task<EtcdError> measuring;
+            lock (_lock)
+            {
+                measuring = _measuring = _measuring is { IsCompleted: false } ? _measuring : MeasureAsync(work);
+            }
+
+            error = await measuring;
+        }
+
+        return error;
+
+        bool IsFresh(Measurement? last) =>
+            last?.Changes >= changes && last.Released.LiveBytes >= released && last.IsOf(store);
+    }
+
+    private async Task<EtcdError> MeasureAsync(HeavyWork work)
+    {
+        await Task.Yield();
+        TimeProvider clock = store.Clock;
+        if (_measured is { } last && (last.Took * PauseFactor) - clock.GetElapsedTime(last.Ended) is var pause
+            && pause > TimeSpan.Zero)
+        {
+            await Task.Delay(pause < MaxPause ? pause : MaxPause, clock);
+        }
+
+        // The totals are read before the scan, so a concurrent write may be counted twice but is never missed.
+        var next = new Measurement(new(store.Index), Volatile.Read(ref _changes), new(_created, _putBytes), _released);
+        long started = clock.GetTimestamp();
+        var scan = new LiveScan(store, Prefix, readsValues: rule.Bytes is not null);
+        EtcdError error = await scan.RunAsync(work, default);
+        if (error == EtcdError.None)
+        {
+            long ended = clock.GetTimestamp();
+            _measured = next with { Used = scan.Used, Took = clock.GetElapsedTime(started, ended), Ended = ended };
+        }
+
+        return error;
+    }
+
+    private sealed record Measurement(
+        WeakReference<KeyIndex> Index, long Changes, KeyUsage Put, KeyUsage Released, KeyUsage Used = default,
+        TimeSpan Took = default, long Ended = 0)
+    {
+        // A snapshot from the leader replaces the index without reporting its changes.
+        public bool IsOf(MvccStore store) => Index.TryGetTarget(out KeyIndex? index) && index == store.Index;
+    }
+
+    private sealed class LiveScan(MvccStore store, byte[] prefix, bool readsValues) : PrefixScan(store, prefix)
+    {
+        public KeyUsage Used { get; private set; }
+
+        protected override void Visit(in ReadState state, ReadOnlySpan<byte> key, in KeyState entry)
+        {
+            if (LiveRevision(state, key, entry) is { } revision)
+            {
+                Used += new KeyUsage(1, key.Length + (readsValues ? ValueLength(state, revision) : 0));
+            }
+        }
+    }
+}
