@@ -12,6 +12,7 @@
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
+#   tenants    checks for ten minutes that quotas protect one tenant from another
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 source scripts/test-tools.sh
@@ -48,11 +49,19 @@ soak_chart() {
     BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin tests/chart/lifecycle.py
 }
 
+# This test takes longer than the usual settings allow.
+soak_tenants() {
+  publish_programs && use_built_servers &&
+    sed 's/10min/20min/' tests/extended.runsettings >artifacts/soak.runsettings &&
+    NETCD_TENANT_SECONDS=600 dotnet test tests/Netcd.Interop.Tests --settings artifacts/soak.runsettings \
+      --filter SharedClusterTests.With_quotas
+}
+
 stages=("$@")
-(($# > 0)) || stages=(seeds planted processes clusters upgrade chart)
+(($# > 0)) || stages=(seeds planted processes clusters upgrade chart tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
-    sed -n '2,14s/^# \?//p' scripts/soak.sh >&2
+    sed -n '2,15s/^# \?//p' scripts/soak.sh >&2
     exit 2
   fi
 done

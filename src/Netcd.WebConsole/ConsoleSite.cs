@@ -29,6 +29,9 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
     private readonly LiveCalls _live = new(settings.Clock);
     private readonly ExpensiveCalls _longCalls = new(settings.Clock);
 
+    /// <inheritdoc cref="ViewerSessions.History"/>
+    internal SampleHistory History => _sessions.History;
+
     /// <summary>Answers a request. Outside of <c>/console</c> there is nothing but the way to it.</summary>
     public async ValueTask HandleAsync(ConsoleExchange exchange)
     {
@@ -120,6 +123,7 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
             ("GET", "deleted") => InTurnAsync(exchange, viewer, KeyCalls.DeletedAsync),
             ("GET", "live") => InTurnAsync(exchange, viewer, _live.ReadAsync),
             ("GET", "largest") => InTurnAsync(exchange, viewer, LiveCalls.LargestAsync),
+            ("GET", "load") => InTurnAsync(exchange, viewer, LiveCalls.LoadAsync),
             ("GET", "lease") => InTurnAsync(exchange, viewer, LiveCalls.LeaseAsync),
             ("GET", "users") => InTurnAsync(exchange, viewer, UserList.ReadAsync),
             ("GET", "watch") => KeyCalls.WatchAsync(exchange, viewer),

@@ -26,6 +26,8 @@ internal static class CommandTable
             MaintenanceCommands.Defragment,
             EndpointCommands.Endpoint,
             TopCommand.Top,
+            UsageCommand.Du with { TakesBytes = true },
+            ThrottleCommands.Throttle,
             DoctorCommand.Doctor,
             ConsoleCommand.Console,
             MaintenanceCommands.MoveLeader,

@@ -20,6 +20,7 @@ internal static class CommandTable
             BoltCommands.Bolt,
             DirectoryCommands.Check,
             DirectoryCommands.Defragment,
+            UsageCommand.Du,
             DirectoryCommands.Migrate,
             DirectoryCommands.MigrateLegacy,
             DirectoryCommands.Verify,

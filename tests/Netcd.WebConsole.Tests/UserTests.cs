@@ -37,7 +37,7 @@ public sealed class UserTests : IAsyncLifetime
     {
         Assert.True((await _console.GetAsync("session")).GetProperty("needsLogin").GetBoolean());
         foreach (string call in (string[])["keys", "key?key=b3RoZXI", "history?key=b3RoZXI", "deleted", "watch", "overview", "search?q=o",
-            "export", "users", "largest", "lease?id=1"])
+            "export", "users", "largest", "load", "lease?id=1"])
         {
             Assert.Equal((call, 401), (call, (await _console.SendAsync("GET", call)).Status));
         }

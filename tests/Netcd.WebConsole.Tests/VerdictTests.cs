@@ -1,6 +1,8 @@
 using Netcd.Protocol.Rpc;
+using Netcd.Protocol.Sharing;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
+using Netcd.WebConsole.Sharing;
 
 namespace Netcd.WebConsole.Tests;
 
@@ -46,7 +48,7 @@ public sealed class VerdictTests
         full.Status!.Errors.Add($"memberID:{full.Member.ID} alarm:NOSPACE ");
         OverviewAnswer overview = Overview.Of(Sample([full, Member(1, true), Member(2, true)]), 0);
         Assert.Equal(("degraded", "Out of space. Keys can be read and deleted, but not written."), (overview.State, overview.Sentence));
-        Assert.Equal("etcdctl compact 7 && etcdctl defrag --cluster && etcdctl alarm disarm", overview.Next?.Command);
+        Assert.Equal("etcdctl compact --physical 7 && etcdctl defrag --cluster && etcdctl alarm disarm", overview.Next?.Command);
         Assert.Contains("permanently deletes the history", overview.Next?.Text, StringComparison.Ordinal);
         Assert.Equal(("critical", "a"), (overview.Risks[0].Severity, overview.Risks[0].Member));
     }
@@ -182,6 +184,54 @@ public sealed class VerdictTests
         history.Add(Sample(a, Member(1, false), Member(2, false)));
 
         Assert.Equal([90, 0], history.Points.Select(static point => point.PutsPerSecond));
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1000)]
+    public void Only_sustained_growth_is_forecast(bool isBurst, double expected)
+    {
+        var history = new SampleHistory();
+        for (int second = 0; second <= 700; second += 5)
+        {
+            long size = isBurst ? (second > 300 ? 500_000_000 : 0) : second * 1000;
+            history.AddOwn(new MemberFigures { At = Now.AddSeconds(second), Puts = 3 * second }, size);
+        }
+
+        Assert.Equal(expected, history.Growth);
+        Assert.All(history.Points.Skip(1), static point => Assert.Equal(3, point.PutsPerSecond));
+    }
+
+    [Fact]
+    public void A_critical_finding_of_all_members_is_listed_once_and_is_not_healthy()
+    {
+        var figures = new MemberFigures { At = Now, Quota = 100_000_000, BackupFails = true };
+        MemberSample[] members = [.. Enumerable.Range(0, 3).Select(i => Member(i, true) with { Figures = figures })];
+        Array.ForEach(members, static member => member.Status!.DbSize = 96_000_000 + (long)member.Member.ID);
+
+        OverviewAnswer overview = Overview.Of(Sample(members), 0);
+
+        Assert.Equal(
+            ["The database of c has used 96% of its quota", "The backup of a is failing (also b and c)"],
+            overview.Risks.Select(static risk => risk.Title));
+        Assert.StartsWith("At 100 MB ", overview.Risks[0].Reason, StringComparison.Ordinal);
+        Assert.StartsWith("At risk.", overview.Sentence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Reports_reveal_the_writer_the_cause_of_an_overload_and_different_rules()
+    {
+        var writer = new ClientCost { User = "writer", Prefix = "/w/", WrittenBytes = 1e6, WaitSeconds = 9 };
+        var scanner = new ClientCost { User = "scanner", Prefix = "/s/", Weight = 100 };
+        MemberReport[] reports = [new() { Clients = { writer }, QuotaHash = 1 }, new() { Clients = { scanner } }];
+        MemberSample grown = Member(0, true);
+        (grown.Status!.DbSizeInUse, grown.Status.DbSizeQuota) = (5_000_000, 100_000_000);
+
+        Assert.Collection(
+            SharingRisks.Of(new() { Members = { reports } }, Sample(Member(0, true)), new(Now.AddSeconds(5), [grown])),
+            static risk => Assert.Matches("largest writer is user writer.*/w/", risk.Reason),
+            static risk => Assert.Matches("expensive client is user scanner.*/s/", risk.Reason),
+            static risk => Assert.Equal("The members have different quota rules", risk.Title));
     }
 
     private static MemberSample Witness(string[] reached) =>

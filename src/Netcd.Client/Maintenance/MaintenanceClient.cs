@@ -17,6 +17,9 @@ public sealed class MaintenanceClient
 
     internal MaintenanceClient(CallRunner calls) => _calls = calls;
 
+    /// <summary>Runs the calls that only netcd's own tools make.</summary>
+    internal CallRunner Calls => _calls;
+
     /// <summary>Returns the status of one member.</summary>
     public Task<StatusResponse> StatusAsync(CancellationToken cancellation = default) =>
         _calls.CallAsync(Service + "Status", new StatusRequest(), StatusResponse.Parser, Repeat.IfUnavailable, cancellation);

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
+using Netcd.Protocol.Sharing;
 
 namespace Netcd.Server.Audit;
 
@@ -14,7 +15,7 @@ internal static class AuditDetails
         "LeaseKeepAlive" => null,
         "Put" or "DeleteRange" or "Txn" or "LeaseGrant" or "LeaseRevoke" or "Lock" or "Unlock" or "Campaign" or "Proclaim" or "Resign" => AuditEvent.Writes,
         "Range" or "RangeStream" or "Watch" or "LeaseTimeToLive" or "LeaseLeases" or "Leader" or "Observe" or "MemberList" or "Status" or "Hash" or "HashKV"
-            or "AuthStatus" or "UserGet" or "UserList" or "RoleGet" or "RoleList" => AuditEvent.Reads,
+            or "AuthStatus" or "UserGet" or "UserList" or "RoleGet" or "RoleList" or "Usage" or "Load" => AuditEvent.Reads,
         _ => AuditEvent.Admin,
     };
 
@@ -97,6 +98,12 @@ internal static class AuditDetails
         "MemberRemove" or "MemberPromote" or "MoveLeader" => [("member", $"{ProtoReader.NumberIn(request, 1):x}")],
         "MemberAdd" => [("peer_urls", string.Join(',', MemberAddRequest.Parser.ParseFrom(request).PeerURLs))],
         "MemberUpdate" when MemberUpdateRequest.Parser.ParseFrom(request) is var update => [("member", $"{update.ID:x}"), ("peer_urls", string.Join(',', update.PeerURLs))],
+        "Usage" => [("prefix", TextIn(request, 1))],
+        "Throttle" when ThrottleRequest.Parser.ParseFrom(request).Throttle is { } throttle =>
+        [
+            throttle.User.Length > 0 ? ("name", throttle.User) : ("client_address", throttle.Address),
+            ("rate", $"{throttle.Rate}"), ("milliseconds", $"{throttle.Milliseconds}"),
+        ],
         "Compact" => [("up_to", $"{CompactionRequest.Parser.ParseFrom(request).Revision}")],
         "Alarm" when AlarmRequest.Parser.ParseFrom(request) is var alarm => [("action", $"{alarm.Action}"), ("alarm", $"{alarm.Alarm}")],
         "Downgrade" when DowngradeRequest.Parser.ParseFrom(request) is var downgrade => [("action", $"{downgrade.Action}"), ("version", downgrade.Version)],

@@ -26,6 +26,9 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
     /// <summary>Users that parts of this process have identified already, by a secret that stands for them.</summary>
     private readonly ConcurrentDictionary<string, string> _vouched = new(StringComparer.Ordinal);
 
+    /// <summary>Whether the name in a client certificate counts as a user.</summary>
+    public bool CertificatesNameUsers => certificatesNameUsers;
+
     /// <summary>Holds a call back until this member can know its token, when another member gave it a moment ago. For <see cref="RpcServerOptions.Admission"/>.</summary>
     public ValueTask WaitForTokenAsync(RpcCall call) => TokenOf(call) is { } token && call.Method.Path != Authenticate ? auth.WaitForTokenAsync(token) : default;
 

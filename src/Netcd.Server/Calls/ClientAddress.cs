@@ -11,4 +11,8 @@ internal static class ClientAddress
 
     /// <summary><c>ip:port</c>; <c>@</c> for a unix socket and for clients inside this process.</summary>
     public static string Of(RpcCall call) => (call.RemoteAddress is null ? call.GetMetadata(Metadata) : null) ?? call.Peer;
+
+    /// <summary>Returns the IP address in a result of <see cref="Of"/>.</summary>
+    public static string HostOf(string connection) =>
+        connection.LastIndexOf(':') is >= 0 and var port ? connection[..port].Trim('[', ']') : connection;
 }

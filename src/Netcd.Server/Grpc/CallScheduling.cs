@@ -25,9 +25,8 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     public Flow FlowOf(object call)
     {
         string connection = ClientAddress.Of((RpcCall)call);
-        int port = connection.LastIndexOf(':');
         string? user = callers.UserOf((RpcCall)call);
-        return new Flow(user ?? (port < 0 ? connection : connection[..port].Trim('[', ']')), connection, "");
+        return new Flow(user ?? ClientAddress.HostOf(connection), connection, "");
     }
 
     /// <inheritdoc/>

@@ -80,7 +80,8 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     public void Dispose() => _timer.Dispose();
 
     /// <summary>Of the ranges only the serializable ones are; who serves them looks at that.</summary>
-    private static bool IsServedByLearner(RpcMethod method) => method.Path is Range or "/etcdserverpb.Maintenance/Status" or "/etcdserverpb.Maintenance/Snapshot";
+    private static bool IsServedByLearner(RpcMethod method) => method.Path is Range or "/etcdserverpb.Maintenance/Status" or "/etcdserverpb.Maintenance/Snapshot"
+        || method.Service == "netcd.Sharing";
 
     private async ValueTask HoldAsync(RpcCall call, Func<RpcCall, ValueTask> next)
     {

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Net;
 using Netcd.Core.Api;
 using Netcd.Protocol.Codec;
 using Netcd.Rpc.Calls;
@@ -7,27 +5,18 @@ using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Server.Grpc;
 
-/// <summary>Remembers slow calls and, while somebody asks for them, who makes the most. Costs other calls a comparison. Thread-safe.</summary>
-/// <param name="callers">Finds what a call shows of its caller.</param>
+/// <summary>Remembers slow calls. Costs other calls a comparison. Thread-safe.</summary>
 /// <param name="stages">Knows where time went.</param>
 /// <param name="clock">Time.</param>
-internal sealed class RecentCalls(CallerAuthenticator callers, SlowStages stages, TimeProvider clock)
+internal sealed class RecentCalls(SlowStages stages, TimeProvider clock)
 {
     private const int MostCalls = 100;
-    private const int MostClients = 1000;
-    private const int Busiest = 20;
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
-    private static readonly TimeSpan Interest = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Window = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
     private readonly Queue<SlowCall> _slow = [];
-    private ConcurrentDictionary<(IPAddress Address, string? User), Load> _loads = [];
-    private ClientLoad[] _clients = [];
-    private long _windowBegan;
     private long _lastRemembered;
-    private volatile bool _isWatched;
 
     /// <summary>The slow calls, the newest first.</summary>
     public IReadOnlyList<SlowCall> SlowCalls
@@ -38,38 +27,6 @@ internal sealed class RecentCalls(CallerAuthenticator callers, SlowStages stages
             {
                 return [.. _slow.Reverse()];
             }
-        }
-    }
-
-    /// <summary>The busiest clients, measured since somebody asked before; clients at unix sockets have no address and are left out.</summary>
-    public IReadOnlyList<ClientLoad> Clients
-    {
-        get
-        {
-            lock (_lock)
-            {
-                TimeSpan passed = clock.GetElapsedTime(_windowBegan);
-                if (!_isWatched || passed > Interest)
-                {
-                    (_loads, _clients, _windowBegan, _isWatched) = ([], [], clock.GetTimestamp(), true);
-                }
-                else if (passed >= Window)
-                {
-                    _clients = [.. _loads.Select(load => load.Value.Per(passed, load.Key.Address, load.Key.User)).OrderByDescending(static client => client.RequestsPerSecond).Take(Busiest)];
-                    (_loads, _windowBegan) = ([], clock.GetTimestamp());
-                }
-
-                return _clients;
-            }
-        }
-    }
-
-    /// <summary>A message was sent.</summary>
-    public void OnMessage(RpcCall call)
-    {
-        if (_isWatched && call.RemoteAddress is { } address)
-        {
-            Count(call, address);
         }
     }
 
@@ -107,22 +64,6 @@ internal sealed class RecentCalls(CallerAuthenticator callers, SlowStages stages
         return null;
     }
 
-    private void Count(RpcCall call, IPAddress address)
-    {
-        if (clock.GetElapsedTime(Volatile.Read(ref _windowBegan)) > Interest)
-        {
-            _isWatched = false;
-            return;
-        }
-
-        string? user = callers.UserOf(call);
-        ConcurrentDictionary<(IPAddress, string?), Load> loads = _loads;
-        if (loads.Count < MostClients)
-        {
-            loads.GetOrAdd((address, user), static _ => new Load()).Add(call.SentMessages, call.ReceivedMessageSize + ((long)call.SentMessageSize * call.SentMessages));
-        }
-    }
-
     private void Remember(RpcCall call, TimeSpan taken)
     {
         // When everything is slow, a few calls tell as much as all, and a busy server has better things to do.
@@ -142,20 +83,5 @@ internal sealed class RecentCalls(CallerAuthenticator callers, SlowStages stages
                 _slow.Dequeue();
             }
         }
-    }
-
-    private sealed class Load
-    {
-        private long _messages;
-        private long _bytes;
-
-        public void Add(int messages, long bytes)
-        {
-            Interlocked.Add(ref _messages, messages);
-            Interlocked.Add(ref _bytes, bytes);
-        }
-
-        public ClientLoad Per(TimeSpan time, IPAddress address, string? user) =>
-            new((address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString(), user, Interlocked.Read(ref _messages) / time.TotalSeconds, Interlocked.Read(ref _bytes) / time.TotalSeconds);
     }
 }

@@ -1,11 +1,13 @@
 using System.Runtime.CompilerServices;
 using Netcd.Core.Api;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 
 namespace Netcd.Server.Grpc;
@@ -79,6 +81,12 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Lar
     // A task, not a ValueTask: what waits for it is half as large, and it is there for each request that waited.
     private Task Write(RpcCall call, in ApplyResult result)
     {
+        if (result.Response is QuotaRefusal refusal)
+        {
+            call.Fail(RpcStatusCode.ResourceExhausted, refusal.Message);
+            return Task.CompletedTask;
+        }
+
         if (result.Error != EtcdError.None)
         {
             result.Discard();

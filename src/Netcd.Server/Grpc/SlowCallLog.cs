@@ -8,16 +8,13 @@ namespace Netcd.Server.Grpc;
 /// <param name="limit">How long a call may take; 0 or less: as long as it likes.</param>
 /// <param name="stages">Knows where time went.</param>
 /// <param name="recent">Told of every answer; null: nobody looks.</param>
+/// <param name="callers">Identifies the user of a call.</param>
 /// <param name="clock">The clock of the server's time stamps.</param>
 /// <param name="log">Where to.</param>
-internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls? recent, TimeProvider clock, ILog log) : RpcInterceptor
+internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls? recent, CallerAuthenticator callers, TimeProvider clock, ILog log) : RpcInterceptor
 {
     /// <inheritdoc/>
-    public override void OnMessageSent(RpcCall call)
-    {
-        recent?.OnMessage(call);
-        LogIfSlow(call, call.SentMessage, call.SentMessageSize);
-    }
+    public override void OnMessageSent(RpcCall call) => LogIfSlow(call, call.SentMessage, call.SentMessageSize);
 
     /// <summary>Calls that were answered have been looked at when they were.</summary>
     public override void OnCompleted(RpcCall call)
@@ -56,9 +53,10 @@ internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls
 
         LogField[] fields =
         [
-            ("start time", clock.GetUtcNow() - taken), ("time spent", taken), ("remote", call.Peer), ("response type", call.Path),
+            ("start time", clock.GetUtcNow() - taken), ("time spent", taken), ("remote", ClientAddress.Of(call)), ("response type", call.Path),
             ("request count", stats.RequestCount), ("request size", stats.RequestSize), ("response count", stats.ResponseCount),
             ("response size", stats.ResponseSize), ("request content", stats.Content), ("grpc code", call.Status.Code.ToString()),
+            ("user", callers.UserOf(call) ?? ""),
             ("stages", string.Join(' ', parts.Select(static part => $"{part.Stage.Name}={GoDuration.Format(part.Time)}"))),
         ];
         if (level == LogLevel.Debug)

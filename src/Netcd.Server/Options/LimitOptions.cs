@@ -27,6 +27,9 @@ public sealed record LimitOptions
     /// </summary>
     public long MaxInflightBytes { get; init; }
 
+    /// <summary><c>--quota-file</c>: the file with the limits of key prefixes and users, or empty for none.</summary>
+    public string QuotaFile { get; init; } = "";
+
     /// <summary>The server logs a warning if applying a request takes longer than this.</summary>
     public TimeSpan WarningApplyDuration { get; init; } = MemberDefaults.Values.WarningApplyDuration;
 

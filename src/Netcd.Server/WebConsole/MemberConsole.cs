@@ -1,11 +1,14 @@
+using System.Buffers;
 using System.Net;
 using Netcd.Client;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Server.Grpc;
 using Netcd.Server.Hosting;
+using Netcd.Server.Sharing;
 using Netcd.Telemetry.Metrics;
 using Netcd.WebConsole;
+using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Sessions;
 using BuildInfo = Netcd.Network.Settings.BuildInfo;
 
@@ -22,13 +25,17 @@ internal sealed class MemberConsole : IAsyncDisposable
     /// <param name="options">How the server was started.</param>
     /// <param name="callers">Knows users that were identified here.</param>
     /// <param name="calls">Remembers what clients asked for.</param>
+    /// <param name="meter">Measures the clients, and sets the pace of the charts.</param>
     /// <param name="dialAsync">Connects to the member's gRPC methods without a socket.</param>
     /// <param name="metrics">The metrics of this member.</param>
-    public MemberConsole(EtcdMember member, EtcdOptions options, CallerAuthenticator callers, RecentCalls calls, Func<IPEndPoint?, ValueTask<Stream>> dialAsync, MetricRegistry metrics)
+    public MemberConsole(EtcdMember member, EtcdOptions options, CallerAuthenticator callers, RecentCalls calls, LoadMeter meter, Func<IPEndPoint?, ValueTask<Stream>> dialAsync, MetricRegistry metrics)
     {
         // The name stands for the connection; no network knows it.
         var strangers = new EtcdClientOptions { Endpoints = ["http://member.invalid"], Dial = (_, _) => dialAsync(null) };
-        _insight = new MemberInsight(calls, member.Header, member.Auth, member.Watches, TimeProvider.System);
+        _insight = new MemberInsight(calls, member.Header, member.Auth, member.Watches, TimeProvider.System)
+        {
+            Meter = meter,
+        };
         _site = new ConsoleSite(new ConsoleSettings(strangers)
         {
             Source = new MemberSource(member.Members, member.Maintenance, member.Header, member.Auth, strangers, options, metrics),
@@ -42,6 +49,15 @@ internal sealed class MemberConsole : IAsyncDisposable
         });
         var access = new ConsoleAccess(options, () => _insight.AsksForUsers);
         Handler = new ConsoleHandler(_site, options.Tls.Client.ClientCertAuth, access, dialAsync);
+        meter.WindowBegan += Sample;
+
+        void Sample()
+        {
+            var page = new ArrayBufferWriter<byte>(8 << 10);
+            PrometheusText.Write(metrics, page, ["etcd_mvcc_put_total", "grpc_server_started_total"]);
+            var figures = MemberFigures.Of(new MetricsPage(page.WrittenMemory), DateTimeOffset.UtcNow);
+            _site.History.AddOwn(figures, member.Backend.Size);
+        }
     }
 
     /// <summary>Answers at the client port.</summary>

@@ -1,6 +1,8 @@
 using Netcd.Core.Api;
 using Netcd.Server.Grpc;
+using Netcd.Server.Sharing;
 using Netcd.WebConsole.Cluster;
+using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Server.WebConsole;
 
@@ -9,6 +11,7 @@ internal sealed class MemberInsight : IMemberInsight, IDisposable
 {
     /// <summary>A week and more at one note each ten seconds; then every second note goes.</summary>
     private const int MostNotes = 65_536;
+    private const int MaxClients = 20;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     private readonly RecentCalls _calls;
@@ -34,7 +37,14 @@ internal sealed class MemberInsight : IMemberInsight, IDisposable
     public IReadOnlyList<SlowCall> SlowCalls => _calls.SlowCalls;
 
     /// <inheritdoc/>
-    public IReadOnlyList<ClientLoad> Clients => _calls.Clients;
+    public IReadOnlyList<ClientLoad> Clients =>
+    [
+        .. LoadRanking.Group(Meter.Recent(), "client").Take(MaxClients).Select(static c =>
+            new ClientLoad(c.Address, c.User.Length > 0 ? c.User : null, c.Requests, c.ReadBytes + c.WrittenBytes)),
+    ];
+
+    /// <summary>Measures the clients of this member.</summary>
+    public required LoadMeter Meter { get; init; }
 
     /// <inheritdoc/>
     public bool AsksForUsers => _auth.View.IsEnabled;

@@ -97,9 +97,16 @@ internal sealed record ClientAnswer(string Address, string? User, double Request
 /// <param name="IsPrefix">Whether this is a folder and not a single key.</param>
 internal sealed record LargestAnswer(byte[] Prefix, long Keys, long Bytes, bool IsPrefix) : IAnswer
 {
+    /// <summary>The size of the old revisions, or null if the server does not report it.</summary>
+    public long? HistoryBytes { get; init; }
+
+    /// <summary>The number of old revisions, or null if the server does not report it.</summary>
+    public long? Revisions { get; init; }
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) =>
-        json.Put("prefix", Prefix).Put("keys", Keys).Put("bytes", Bytes).Put("isPrefix", IsPrefix);
+        json.Put("prefix", Prefix).Put("keys", Keys).Put("bytes", Bytes).Put("isPrefix", IsPrefix)
+            .Put("historyBytes", HistoryBytes).Put("revisions", Revisions);
 }
 
 /// <summary>The largest entries below a prefix.</summary>
@@ -107,8 +114,18 @@ internal sealed record LargestAnswer(byte[] Prefix, long Keys, long Bytes, bool 
 /// <param name="IsLocal">Whether they come from one member's local data.</param>
 internal sealed record LargestListAnswer(IReadOnlyList<LargestAnswer> Largest, bool IsLocal) : IAnswer
 {
+    /// <summary>The keys with the most history.</summary>
+    public IReadOnlyList<LargestAnswer> MostHistory { get; init; } = [];
+
+    /// <summary>Whether the sizes come from a sample.</summary>
+    public bool IsEstimate { get; init; } = true;
+
+    /// <summary>The number of smaller entries that are known but not listed.</summary>
+    public long Omitted { get; init; }
+
     /// <inheritdoc/>
-    public void WriteTo(Utf8JsonWriter json) => json.Put("largest", Largest).Put("isLocal", IsLocal);
+    public void WriteTo(Utf8JsonWriter json) => json.Put("largest", Largest).Put("isLocal", IsLocal)
+        .Put("mostHistory", MostHistory).Put("isEstimate", IsEstimate).Put("omitted", Omitted);
 }
 
 /// <summary>A lease with its keys.</summary>

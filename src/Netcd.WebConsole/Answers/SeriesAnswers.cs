@@ -19,11 +19,15 @@ internal sealed record SeriesAnswer(int Every, IReadOnlyList<SeriesPoint> Points
 /// <param name="RoundTripMs">Longest time until a member answered.</param>
 internal sealed record SeriesPoint(long At, double? PutsPerSecond, double? ReadsPerSecond, long? DbSize, double? RoundTripMs) : IAnswer
 {
+    /// <summary>The reads of the member that serves the console, or null if no member does.</summary>
+    public double? MemberReadsPerSecond { get; init; }
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json
         .Put("at", At)
         .Put("putsPerSecond", PutsPerSecond)
         .Put("readsPerSecond", ReadsPerSecond)
+        .Put("memberReadsPerSecond", MemberReadsPerSecond)
         .Put("dbSize", DbSize)
         .Put("roundTripMs", RoundTripMs);
 }

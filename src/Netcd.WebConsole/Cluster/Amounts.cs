@@ -24,14 +24,14 @@ internal static class Amounts
     /// <summary>Bytes, for example <c>1.5 GB</c>.</summary>
     public static string OfBytes(double bytes)
     {
-        string[] units = ["bytes", "kB", "MB", "GB", "TB"];
+        string[] units = ["B", "kB", "MB", "GB", "TB"];
         int unit = 0;
         for (; bytes >= 1000 && unit < units.Length - 1; unit++)
         {
-            bytes /= 1024;
+            bytes /= 1000;
         }
 
-        return bytes.ToString(bytes < 10 && unit > 0 ? "0.#" : "0", CultureInfo.InvariantCulture) + " " + units[unit];
+        return bytes.ToString(bytes < 10 && unit > 0 ? "0.0" : "0", CultureInfo.InvariantCulture) + " " + units[unit];
     }
 
     /// <summary>A number of things, for example <c>1 member</c> or <c>3 members</c>.</summary>

@@ -9,7 +9,7 @@ public interface IMemberInsight
     /// <summary>Requests to this member that took long, the newest first.</summary>
     IReadOnlyList<SlowCall> SlowCalls { get; }
 
-    /// <summary>Who makes requests to this member, the busiest first. Measured while somebody asks: the first answer is empty.</summary>
+    /// <summary>Who makes requests to this member, the busiest first.</summary>
     IReadOnlyList<ClientLoad> Clients { get; }
 
     /// <summary>Whether the cluster asks for users. Known also while no calls are answered.</summary>

@@ -24,7 +24,8 @@ internal static class RiskList
             .Concat(IntegrityRisks.Of(sample))
             .Concat(StalledDisks(sample))
             .Concat(Outages(sample))
-            .Concat(sample.Members.Where(static member => member.Answers).SelectMany(member => OfMember(sample, member, growth)))
+            .Concat(sample.Members.Where(static member => member.Answers).SelectMany(member => OfMember(sample, member)))
+            .Concat(Quotas(sample, growth))
             .Concat(Connections(sample))
             .Concat(Clocks(sample))
             .Concat(Backups(sample))
@@ -32,6 +33,7 @@ internal static class RiskList
             .Concat(Settings(sample))
             .Concat(Redundancy(sample))
             .Concat(Versions(sample))
+            .MergeMembers()
             .OrderBy(static risk => Severity.Rank(risk.Severity)),
     ];
 
@@ -48,7 +50,7 @@ internal static class RiskList
                     $"{name} is out of space",
                     $"Its database has reached the quota{quota}, so the whole cluster rejects writes. Compact, "
                     + $"defragment, then clear the alarm. {CompactionDeletes(sample.Revision)}",
-                    $"etcdctl compact {sample.Revision} && {Defragment} && etcdctl alarm disarm"),
+                    $"{CompactAll(sample)}{Defragment} && etcdctl alarm disarm"),
                 AlarmType.Corrupt => new(
                     Severity.Critical,
                     $"{name} has data that differs from the other members'",
@@ -60,6 +62,12 @@ internal static class RiskList
             yield return risk with { Member = member?.Member.Name };
         }
     }
+
+    // Compacting twice to the same revision fails, which would skip the remaining commands.
+    private static string CompactAll(ClusterSample sample) =>
+        sample.Members.Max(static member => member.Figures?.Compacted) >= sample.Revision
+            ? ""
+            : $"etcdctl compact --physical {sample.Revision} && ";
 
     private static string CompactionDeletes(long revision) =>
         $"Compaction permanently deletes the history before revision {revision}, including deleted keys.";
@@ -105,14 +113,16 @@ internal static class RiskList
         }
     }
 
-    private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member, double growth)
+    /// <summary>Every member has the same data, and the fullest one stops all writes, so only it is reported.</summary>
+    private static IEnumerable<RiskAnswer> Quotas(ClusterSample sample, double growth) =>
+        sample.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Nospace)
+            ? []
+            : sample.Members.OrderByDescending(static member => (double?)member.Status?.DbSize / member.Quota)
+                .Select(member => QuotaRisk(member, growth)).OfType<RiskAnswer>().Take(1);
+
+    private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member)
     {
         string? name = member.Member.Name;
-        if (QuotaRisk(member, growth) is { } full && !sample.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Nospace))
-        {
-            yield return full;
-        }
-
         if (member.Figures?.DiskFree is { } free && member.Status is { } status && free < Math.Max(status.DbSize, 512L << 20))
         {
             yield return new(
@@ -293,7 +303,7 @@ internal static class RiskList
                 $"All {Amounts.Count(sample.Revision, "revision")} are kept, so the database will grow to its quota. "
                 + "Kubernetes compacts automatically unless its --etcd-compaction-interval is 0. Otherwise, start the "
                 + $"members with --auto-compaction-retention=1h. {CompactionDeletes(revision)}",
-                $"etcdctl compact {revision}");
+                $"etcdctl compact --physical {revision}");
         }
     }
 

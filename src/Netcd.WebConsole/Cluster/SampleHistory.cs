@@ -6,10 +6,15 @@ namespace Netcd.WebConsole.Cluster;
 internal sealed class SampleHistory
 {
     private const int Hour = 3600_000;
-    private const long ShortestForecast = 600_000;
+    private const long ForecastPeriod = 120_000;
+    private const int ForecastPeriods = 5;
 
     private readonly Lock _lock = new();
     private readonly Queue<SeriesPoint> _points = [];
+    private MemberFigures? _own;
+    private double? _ownPuts;
+    private double? _ownReads;
+    private DateTimeOffset _lastSample;
 
     /// <summary>The points, the oldest first.</summary>
     public IReadOnlyList<SeriesPoint> Points
@@ -23,16 +28,42 @@ internal sealed class SampleHistory
         }
     }
 
-    /// <summary>Bytes per second by which the database grows; 0: it does not, or ten minutes of looks are not there yet.</summary>
+    /// <summary>
+    /// The sustained growth of the database in bytes per second. It is the lowest rate among five periods of the last
+    /// ten minutes, so a burst does not count.
+    /// </summary>
     public double Growth
     {
         get
         {
-            lock (_lock)
+            SeriesPoint[] points = [.. Points.Where(static point => point.DbSize is not null)];
+            SeriesPoint? end = points.LastOrDefault();
+            double lowest = double.MaxValue;
+            for (int i = 0; i < ForecastPeriods; i++)
             {
-                return _points.Count > 1 && _points.Peek() is var first && _points.Last() is var last && last.At - first.At >= ShortestForecast && last.DbSize > first.DbSize
-                    ? (last.DbSize.Value - first.DbSize.Value) * 1000.0 / (last.At - first.At)
-                    : 0;
+                if (end is null || Array.FindLast(points, p => p.At <= end.At - ForecastPeriod) is not { } start)
+                {
+                    return 0;
+                }
+
+                lowest = Math.Min(lowest, (end.DbSize - start.DbSize)!.Value * 1000.0 / (end.At - start.At));
+                end = start;
+            }
+
+            return Math.Max(0, lowest);
+        }
+    }
+
+    /// <summary>Adds a member's own metrics, which fill the charts while no page has the cluster sampled.</summary>
+    public void AddOwn(MemberFigures figures, long dbSize)
+    {
+        lock (_lock)
+        {
+            _ownPuts = figures.PerSecond(_own, static f => f.Puts);
+            (_ownReads, _own) = (figures.PerSecond(_own, static f => f.Reads), figures);
+            if (figures.At - _lastSample > 2 * ClusterSampler.Interval)
+            {
+                Append(new SeriesPoint(figures.At.ToUnixTimeMilliseconds(), _ownPuts, null, dbSize, null));
             }
         }
     }
@@ -52,11 +83,17 @@ internal sealed class SampleHistory
             sample.Members.Max(static member => member.RoundTrip?.TotalMilliseconds));
         lock (_lock)
         {
-            _points.Enqueue(point);
-            while (_points.Peek().At < at - Hour)
-            {
-                _points.Dequeue();
-            }
+            _lastSample = sample.At;
+            Append(point with { PutsPerSecond = point.PutsPerSecond ?? _ownPuts });
+        }
+    }
+
+    private void Append(SeriesPoint point)
+    {
+        _points.Enqueue(point with { MemberReadsPerSecond = _ownReads });
+        while (_points.Peek().At < point.At - Hour)
+        {
+            _points.Dequeue();
         }
     }
 }

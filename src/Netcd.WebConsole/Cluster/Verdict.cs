@@ -68,6 +68,8 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         string tolerance =
             spare == 0 ? "One more failure stops writes" : $"Tolerates {Amounts.Count(spare, "more failure")}";
         return down.Length > 0 ? new("degraded", $"Degraded. {up}. {tolerance}.", Restart(down, 1, sample.At))
+            : risks is [{ Severity: Severity.Critical }, ..]
+                ? new("degraded", $"At risk. {up}, but a critical problem needs attention.", First(risks))
             : total == 1 ? new("healthy", "Healthy. Single member, no fault tolerance.", First(risks))
             : spare == 0 ? new("healthy", $"Healthy. {up}; no fault tolerance.", First(risks))
             : new("healthy", $"Healthy. {up}; tolerates {Amounts.Count(spare, "failure")}.", First(risks));

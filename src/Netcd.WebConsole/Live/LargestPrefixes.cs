@@ -1,10 +1,12 @@
 using Google.Protobuf;
 using Netcd.Client.Kv;
 using Netcd.Protocol.Rpc;
+using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Keys;
 using Netcd.WebConsole.Sessions;
+using Netcd.WebConsole.Sharing;
 
 namespace Netcd.WebConsole.Live;
 
@@ -20,6 +22,31 @@ internal static class LargestPrefixes
     /// <summary>Returns the largest entries below a prefix that the user may read.</summary>
     /// <exception cref="RpcException">The member does not respond, or the user may read no such key.</exception>
     public static async Task<LargestListAnswer> FindAsync(
+        Viewer viewer, ByteString prefix, CancellationToken cancellation)
+    {
+        if (await viewer.Client.UsageAsync(prefix, MostPrefixes, cancellation).IfOfferedAsync() is not { } usage)
+        {
+            return await EstimateAsync(viewer, prefix, cancellation);
+        }
+
+        bool isLocal = (await viewer.Client.Maintenance.StatusAsync(cancellation)).Leader == 0;
+        return new LargestListAnswer([.. usage.Entries.Select(Of)], isLocal)
+        {
+            MostHistory = [.. usage.MostHistory.Select(Of)],
+            IsEstimate = usage.IsEstimate,
+            Omitted = usage.Omitted,
+        };
+    }
+
+    private static LargestAnswer Of(UsageEntry entry) =>
+        new(entry.Name.ToByteArray(), entry.Keys, entry.LiveBytes, entry.IsPrefix)
+        {
+            HistoryBytes = entry.HistoryBytes,
+            Revisions = entry.Revisions,
+        };
+
+    /// <summary>Works with etcd, which cannot report history.</summary>
+    private static async Task<LargestListAnswer> EstimateAsync(
         Viewer viewer, ByteString prefix, CancellationToken cancellation)
     {
         var reader = new KeyReader(viewer.Client);

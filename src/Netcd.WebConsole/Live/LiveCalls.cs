@@ -6,6 +6,7 @@ using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Keys;
 using Netcd.WebConsole.Sessions;
+using Netcd.WebConsole.Sharing;
 
 namespace Netcd.WebConsole.Live;
 
@@ -14,6 +15,7 @@ namespace Netcd.WebConsole.Live;
 internal sealed class LiveCalls(TimeProvider clock)
 {
     private const int MaxLeaseKeys = 1000;
+    private const int MaxLoadRows = 50;
 
     private static readonly TimeSpan LeaseInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PrefixInterval = TimeSpan.FromMinutes(1);
@@ -40,7 +42,7 @@ internal sealed class LiveCalls(TimeProvider clock)
             insight is null ? null : [.. insight.Clients.Select(static client => new ClientAnswer(client.Address, client.User, client.RequestsPerSecond, client.BytesPerSecond))],
             sample.Members.Any(static member => member.Figures?.Watchers is not null) ? (long)sample.Members.Sum(static member => member.Figures?.Watchers ?? 0) : null,
             largest.Largest,
-            true)
+            largest.IsEstimate)
         {
             IsLocal = survey is null || sample.IsDown,
         };
@@ -49,6 +51,20 @@ internal sealed class LiveCalls(TimeProvider clock)
     /// <summary>Handles <c>GET largest</c>.</summary>
     public static async Task<IAnswer> LargestAsync(ConsoleExchange exchange, Viewer viewer) =>
         await LargestPrefixes.FindAsync(viewer, new Query(exchange.Query).Bytes("prefix"), exchange.Aborted);
+
+    /// <summary>Handles <c>GET load</c>.</summary>
+    public static async Task<IAnswer> LoadAsync(ConsoleExchange exchange, Viewer viewer)
+    {
+        (string by, string order) = (Choose("by", LoadRanking.Groupings), Choose("sort", LoadRanking.Orders));
+        return await viewer.Client.LoadAsync(cancellation: exchange.Aborted).IfOfferedAsync() is { } report
+            ? LoadRanking.Of(report, by, order, MaxLoadRows)
+            : new LoadAnswer(null, []);
+
+        string Choose(string name, string[] choices) =>
+            new Query(exchange.Query).Text(name) is not { Length: > 0 } given ? choices[0]
+            : choices.Contains(given) ? given
+            : throw ConsoleException.Invalid($"{name} is not valid.", $"Use {Amounts.List(choices, "or")}.");
+    }
 
     /// <summary>Handles <c>GET lease</c>.</summary>
     public static async Task<IAnswer> LeaseAsync(ConsoleExchange exchange, Viewer viewer)

@@ -31,6 +31,9 @@ internal sealed class ViewerSessions : IAsyncDisposable
         _nobody = new Viewer(client, settings.Client.User, new ClusterSampler(settings.Source ?? new ClientSource(client), settings.Clock), settings.Insight);
     }
 
+    /// <summary>The samples that all viewers of a member's console share.</summary>
+    public SampleHistory History => _nobody.Sampler.History;
+
     /// <summary>Who asks.</summary>
     public Viewer Find(ConsoleExchange exchange)
     {

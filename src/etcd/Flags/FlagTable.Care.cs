@@ -57,6 +57,10 @@ internal static partial class FlagTable
             "Share an overloaded member fairly among users, connections and key prefixes, and expire leases in bulk. "
             + "Set to false to serve requests in the order of their arrival. The limits on memory always apply.")
             { Set = Into.Member((o, v) => o with { FairScheduling = v.IsTrue }) },
+        new("quota-file", FlagKind.String, "", FlagGroup.Overload,
+            "Path to a file that limits the size, number of keys and write rate of key prefixes, and the write rate "
+            + "of users. Changes take effect without a restart.")
+            { Set = Into.Limits((o, v) => o with { QuotaFile = v.Text }) },
         new("max-user-rate", FlagKind.UInt, "0", FlagGroup.Overload,
             "Maximum requests per second for each user (0 is unlimited). A large request counts as one extra request "
             + "for every 4 KiB transferred and for every 100 keys in its range.")

@@ -6,6 +6,7 @@ using Netcd.Etcdctl.Session;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
+using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Etcdctl.Commands;
 
@@ -22,7 +23,8 @@ internal static class DoctorCommand
             """
             Samples all members twice, five seconds apart. Checks availability, quota, disk space, disk and network
             latency, certificates, clocks, backups, versions, settings, and Kubernetes events and secrets. Changes
-            nothing. Works with etcd 3.4 to 3.7; netcd members report more details.
+            nothing. Works with etcd 3.4 to 3.7; on netcd, it also names the prefix and the client behind a
+            growing database or an overload.
 
             A member counts as down only if the other members have no connection to it. Exits with status 0 if all
             voting members are up and no finding is critical, and otherwise with status 1:
@@ -37,6 +39,7 @@ internal static class DoctorCommand
     {
         var commands = new SuggestedCommands(invocation.Flags);
         await using CtlSession session = CtlSession.Prepare(context, invocation);
+        commands.ExtendsTimeout = !session.Flags.IsSet(GlobalFlags.CommandTimeout);
         await using EtcdClient client = await ConnectAsync(session);
         await using var sampler = new ClusterSampler(new ClientSource(client), context.Clock);
         using var interrupted = new CancellationTokenSource();
@@ -46,10 +49,10 @@ internal static class DoctorCommand
             context.ShowProgress($"sampling for {ClusterSampler.Interval.TotalSeconds:0} seconds …");
         }
 
-        ClusterSample sample;
+        ClusterSample before, sample;
         try
         {
-            sample = await sampler.LookAsync().WaitAsync(interrupted.Token);
+            before = sample = await sampler.LookAsync().WaitAsync(interrupted.Token);
             // Rates, such as the time that syncs take, come from a second look.
             for (DateTimeOffset first = sample.At; sample.At == first; sample = await sampler.LookAsync().WaitAsync(interrupted.Token))
             {
@@ -69,7 +72,9 @@ internal static class DoctorCommand
         OverviewAnswer found = Overview.Of(sample, sampler.History.Growth);
         if (found.State != "down" && sample.Members.Any(static member => member.Answers))
         {
-            found = found with { Risks = [.. found.Risks.Concat(await KubernetesChecks.FindAsync(client.Kv)).OrderBy(static risk => Severity.Rank(risk.Severity))] };
+            RiskAnswer[][] more = await Task.WhenAll(
+                SharingRisks.FindAsync(client, before, sample), KubernetesChecks.FindAsync(client.Kv));
+            found = found with { Risks = [.. found.Risks.Concat(more.SelectMany(static risks => risks)).OrderBy(static risk => Severity.Rank(risk.Severity))] };
         }
 
         found = found with

@@ -21,9 +21,15 @@ internal sealed class SuggestedCommands(FlagValues flags)
         .Where(flag => flags.IsSet(flag.Name) && !Omitted.Contains(flag.Name))
         .Select(flag => $"--{flag.Name}={ValueOf(flag.Name, flags)} "));
 
+    /// <summary>Whether to give more time to commands that take longer than the default on a large database.</summary>
+    public bool ExtendsTimeout { get; set; }
+
     /// <summary>Returns a command line with the flags added to each call of etcdctl.</summary>
     public string? Complete(string? line) => line is null ? null : string.Join(And, line.Split(And).Select(
-        command => command.StartsWith(Tool, StringComparison.Ordinal) ? command.Insert(Tool.Length, _flags) : command));
+        command => command.StartsWith(Tool, StringComparison.Ordinal) ? WithFlags(command) : command));
+
+    private string WithFlags(string command) => command.Insert(Tool.Length, _flags)
+        + (ExtendsTimeout && command.Split(' ')[1] is "compact" or "defrag" ? " --command-timeout=10m" : "");
 
     // Secrets stay out of the output, which often ends up in tickets. etcdctl prompts for a missing password.
     private static string ValueOf(string name, FlagValues flags) => name switch

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
+using Netcd.WebConsole.Answers;
 
 namespace Netcd.Etcdctl.Commands;
 
@@ -17,13 +19,17 @@ internal static class TopCommand
     {
         Usage = "top [options]",
         NeedsFullName = true,
-        Summary = "Shows the members and their load, updating continuously on a terminal",
+        Summary = "Shows the members and their busiest clients, updating continuously on a terminal",
         Description =
             "Rates count completed gRPC requests and come from each member's metrics. Lag is the number of Raft "
-            + "entries that a member has not applied yet. Press Ctrl-C to exit.",
+            + "entries that a member has not applied yet. On netcd, root also sees the clients of all members over "
+            + "the last 15 seconds. CPU is the share of one processor used by their large requests, and WAIT is the "
+            + "average number of their queued requests. Press Ctrl-C to exit.",
         Flags =
         [
             EndpointCommands.Cluster,
+            ClientRanking.By,
+            ClientRanking.Sort,
             new("interval", FlagKind.Duration, "1s", "time between updates"),
             Flag.Number("count", "number of updates (0 keeps updating on a terminal, and prints once otherwise)"),
         ],
@@ -38,8 +44,9 @@ internal static class TopCommand
             throw CommandException.BadArguments("--interval must be greater than 0");
         }
 
+        var ranking = new ClientRanking(invocation.Flags);
         await using CtlSession session = CtlSession.Prepare(context, invocation);
-        IReadOnlyList<string> endpoints = await EndpointCommands.ListAsync(session);
+        IReadOnlyList<string> endpoints = ranking.IsAlone ? [] : await EndpointCommands.ListAsync(session);
         bool isLive = context.Out.IsTerminal && session.Printer.Format is OutputFormat.Simple or OutputFormat.Table;
         long looks = invocation.Flags.Int64("count") is > 0 and var count ? count : isLive ? long.MaxValue : 1;
         using var interrupted = new CancellationTokenSource();
@@ -50,6 +57,8 @@ internal static class TopCommand
         Task[] running = [.. watches.Select(watch => watch.RunAsync(interval, ended.Token))];
         try
         {
+            await using var client = new EtcdClient(session.Options with { OnRetry = null, OnFailure = null });
+
             // On a terminal the first picture may be one without rates; what is printed once should be complete.
             await (isLive ? Task.Delay(interval, context.Clock, interrupted.Token) : Task.WhenAll(watches.Select(static w => w.FirstLook)).WaitAsync(interrupted.Token));
             for (long look = 1; ; look++)
@@ -61,11 +70,25 @@ internal static class TopCommand
                     members = MemberLoad.WithoutRepeats(members);
                 }
 
+                bool isRanked = ranking.IsAlone
+                    || (session.Printer.Format == OutputFormat.Simple && members.Any(static m => m.Status is not null));
+                LoadAnswer? load = isRanked ? await ranking.ReadAsync(client, interrupted.Token) : null;
                 context.Out.Write(isLive ? ClearScreen : "");
-                session.Print(new TopAnswer(members));
+                if (!ranking.IsAlone)
+                {
+                    session.Print(new TopAnswer(members));
+                }
+
+                if (load is not null)
+                {
+                    ranking.Print(session, context.Out, load);
+                }
+
                 if (look == looks)
                 {
-                    return members.All(static m => m.Status is not null) ? ExitCode.Success : ExitCode.Error;
+                    bool isComplete =
+                        ranking.IsAlone ? load!.Missing.Count == 0 : members.All(m => m.Status is not null);
+                    return isComplete ? ExitCode.Success : ExitCode.Error;
                 }
 
                 await Task.Delay(interval, context.Clock, interrupted.Token);

@@ -90,7 +90,7 @@ public sealed class DailyWorkPageTests(Chromium browser, DailyWorkPageTests.Serv
         await _root.PutAsync("/registry/pods/default/web", KubernetesTests.Pod());
         await _root.PutAsync("/registry/secrets/default/db", KubernetesTests.Secret());
         await using ConsolePage console = await OpenAsync("/live/largest");
-        foreach (string entry in (string[])["/", "/registry/pods/", "/registry/pods/default/web"])
+        foreach (string entry in (string[])["/registry/pods/", "/registry/pods/default/web"])
         {
             await console.Page.GetByRole(AriaRole.Table)
                 .GetByRole(AriaRole.Link, new() { Name = entry, Exact = true }).ClickAsync();

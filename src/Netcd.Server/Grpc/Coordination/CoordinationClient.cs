@@ -2,6 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Netcd.Core.Auth;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Codec;
@@ -86,6 +87,11 @@ internal sealed class CoordinationClient(CoordinationApis apis, RpcCall call)
     {
         using PooledBuffer? body = result.Body;
         using var rest = result.Response as RangeRest;
+        if (result.Response is QuotaRefusal refusal)
+        {
+            throw new RpcException(RpcStatusCode.ResourceExhausted, refusal.Message);
+        }
+
         ThrowIf(result.Error);
         if (body is null)
         {

@@ -11,6 +11,7 @@ using Netcd.Server.Audit;
 using Netcd.Server.Grpc;
 using Netcd.Server.Hosting;
 using Netcd.Server.Metrics;
+using Netcd.Server.Sharing;
 using Netcd.Server.Tracing;
 using Netcd.Server.WebConsole;
 using Netcd.Telemetry.Logging;
@@ -27,6 +28,7 @@ internal sealed class ServerApi : IAsyncDisposable
     private readonly MemberConsole? _console;
     private readonly bool _consoleHasOwnUrl;
     private readonly TraceExporter? _traces;
+    private readonly SharingService _sharing;
 
     /// <summary>Registers the services and interceptors. Nothing is served until the listeners are opened.</summary>
     /// <param name="member">The member.</param>
@@ -51,12 +53,18 @@ internal sealed class ServerApi : IAsyncDisposable
         member.Raft.ViewChanged += stages.OnViewChanged;
         member.Raft.Disk.RefusingChanged += refuses => listeners.Clients.RefuseHttp2(refuses || member.IsRepairing);
         MemberServices.Register(listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log);
+        _sharing = new SharingService(member, options.Limits, callers, scheduling, metrics, log)
+        {
+            Cluster = new MemberSource(
+                member.Members, member.Maintenance, member.Header, member.Auth, new() { Endpoints = [] }, options, metrics),
+        };
+        _sharing.Register(listeners.Services);
         _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions { Dial = (_, _) => listeners.Clients.DialAsync(listeners.InProcess), MaxSendMessageSize = int.MaxValue });
         RecentCalls? recent = null;
         if (options.Http.EnableConsole)
         {
-            recent = new RecentCalls(callers, stages, TimeProvider.System);
-            _console = new MemberConsole(member, options, callers, recent, remote => listeners.Clients.DialAsync(listeners.InProcess, remote), metrics);
+            recent = new RecentCalls(stages, TimeProvider.System);
+            _console = new MemberConsole(member, options, callers, recent, _sharing.Meter, remote => listeners.Clients.DialAsync(listeners.InProcess, remote), metrics);
         }
 
         HttpEndpoints = new ClientEndpoints(member, options, _gateway, options.Urls.ListenConsole.Count == 0 ? _console?.Handler : null, listeners.Status, peers, audit, metrics, log).Client;
@@ -66,9 +74,10 @@ internal sealed class ServerApi : IAsyncDisposable
         [
             calls,
             guard,
-            new SlowCallLog(options.Limits.WarningUnaryRequestDuration, stages, recent, TimeProvider.System, log),
+            new SlowCallLog(options.Limits.WarningUnaryRequestDuration, stages, recent, callers, TimeProvider.System, log),
             _traces is null ? null : new CallTracing(_traces, options.Monitoring.TracingSamplesPerMillion, member.Members.Release, TimeProvider.System),
             audit is null ? null : new CallAudit(audit, callers),
+            _sharing.Accounting,
             rates,
             inflight,
         ];
@@ -78,7 +87,8 @@ internal sealed class ServerApi : IAsyncDisposable
         {
             side.Admission = member.IsRepairing
                 ? RefuseDuringRepair
-                : guard.HoldDuringElections(rates is null ? callers.WaitForTokenAsync : rates.AdmitAsync);
+                : guard.HoldDuringElections(
+                    _sharing.Throttles.After(rates is null ? callers.WaitForTokenAsync : rates.AdmitAsync));
             foreach (RpcInterceptor interceptor in interceptors.OfType<RpcInterceptor>())
             {
                 side.Interceptors.Add(interceptor);
@@ -116,6 +126,7 @@ internal sealed class ServerApi : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _gateway.Dispose();
+        _sharing.Dispose();
         if (_console is not null)
         {
             await _console.DisposeAsync();

@@ -3,6 +3,7 @@ using Netcd.Backup.Stores;
 using Netcd.Server.Audit;
 using Netcd.Server.Hosting;
 using Netcd.Server.Logging;
+using Netcd.Server.Sharing;
 
 namespace Netcd.Server.Startup.Parts;
 
@@ -21,6 +22,8 @@ internal sealed record ServerOutputs(BackupArchive? Backups, AuditLog? Audit) : 
     /// <exception cref="MemberStartException">A setting cannot be used.</exception>
     public static ServerOutputs Open(EtcdOptions options, ServerDependencies dependencies)
     {
+        // There are no previous rules to keep, so an invalid file must not let the member start without any.
+        Use("--quota-file", () => QuotaFile.Read(options.Limits.QuotaFile));
         TimeProvider clock = TimeProvider.System;
         BackupArchive? backups = options.Backup.Location.Length == 0 ? null : new(
             Use("--backup-to", () => BackupLocation.Open(options.Backup.Location, Environment.GetEnvironmentVariable, dependencies.Disk, clock)),

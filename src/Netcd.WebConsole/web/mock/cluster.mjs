@@ -253,7 +253,18 @@ export function answer(method, call, query, body) {
     case 'GET live':
       return ok(live());
     case 'GET largest':
-      return ok({ largest: live().largest.map((entry) => ({ ...entry, isPrefix: true })), isLocal: false });
+      return ok({
+        largest: live().largest.map((entry) => ({ ...entry, isPrefix: true, historyBytes: 90_000, revisions: 40 })),
+        mostHistory: [],
+        isEstimate: false,
+        omitted: 0,
+        isLocal: false,
+      });
+    case 'GET load': {
+      const cost = { prefix: '/services/', writtenBytes: 9_000, cpuMs: 12, waitMs: 3, refused: 0, watches: 107 };
+      const rows = live().clients.map((c) => ({ ...c, ...cost, requests: 95, readBytes: c.bytesPerSecond }));
+      return ok({ rows, missing: [] });
+    }
     case 'GET lease': {
       const keys = living().filter((k) => current(k).lease === query.get('id'));
       const lease = { id: query.get('id'), ttl: 60, remaining: 42, keys: keys.length };

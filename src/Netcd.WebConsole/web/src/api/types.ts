@@ -55,6 +55,7 @@ export interface Point {
   at: number;
   putsPerSecond: number | null;
   readsPerSecond: number | null;
+  memberReadsPerSecond?: number | null;
   dbSize: number | null;
   roundTripMs: number | null;
 }
@@ -152,13 +153,42 @@ export interface Live {
   locks: { name: string; key: string; holder: string; lease: string; heldMs: number | null; ttl: number; waiting: number }[];
   leases: { total: number; soonest: { id: string; ttl: number; remaining: number; keys: number }[] };
   slow: SlowRequest[] | null;
-  clients: { address: string; user: string | null; requestsPerSecond: number; bytesPerSecond: number }[] | null;
   watchers: number | null;
   isLocal: boolean;
 }
 
+export interface ClientCost {
+  user: string;
+  address: string;
+  prefix: string;
+  requests: number;
+  writtenBytes: number;
+  readBytes: number;
+  cpuMs: number;
+  waitMs: number;
+  refused: number;
+  watches: number;
+}
+
+export interface Load {
+  rows: ClientCost[] | null;
+  missing: string[];
+}
+
+export interface Usage {
+  prefix: string;
+  keys: number;
+  bytes: number;
+  isPrefix: boolean;
+  historyBytes: number | null;
+  revisions: number | null;
+}
+
 export interface LargestPrefixes {
-  largest: { prefix: string; keys: number; bytes: number; isPrefix: boolean }[];
+  largest: Usage[];
+  mostHistory: Usage[];
+  isEstimate: boolean;
+  omitted: number;
   isLocal: boolean;
 }
 

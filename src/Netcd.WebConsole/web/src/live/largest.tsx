@@ -1,13 +1,13 @@
 import { fromBase64, toBase64 } from '../api/bytes';
 import { keyed } from '../api/client';
-import type { LargestPrefixes } from '../api/types';
-import { bytes, compact } from '../parts/format';
+import type { LargestPrefixes, Usage } from '../api/types';
+import { bytes, compact, plural } from '../parts/format';
 import { Loaded, LocalData } from '../parts/freshness';
 import { KeyName } from '../parts/name';
 import { Empty } from '../parts/notice';
 import { usePolled } from '../state/polled';
 import { link } from '../state/route';
-import { Bar, Table } from './table';
+import { Table } from './table';
 
 const SLASH = 47;
 
@@ -29,8 +29,38 @@ function Trail({ prefix }: { prefix: string }) {
   );
 }
 
-function Sizes({ of }: { of: LargestPrefixes['largest'] }) {
-  const most = Math.max(1, ...of.map((entry) => entry.bytes));
+const Split = ({ of, most }: { of: Usage; most: number }) => (
+  <span class="stages" aria-hidden="true">
+    <span class="stage s0" style={{ width: `${(of.bytes / most) * 100}%` }} />
+    <span class="stage s1" style={{ width: `${((of.historyBytes ?? 0) / most) * 100}%` }} />
+  </span>
+);
+
+const MostHistory = ({ of }: { of: Usage[] }) => (
+  <section class="most-history">
+    <h2>Keys with the most history</h2>
+    <Table
+      label="Keys with the most history"
+      rows={of}
+      id={(entry) => entry.prefix}
+      columns={[
+        {
+          title: 'Key',
+          of: ({ prefix }) => (
+            <a href={link('history', { key: prefix })}>
+              <KeyName of={prefix} />
+            </a>
+          ),
+        },
+        { title: 'History', of: (entry) => bytes(entry.historyBytes ?? 0), isFigure: true },
+        { title: 'Old revisions', of: (entry) => compact(entry.revisions ?? 0), isFigure: true },
+      ]}
+    />
+  </section>
+);
+
+function Sizes({ of }: { of: Usage[] }) {
+  const most = Math.max(1, ...of.map((entry) => entry.bytes + (entry.historyBytes ?? 0)));
   return (
     <Table
       label="Largest prefixes"
@@ -45,8 +75,9 @@ function Sizes({ of }: { of: LargestPrefixes['largest'] }) {
             </a>
           ),
         },
-        { title: 'Size', of: (entry) => bytes(entry.bytes), isFigure: true },
-        { title: '', of: (entry) => <Bar share={entry.bytes / most} /> },
+        { title: 'Live', of: (entry) => bytes(entry.bytes), isFigure: true },
+        { title: 'History', of: (e) => (e.historyBytes === null ? null : bytes(e.historyBytes)), isFigure: true },
+        { title: '', of: (entry) => <Split of={entry} most={most} />, isWide: true },
         { title: 'Keys', of: (entry) => compact(entry.keys), isFigure: true },
       ]}
     />
@@ -58,11 +89,16 @@ export const Largest = ({ prefix }: { prefix: string }) => (
   <>
     {prefix && <Trail prefix={prefix} />}
     <Loaded of={usePolled<LargestPrefixes>(60_000, 'largest', { prefix: keyed(prefix) })} what="the sizes">
-      {({ largest, isLocal }) => (
+      {({ largest, mostHistory, isEstimate, omitted, isLocal }) => (
         <>
           {isLocal && <LocalData />}
-          <p class="hint above">Sizes are estimated from a sample of the keys. Select a prefix to drill down.</p>
+          <p class="hint above">
+            Select a prefix to drill down. Compaction frees the history, shown in orange.
+            {isEstimate && ' Sizes are estimated from a sample.'}
+            {omitted > 0 && ` Not shown: ${plural(omitted, 'smaller entry', 'smaller entries')}.`}
+          </p>
           {largest.length === 0 ? <Empty icon="keys" title="No keys" /> : <Sizes of={largest} />}
+          {mostHistory.length > 0 && <MostHistory of={mostHistory} />}
         </>
       )}
     </Loaded>

@@ -1,13 +1,13 @@
 import type { Live } from '../api/types';
-import { bytes, compact, count, plural, span } from '../parts/format';
+import { count, plural, span } from '../parts/format';
 import { Loaded, LocalData } from '../parts/freshness';
 import { Empty } from '../parts/notice';
 import { usePolled } from '../state/polled';
 import { keyAt, link, place } from '../state/route';
 import { Changes } from './changes';
+import { Clients } from './clients';
 import { Largest } from './largest';
 import { LeaseDetail } from './lease';
-import { NotTold } from './not-told';
 import { Slow } from './slow';
 import { Bar, Table } from './table';
 
@@ -41,6 +41,8 @@ function Section({ part }: { part: string }) {
     <Changes />
   ) : part === 'largest' ? (
     <Largest key={prefix} prefix={prefix} />
+  ) : part === 'clients' ? (
+    <Clients />
   ) : part === 'leases' && lease ? (
     <LeaseDetail key={lease} id={lease} />
   ) : (
@@ -74,8 +76,6 @@ function Part({ name, of }: { name: string; of: Live }) {
       return <Locks of={of.locks} />;
     case 'leases':
       return <Leases of={of.leases} />;
-    case 'clients':
-      return <Clients of={of} />;
     default:
       return <Empty icon="info" title="Page not found" />;
   }
@@ -140,29 +140,3 @@ const Leases = ({ of }: { of: Live['leases'] }) =>
       />
     </>
   );
-
-function Clients({ of }: { of: Live }) {
-  if (!of.clients) {
-    return <NotTold what="Client statistics" />;
-  }
-  return (
-    <>
-      {of.watchers !== null && <p class="hint">{plural(of.watchers, 'watcher')}</p>}
-      {of.clients.length === 0 ? (
-        <Empty icon="user" title="No clients" />
-      ) : (
-        <Table
-          label="Busiest clients"
-          rows={of.clients}
-          id={(c) => c.address + c.user}
-          columns={[
-            { title: 'Address', of: (c) => <code>{c.address}</code> },
-            { title: 'User', of: (c) => c.user && <bdi dir="auto">{c.user}</bdi> },
-            { title: 'Requests', of: (c) => `${compact(c.requestsPerSecond)}/s`, isFigure: true },
-            { title: 'Data', of: (c) => `${bytes(c.bytesPerSecond)}/s`, isFigure: true },
-          ]}
-        />
-      )}
-    </>
-  );
-}

@@ -11,6 +11,13 @@ const FIGURES: { title: string; of: (p: Point) => number | null; format: (v: num
   { title: 'Database', of: (p) => p.dbSize, format: bytes, isStock: true },
 ];
 
+/** A member knows its own reads at all times, but those of the others only while a page is open. */
+const MEMBER_FIGURES = FIGURES.map((figure) =>
+  figure.title === 'Reads per second'
+    ? { ...figure, title: 'Reads per second (this member)', of: (p: Point) => p.memberReadsPerSecond ?? null }
+    : figure,
+);
+
 const RANGES = [
   { title: '5 min', seconds: 300 },
   { title: '15 min', seconds: 900 },
@@ -33,7 +40,8 @@ export function Charts() {
   const [seconds, setSeconds] = useState(RANGES[0]!.seconds);
   const points = useMemo(() => withGaps(series.value?.points ?? []), [series.value]);
   const times = useMemo(() => points.map((p) => p.at / 1_000), [points]);
-  const lines = useMemo(() => FIGURES.map((f) => points.map(f.of)), [points]);
+  const figures = points.some((p) => typeof p.memberReadsPerSecond === 'number') ? MEMBER_FIGURES : FIGURES;
+  const lines = useMemo(() => figures.map((f) => points.map(f.of)), [figures, points]);
   if (points.length < 2) {
     return null;
   }
@@ -57,7 +65,7 @@ export function Charts() {
           ))}
         </div>
       </div>
-      {FIGURES.map(
+      {figures.map(
         ({ title, format, isStock }, i) =>
           lines[i]!.some((v) => v !== null) && (
             <Chart key={title} {...{ title, format, isStock, times }} values={lines[i]!} range={[end - seconds, end]} />

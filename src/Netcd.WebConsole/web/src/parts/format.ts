@@ -9,15 +9,15 @@ export const compact = (value: number): string => (value < 10_000 ? whole.format
 
 export const plural = (value: number, one: string, many = one + 's'): string => `${count(value)} ${value === 1 ? one : many}`;
 
-/** "3.2 MB", in units of 1024 as etcd's tools have them. */
+/** "3.2 MB", in units of 1000 as etcd's tools have them. */
 export function bytes(value: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
   let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
+  while (value >= 1000 && unit < units.length - 1) {
+    value /= 1000;
     unit++;
   }
-  return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
+  return `${unit === 0 || value >= 10 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
 }
 
 /** "0.42 ms", "12 ms", "1.4 s" */

@@ -1,0 +1,58 @@
+using Netcd.Protocol.Sharing;
+using Netcd.WebConsole.Answers;
+
+namespace Netcd.WebConsole.Sharing;
+
+/// <summary>Adds up and ranks the load that the members report.</summary>
+internal static class LoadRanking
+{
+    /// <summary>The ways to group the load. A client is a user at an address.</summary>
+    public static readonly string[] Groupings = ["client", "user", "address", "prefix"];
+
+    /// <summary>The ways to rank the groups.</summary>
+    public static readonly string[] Orders = ["cost", "requests", "written", "read", "cpu", "watches", "waiting"];
+
+    public static LoadAnswer Of(ClusterReport report, string by, string order, int limit) => new(
+        [.. Group(report.Members.SelectMany(static member => member.Clients), by, order).Take(limit)],
+        ProblemsOf(report));
+
+    /// <summary>Names each member that is missing from a report, with the reason.</summary>
+    public static string[] ProblemsOf(ClusterReport report) =>
+        [.. report.Members.Where(static m => m.Problem.Length > 0).Select(static m => $"{m.Name}: {m.Problem}")];
+
+    /// <summary>
+    /// Returns the groups in descending order. Each has the user, address and prefix of its largest part.
+    /// </summary>
+    public static IEnumerable<ClientCost> Group(IEnumerable<ClientCost> rows, string by, string order = "cost") => rows
+        .OrderByDescending(row => ValueOf(row, order))
+        .GroupBy(row => by switch
+        {
+            "user" => (row.User, ""),
+            "address" => (row.Address, ""),
+            "prefix" => (row.Prefix, ""),
+            _ => (row.User, row.Address),
+        })
+        .Select(static group => new ClientCost(group.First())
+        {
+            Requests = group.Sum(static row => row.Requests),
+            WrittenBytes = group.Sum(static row => row.WrittenBytes),
+            ReadBytes = group.Sum(static row => row.ReadBytes),
+            CpuSeconds = group.Sum(static row => row.CpuSeconds),
+            WaitSeconds = group.Sum(static row => row.WaitSeconds),
+            Refused = group.Sum(static row => row.Refused),
+            Watches = group.Sum(static row => row.Watches),
+            Weight = group.Sum(static row => row.Weight),
+        })
+        .OrderByDescending(row => ValueOf(row, order));
+
+    private static double ValueOf(ClientCost row, string order) => order switch
+    {
+        "requests" => row.Requests,
+        "written" => row.WrittenBytes,
+        "read" => row.ReadBytes,
+        "cpu" => row.CpuSeconds,
+        "watches" => row.Watches,
+        "waiting" => row.WaitSeconds,
+        _ => row.Weight,
+    };
+}
