@@ -45,7 +45,9 @@ internal sealed class SpaceRecovery(
                 var raised = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 Interlocked.Exchange(ref _raised, raised);
                 await RecoverAsync(compacted, cancellation);
-                await raised.Task.WaitAsync(cancellation);
+
+                // This wait holds nothing, so a member that stops simply abandons it.
+                await raised.Task;
             }
         }
         catch (Exception e)

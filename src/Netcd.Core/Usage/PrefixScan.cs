@@ -18,10 +18,11 @@ internal abstract class PrefixScan(MvccStore store, byte[] prefix)
     private readonly IndexLeaf _leaf = new();
     private readonly KeyList _keys = new();
 
+    /// <summary>Runs the scan. Unless it is charged to its caller, it counts as the member's own work.</summary>
     /// <exception cref="Storage.InvalidDatabaseException">A page of the database is damaged.</exception>
-    public async Task<EtcdError> RunAsync(HeavyWork work, RequestOrigin origin)
+    public async Task<EtcdError> RunAsync(HeavyWork work, RequestOrigin origin, bool isCharged = true)
     {
-        Flow flow = origin.FlowOf(prefix);
+        Flow flow = (isCharged ? origin : default).FlowOf(prefix);
         for (byte[]? next = prefix; next is not null;)
         {
             if (await work.WaitAsync(origin, flow) is not EtcdError.None and var error)

@@ -20,8 +20,8 @@ internal sealed class CallAccounting(
     FlowTotals totals, CallScheduling scheduling, CallerAuthenticator callers, TimeProvider clock, ILog log)
     : RpcInterceptor
 {
-    private const int ExactMessages = 1000;
-    private const int SampleInterval = 64;
+    private const int ExactMessages = 500;
+    private const int SampleInterval = 128;
     private const int LargeBytes = 16 << 10;
 
     private readonly RateBuckets _linesPerClient = new(1, clock);

@@ -86,7 +86,9 @@ internal sealed class SharingService : IDisposable
         var scan = new UsageScan(_member.Store, request, permit);
         try
         {
-            Require(await scan.RunAsync(_scheduling.Work, _scheduling.OriginOf(call)));
+            // An operator who looks for the most expensive client must not become it.
+            bool isCharged = permit.Admin != EtcdError.None;
+            Require(await scan.RunAsync(_scheduling.Work, _scheduling.OriginOf(call), isCharged));
         }
         catch (InvalidDatabaseException)
         {

@@ -13,6 +13,8 @@ namespace Netcd.Etcdctl.Commands;
 /// <summary>The doctor command, which diagnoses cluster problems and suggests fixes.</summary>
 internal static class DoctorCommand
 {
+    private const long LargeDatabaseBytes = 100_000_000;
+
     /// <summary>doctor.</summary>
     public static Command<CtlContext> Doctor { get; } = new()
     {
@@ -39,7 +41,6 @@ internal static class DoctorCommand
     {
         var commands = new SuggestedCommands(invocation.Flags);
         await using CtlSession session = CtlSession.Prepare(context, invocation);
-        commands.ExtendsTimeout = !session.Flags.IsSet(GlobalFlags.CommandTimeout);
         await using EtcdClient client = await ConnectAsync(session);
         await using var sampler = new ClusterSampler(new ClientSource(client), context.Clock);
         using var interrupted = new CancellationTokenSource();
@@ -69,6 +70,8 @@ internal static class DoctorCommand
         }
 
         context.ShowProgress("");
+        commands.ExtendsTimeout = !session.Flags.IsSet(GlobalFlags.CommandTimeout)
+            && sample.Members.Any(static member => member.Status?.DbSize > LargeDatabaseBytes);
         OverviewAnswer found = Overview.Of(sample, sampler.History.Growth);
         if (found.State != "down" && sample.Members.Any(static member => member.Answers))
         {

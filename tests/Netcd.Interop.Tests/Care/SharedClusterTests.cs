@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Netcd.Client;
 using Netcd.Client.Kv;
-using Netcd.Interop.Tests.Cluster;
 using Netcd.Interop.Tests.Support;
 using Netcd.Interop.Tests.Tools;
 using Netcd.Rpc;
@@ -76,7 +75,8 @@ public sealed class SharedClusterTests : IDisposable
 
         foreach (Match command in Regex.Matches(findings, @"\$ (etcdctl .*)"))
         {
-            Shell("export ETCDCTL_USER=root:p; " + command.Groups[1].Value.Replace("etcdctl ", "$CTL "));
+            Shell("export ETCDCTL_USER=root:p ETCDCTL_COMMAND_TIMEOUT=1m; "
+                + command.Groups[1].Value.Replace("etcdctl ", "$CTL "));
         }
 
         Assert.Equal("", await TryPutAsync(quiet, "/quiet/key"));
@@ -107,6 +107,26 @@ public sealed class SharedClusterTests : IDisposable
 
         Ctl($"{Root} throttle set user noisy --block --for=500ms");
         await Poll.UntilAsync("the expiry", Limit, async () => (await TryPutAsync(noisy, "/noisy/a")).Length == 0);
+    }
+
+    [ExtendedFact]
+    public async Task The_commands_for_other_findings_of_doctor_work()
+    {
+        await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path);
+        using var learner = new DeadPort();
+        _endpoint = server.Endpoint;
+        string[] commands =
+        [
+            .. ((string[])["Cluster/RiskList.cs", "Cluster/Verdict.cs", "Sharing/SharingRisks.cs"])
+                .Select(static file => File.ReadAllText(Path.Join(RepositoryPaths.Root, "src/Netcd.WebConsole", file)))
+                .SelectMany(static source => Regex.Matches(source, "\"etcdctl ([^\"{]*[^\"{. ])\""))
+                .Select(match => match.Groups[1].Value.Replace("HOST:2380", learner.Endpoint))
+                .Distinct()
+                .OrderBy(static command => command.StartsWith("member add", StringComparison.Ordinal)),
+        ];
+
+        Assert.InRange(commands.Length, 10, 100);
+        Assert.All(commands, command => Ctl(command));
     }
 
     private static EtcdClient Connect(ClusterMember member, string user) => new(new EtcdClientOptions
@@ -155,7 +175,7 @@ public sealed class SharedClusterTests : IDisposable
 
     private string Shell(string script)
     {
-        CommandResult result = ShellScript.Run(script, _folder, _endpoint);
+        CommandResult result = ShellScript.Run($"cd \"$DIR\"; {script}", _folder, _endpoint);
         Assert.True(result.ExitCode == 0, $"{script}: {result.StderrText}");
         return result.StdoutText;
     }

@@ -56,7 +56,8 @@ internal sealed class ServerApi : IAsyncDisposable
         _sharing = new SharingService(member, options.Limits, callers, scheduling, metrics, log)
         {
             Cluster = new MemberSource(
-                member.Members, member.Maintenance, member.Header, member.Auth, new() { Endpoints = [] }, options, metrics),
+                member.Members, member.Maintenance, member.Header, member.Auth,
+                new() { Endpoints = [] }, options, metrics),
         };
         _sharing.Register(listeners.Services);
         _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions { Dial = (_, _) => listeners.Clients.DialAsync(listeners.InProcess), MaxSendMessageSize = int.MaxValue });

@@ -9,7 +9,7 @@ interface Props {
   times: number[];
   values: (number | null)[];
   format: (value: number) => string;
-  /** Whether the values are sizes in bytes, whose axis uses powers of two. */
+  /** Whether the values are sizes in bytes, whose axis has no fractions. */
   isStock?: boolean | undefined;
   /** The first and last second to show. */
   range: [number, number];
@@ -20,7 +20,7 @@ const HEIGHT = 120;
 /** A value that is older than this many seconds is labeled with its time and grayed out. */
 const STALE = 90;
 
-const BYTE_STEPS = Array.from({ length: 40 }, (_, power) => 2 ** power);
+const BYTE_STEPS = Array.from({ length: 13 }, (_, power) => [1, 2, 5].map((n) => n * 10 ** power)).flat();
 const MINUTE_STEPS = [1, 2, 5, 10, 15, 30].map((minutes) => minutes * 60);
 
 /** Charts one metric. The caption shows the newest value, or the one under the pointer. */
