@@ -68,8 +68,8 @@ internal sealed class SpaceRecovery(
             wasFull |= store.Backend.Size > _maxSize;
             await Task.Delay(Interval, _clock, cancellation);
 
-            // Without a full file or a compaction, nothing has changed since the alarm was raised.
-            bool isFreed = (wasFull || store.CompactedRevision > compactedBefore) && inUse <= _maxSize;
+            // A compaction from before the alarm counts only if the file was full and still holds what it freed.
+            bool isFreed = store.CompactedRevision > (wasFull ? 0 : compactedBefore) && inUse <= _maxSize;
             bool isCompacting = store.Backend.SizeInUse < inUse;
             if (isFreed && !isCompacting && IsSound)
             {

@@ -35,7 +35,9 @@ public sealed class SpaceRecoveryTests
             Assert.Equal(isHeld, HasAlarmAfter(cluster, 30));
         }
 
-        Assert.False(HasAlarmAfter(cluster, 300));
+        Assert.True(HasAlarmAfter(cluster, 100));
+        Assert.True(HasAlarmAfter(cluster, 100));
+        Assert.False(HasAlarmAfter(cluster, 100));
     }
 
     [Fact]
