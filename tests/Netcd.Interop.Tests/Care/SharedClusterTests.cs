@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Netcd.Client;
-using Netcd.Client.Kv;
 using Netcd.Interop.Tests.Support;
 using Netcd.Interop.Tests.Tools;
 using Netcd.Rpc;
