@@ -105,7 +105,8 @@ public sealed class WriteAheadLogTests
         byte[] third = _disk.ReadFile(WalPath + "/0000000000000002-0000000000000003.wal");
         Assert.Equal([4, 1, 3], Kinds(third));
         Assert.Equal(4096, third.Length);
-        Assert.Equal(2, _log.Texts.Count(l => l.StartsWith("Info created a new WAL segment path=/data/member/wal/000", StringComparison.Ordinal)));
+        Assert.Equal(2, _log.Texts.Count(l => l.Replace('\\', '/')
+            .StartsWith("Info created a new WAL segment path=/data/member/wal/000", StringComparison.Ordinal)));
         wal.Close();
         Open(new(0, 0), out WalContent content).Dispose();
         Assert.Equal(2, content.Entries.Count);
