@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
+using Netcd.Client;
 using Netcd.Client.Watch;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
@@ -61,6 +62,11 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
         catch (RpcException e)
         {
             await RefuseAsync(exchange, CallFailure.Explain(e));
+        }
+        catch (ObjectDisposedException e) when (e.ObjectName == typeof(EtcdClient).FullName)
+        {
+            // Signing out disposes the session's client, also while one of its requests is in progress.
+            await RefuseAsync(exchange, ConsoleException.Unauthenticated("Your session has ended."));
         }
         catch (WatchCanceledException e)
         {
