@@ -16,8 +16,8 @@ internal sealed class PeerHashes(ClusterMembership membership, IPeerCalls calls)
     {
         const double SlowBytesPerSecond = 10 << 20;
         TimeSpan limit = TimeSpan.FromSeconds(5 + (size / SlowBytesPerSecond));
-        IEnumerable<Member> others =
-            membership.View.Members.Where(member => member.Id != membership.LocalId && member.Id == (only ?? member.Id));
+        IEnumerable<Member> others = membership.View.Members
+            .Where(member => member.Id != membership.LocalId && member.Id == (only ?? member.Id));
         return Task.WhenAll(others.Select(async member => (member.Id, await PeerSurvey.AskAsync(
             member, url => calls.GetHashKvAsync(url, membership.ClusterId, revision, limit, cancellation)))));
     }

@@ -1,6 +1,5 @@
 using System.Text;
 using Google.Protobuf;
-using Netcd.Client;
 using Netcd.Client.Kv;
 using Netcd.Client.Watch;
 using Netcd.CommandLine.Commands;

@@ -72,7 +72,8 @@ public sealed class SimulationRun
 
         if (profile.EndsWithWideDamage)
         {
-            settings = settings with { ScrubInterval = TimeSpan.FromSeconds(1 + draw.Next(4)) };
+            // A damaged leader sends no snapshot, so the log must be as long as usual for stopped members to catch up.
+            settings = settings with { ScrubInterval = TimeSpan.FromSeconds(1 + draw.Next(4)), CatchUpEntries = 5000 };
         }
 
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
