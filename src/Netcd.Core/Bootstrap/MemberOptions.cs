@@ -94,6 +94,9 @@ public sealed record MemberOptions
     /// </summary>
     public long AutoCompactionBytes { get; init; }
 
+    /// <summary><c>--auto-disarm-nospace</c>: whether the member clears its NOSPACE alarm once it has room.</summary>
+    public bool AutoDisarmNoSpace { get; init; } = true;
+
     /// <summary>
     /// <c>--max-concurrent-scans</c>: the maximum number of concurrent range requests that have no small limit. Zero or
     /// less means no limit.
@@ -105,6 +108,12 @@ public sealed record MemberOptions
     /// are served in the order of their arrival, and only the limits on memory remain.
     /// </summary>
     public bool FairScheduling { get; init; } = true;
+
+    /// <summary>
+    /// <c>--leader-priority</c>: leadership moves to the healthy voter with the highest value. A negative value counts
+    /// as 0.
+    /// </summary>
+    public int LeaderPriority { get; init; }
 
     /// <summary><c>--initial-cluster-token</c>.</summary>
     public string InitialClusterToken { get; init; } = "etcd-cluster";

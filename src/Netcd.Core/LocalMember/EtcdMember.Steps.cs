@@ -162,7 +162,7 @@ public sealed partial class EtcdMember
         var (options, world, _, _, calls, metrics, log) = _environment;
         var versions = new VersionMonitor(
             options, Raft, Membership, Announcer, Maintenance, calls, shared.Timing.RequestTimeLimit, world.Clock, log);
-        AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, world.ExpiryClock, log);
+        AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, world, log);
         IDisposable[] timers =
         [
             versions,

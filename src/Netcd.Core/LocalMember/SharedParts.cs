@@ -28,6 +28,7 @@ internal sealed class SharedParts
             FastFailover = options.FastFailover,
             AdaptiveElectionTimeout = options.AdaptiveElectionTimeout,
             PreVote = options.PreVote,
+            LeaderPriority = Math.Max(0, options.LeaderPriority),
         };
     }
 

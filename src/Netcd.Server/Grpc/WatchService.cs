@@ -27,6 +27,7 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
 
     private async ValueTask Watch(RpcCall call)
     {
+        using IDisposable? token = callers.HoldToken(call);
         WatchStream stream = watches.Open();
         stream.Connection = ClientAddress.Of(call);
         stream.OnStalled = () => call.Abort(RpcStatusCode.Unavailable, "etcdserver: the watch stream is not being read");

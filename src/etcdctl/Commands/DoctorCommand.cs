@@ -6,12 +6,15 @@ using Netcd.Etcdctl.Session;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
+using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Etcdctl.Commands;
 
 /// <summary>The doctor command, which diagnoses cluster problems and suggests fixes.</summary>
 internal static class DoctorCommand
 {
+    private const long LargeDatabaseBytes = 100_000_000;
+
     /// <summary>doctor.</summary>
     public static Command<CtlContext> Doctor { get; } = new()
     {
@@ -22,7 +25,8 @@ internal static class DoctorCommand
             """
             Samples all members twice, five seconds apart. Checks availability, quota, disk space, disk and network
             latency, certificates, clocks, backups, versions, settings, and Kubernetes events and secrets. Changes
-            nothing. Works with etcd 3.4 to 3.7; netcd members report more details.
+            nothing. Works with etcd 3.4 to 3.7; on netcd, it also names the prefix and the client behind a
+            growing database or an overload.
 
             A member counts as down only if the other members have no connection to it. Exits with status 0 if all
             voting members are up and no finding is critical, and otherwise with status 1:
@@ -46,10 +50,10 @@ internal static class DoctorCommand
             context.ShowProgress($"sampling for {ClusterSampler.Interval.TotalSeconds:0} seconds …");
         }
 
-        ClusterSample sample;
+        ClusterSample before, sample;
         try
         {
-            sample = await sampler.LookAsync().WaitAsync(interrupted.Token);
+            before = sample = await sampler.LookAsync().WaitAsync(interrupted.Token);
             // Rates, such as the time that syncs take, come from a second look.
             for (DateTimeOffset first = sample.At; sample.At == first; sample = await sampler.LookAsync().WaitAsync(interrupted.Token))
             {
@@ -66,19 +70,40 @@ internal static class DoctorCommand
         }
 
         context.ShowProgress("");
+        commands.ExtendsTimeout = !session.Flags.IsSet(GlobalFlags.CommandTimeout)
+            && sample.Members.Any(static member => member.Status?.DbSize > LargeDatabaseBytes);
         OverviewAnswer found = Overview.Of(sample, sampler.History.Growth);
         if (found.State != "down" && sample.Members.Any(static member => member.Answers))
         {
-            found = found with { Risks = [.. found.Risks.Concat(await KubernetesChecks.FindAsync(client.Kv)).OrderBy(static risk => Severity.Rank(risk.Severity))] };
+            RiskAnswer[][] more = await Task.WhenAll(
+                SharingRisks.FindAsync(client, before, sample), KubernetesChecks.FindAsync(client.Kv));
+            found = found with { Risks = [.. found.Risks.Concat(more.SelectMany(static risks => risks)).OrderBy(static risk => Severity.Rank(risk.Severity))] };
         }
 
         found = found with
         {
             Next = found.Next is { } next ? next with { Command = commands.Complete(next.Command) } : null,
-            Risks = [.. found.Risks.Select(risk => risk with { Command = commands.Complete(risk.Command) })],
+            Risks =
+            [
+                .. CheckOwnCertificates(session.Options.Tls, sample.At).Concat(found.Risks)
+                    .OrderBy(static risk => Severity.Rank(risk.Severity))
+                    .Select(risk => risk with { Command = commands.Complete(risk.Command) }),
+            ],
         };
         session.Print(new JsonAnswer<OverviewAnswer>(found, Write));
         return found.State == "healthy" && found.Risks.All(static risk => risk.Severity != Severity.Critical) ? ExitCode.Success : ExitCode.Error;
+    }
+
+    private static IEnumerable<RiskAnswer> CheckOwnCertificates(EtcdTlsOptions? tls, DateTimeOffset now)
+    {
+        try
+        {
+            return CertificateRisks.OfClient(tls, now);
+        }
+        catch (InvalidDataException e)
+        {
+            return [new(Severity.Warning, "Your certificates cannot be checked", e.Message, null, null)];
+        }
     }
 
     /// <summary>A client that can also look at a cluster which is down.</summary>

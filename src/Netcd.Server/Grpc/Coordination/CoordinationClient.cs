@@ -2,6 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Netcd.Core.Auth;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Codec;
@@ -68,7 +69,7 @@ internal sealed class CoordinationClient(CoordinationApis apis, RpcCall call)
     public KeyWatch Watch(WatchCreateRequest request)
     {
         ThrowIf(apis.Watches.Open(_credentials, request, out WatchStream stream));
-        return new(apis.Watches, stream, call.Cancellation);
+        return new(apis.Watches, stream, apis.Callers.HoldToken(call), call.Cancellation);
     }
 
     private static void ThrowIf(EtcdError error)
@@ -86,6 +87,11 @@ internal sealed class CoordinationClient(CoordinationApis apis, RpcCall call)
     {
         using PooledBuffer? body = result.Body;
         using var rest = result.Response as RangeRest;
+        if (result.Response is QuotaRefusal refusal)
+        {
+            throw new RpcException(RpcStatusCode.ResourceExhausted, refusal.Message);
+        }
+
         ThrowIf(result.Error);
         if (body is null)
         {

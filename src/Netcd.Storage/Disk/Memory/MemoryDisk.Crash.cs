@@ -72,6 +72,7 @@ public sealed partial class MemoryDisk
         {
             var nodes = new Dictionary<MemoryNode, MemoryNode>();
             var copy = new MemoryDisk { _sequence = _sequence, Effects = Effects, Capacity = Capacity };
+            copy.HasWindowsRules = HasWindowsRules;
             foreach (NameChange change in _pendingNames)
             {
                 copy._pendingNames.Add(change with
@@ -193,6 +194,7 @@ public sealed partial class MemoryDisk
     {
         _boot++;
         _off = HasBusError = false;
+        _users.Clear();
         CrashAtEffect = long.MaxValue;
     }
 }
