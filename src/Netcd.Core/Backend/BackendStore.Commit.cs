@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Netcd.Core.World;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Failpoints;
@@ -7,6 +8,8 @@ namespace Netcd.Core.Backend;
 /// <summary>The backend loop, which schedules and performs commits.</summary>
 public sealed partial class BackendStore
 {
+    private ExceptionDispatchInfo? _commitFailure;
+
     private bool _commitDue;
     private bool _timerArmed;
     private JobWrites _jobWrites = new();
@@ -136,6 +139,9 @@ public sealed partial class BackendStore
     private void RunJobs()
     {
         TimeSpan? pause = _jobs.RunSlice();
+
+        // A job may fail on damage, but a commit inside it may not, because the next one would drop the frozen writes.
+        _commitFailure?.Throw();
         if (!_jobWrites.IsEmpty)
         {
             ArmCommitTimer();
@@ -168,6 +174,7 @@ public sealed partial class BackendStore
         }
         catch (Exception fault)
         {
+            _commitFailure = ExceptionDispatchInfo.Capture(fault);
             foreach (TaskCompletionSource waiter in waiters)
             {
                 waiter.TrySetException(fault);

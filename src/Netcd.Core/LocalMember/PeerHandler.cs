@@ -117,8 +117,12 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
             refused = PeerReceipt.Invalid;
         }
 
+        // A repairing member keeps its own key index, because it may have to return to its damaged database.
+        string keyIndexPath =
+            Repair is null ? MemberFiles.KeyIndexPath(options) : options.DataDirectory + "/member/snap/tmp-key-index";
         return refused == PeerReceipt.Accepted
-            ? new IncomingSnapshot(world.Disk, snapshots, MemberFiles.KeyIndexPath(options), Interlocked.Increment(ref _received), message, raft, log)
+            ? new IncomingSnapshot(
+                world.Disk, snapshots, keyIndexPath, Interlocked.Increment(ref _received), message, raft, log)
             {
                 ChecksumPath = MemberFiles.ReceivedChecksumPath(options),
                 BeginTransfer = Repair is null ? null : Repair.BeginTransfer,
