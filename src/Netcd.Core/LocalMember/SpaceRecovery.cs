@@ -74,10 +74,26 @@ internal sealed class SpaceRecovery(
             if (isFreed && !isCompacting && IsSound)
             {
                 long started = _clock.GetTimestamp();
-                bool isSmall = store.Backend.Size <= _maxSize || await ShrinkAsync();
-                await Task.Delay(_clock.GetElapsedTime(started) + (isSmall ? Grace : RetryDelay), _clock, cancellation);
-                await ClearAsync();
+                if (store.Backend.Size <= _maxSize || await ShrinkAsync())
+                {
+                    await Task.Delay(_clock.GetElapsedTime(started) + Grace, _clock, cancellation);
+                    await ClearAsync();
+                }
+                else
+                {
+                    await WaitToRetryAsync(inUse, cancellation);
+                }
             }
+        }
+    }
+
+    // A further compaction can make the next attempt succeed, so it ends the wait.
+    private async Task WaitToRetryAsync(long inUse, CancellationToken cancellation)
+    {
+        long started = _clock.GetTimestamp();
+        while (_clock.GetElapsedTime(started) < RetryDelay && store.Backend.SizeInUse > inUse * 0.9)
+        {
+            await Task.Delay(Interval, _clock, cancellation);
         }
     }
 
