@@ -200,6 +200,24 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public void A_commit_that_meets_damage_while_the_key_index_is_saved_stops_the_database()
+    {
+        _follower.Stop();
+        _follower.Options =
+            _follower.Options with { BackendBatchInterval = TimeSpan.FromHours(1), ScrubInterval = TimeSpan.Zero };
+        _follower.Start();
+        Pass(5);
+        Assert.Equal(EtcdError.None, _cluster.Do(() => _follower.PutAsync("buffered", "v")));
+        Flip(_follower, "k39");
+        _follower.Member!.Backend.ForgetVerifiedPages();
+
+        _follower.Member.Store.RequestCheckpoint();
+        _cluster.Schedule.Run(() => AsksForRestart(_follower), TimeSpan.FromSeconds(30));
+
+        Assert.Equal(RepairStep.FetchOrWait, RepairRecord.Read(_follower.Disk, "/data")!.Step);
+    }
+
+    [Fact]
     public void The_leader_backs_off_while_transfers_fail()
     {
         _follower.Disk.Faults = static operation =>
