@@ -24,9 +24,6 @@ public sealed partial class TypeSizeTests
 
         // The frames of a connection share its windows and streams, and they are handled on the hottest path.
         ["Http2Connection"] = 950,
-
-        // Its methods are a released API, and they all work on one memory mapping and its meta pages.
-        ["BoltDatabase"] = 850,
     };
 
     [Fact]

@@ -25,6 +25,10 @@ public sealed class DeterminismTests
     }
 
     [Fact]
+    public void A_profile_name_selects_exactly_one_profile() =>
+        Assert.Distinct(Profiles.All.Select(static p => p.Name));
+
+    [Fact]
     public void Different_seeds_give_different_runs()
     {
         ulong[] digests = [.. Enumerable.Range(1, 10).Select(static seed => new SimulationRun(new RunOptions(Profiles.Find("single")!, seed) { Length = TimeSpan.FromSeconds(1) }).Run().Digest)];

@@ -53,9 +53,9 @@ BUGS = [
         (CORE + "Mvcc/RangeOrder.cs", "        return hasMore;", "        return hasMore && !$BUG;")]),
 
     # Overload
-    ("writes-never-wait", "writes are proposed although the window is full", "overload", [
+    ("writes-never-wait", "writes are proposed although the window is full", "greedy", [
         (CORE + "Api/ClientWrites.cs", "&& scheduler.Writes.IsOpen)", "&& ($BUG || scheduler.Writes.IsOpen))")]),
-    ("refuses-the-modest", "a full queue refuses its shortest flow", "overload", [
+    ("refuses-the-modest", "a full queue refuses its shortest flow", "greedy", [
         (CORE + "Scheduling/FairQueue.cs", "(other.Count, other.Arrival)", "($BUG ? -other.Count : other.Count, other.Arrival)")]),
 
     # Elections and replication

@@ -81,7 +81,7 @@ public static class Profiles
             KvClients = 1,
         },
         new(
-            "overload",
+            "greedy",
             "a greedy client floods members that have little memory, while they crash",
             Many,
             [Kill])
