@@ -13,10 +13,10 @@ public sealed class GuideTests
 
     private const string Moving = "docs/guides/moving.md";
 
-    /// <summary>Three guides have no commands, and Netcd.Release.Tests runs those of install.md.</summary>
+    /// <summary>Four guides have no commands, and Netcd.Release.Tests runs those of install.md.</summary>
     private static readonly string[] NotRunHere =
     [
-        "docs/guides/production.md", "docs/guides/security.md", "docs/guides/upgrade.md",
+        "docs/guides/production.md", "docs/guides/security.md", "docs/guides/upgrade.md", "docs/guides/zones.md",
         "docs/guides/install.md", Moving,
     ];
 
