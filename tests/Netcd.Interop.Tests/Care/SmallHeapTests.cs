@@ -23,12 +23,7 @@ public sealed class SmallHeapTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _server = await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions
-        {
-            Arguments = ["--unsafe-no-fsync"],
-            Environment = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{Heap:x}" },
-        });
-        _channel = new RpcChannel(IPEndPoint.Parse(_server.Endpoint), new() { StreamWindowSize = 65535 });
+        await StartAsync(Heap);
         for (int i = 0; i < Keys; i++)
         {
             await CallAsync("Put", new PutRequest { Key = Key(i), Value = Value(Keys - i) });
@@ -125,11 +120,15 @@ public sealed class SmallHeapTests : IAsyncLifetime
     [ExtendedFact]
     public async Task Concurrent_large_puts_are_held_back_and_all_succeed()
     {
+        // This is the heap of a container with 512 MiB. A smaller one can still run out, as limits.md says.
+        await DisposeAsync();
+        await StartAsync(384 << 20);
         var put = new PutRequest { Key = Key(Keys), Value = ByteString.CopyFrom(new byte[1_000_000]) };
 
-        await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => CallAsync("Put", put)));
+        var callers = new ParallelOptions { MaxDegreeOfParallelism = 100 };
+        await Parallel.ForAsync(0, 410, callers, async (_, _) => await CallAsync("Put", put));
 
-        Assert.Equal(100, (await RangeAsync(new RangeRequest { Key = put.Key })).Kvs[0].Version);
+        Assert.Equal(410, (await RangeAsync(new RangeRequest { Key = put.Key })).Kvs[0].Version);
         await MetricAsync("netcd_reserved_bytes{queue=\"uploads\"} 0", isPresent: true);
     }
 
@@ -161,6 +160,16 @@ public sealed class SmallHeapTests : IAsyncLifetime
         });
         await stream.ReadAsync();
         return stream;
+    }
+
+    private async Task StartAsync(int heap)
+    {
+        _server = await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions
+        {
+            Arguments = ["--unsafe-no-fsync"],
+            Environment = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{heap:x}" },
+        });
+        _channel = new RpcChannel(IPEndPoint.Parse(_server.Endpoint), new() { StreamWindowSize = 65535 });
     }
 
     private async Task<byte[]> CallAsync(string method, IMessage request) =>
