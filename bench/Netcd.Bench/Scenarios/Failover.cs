@@ -36,9 +36,12 @@ internal static class Failover
             ClusterMember leader = await cluster.LeaderAsync();
             ClusterMember[] others = [.. cluster.Members.Where(m => m != leader)];
             await Task.WhenAll(others.Select(WriteAsync));
+
+            // Read this first, because the next election can finish before a status request does.
+            ulong term = (await leader.StatusAsync()).RaftTerm;
             long started = Stopwatch.GetTimestamp();
             Task ending = isPolite ? leader.Process.TerminateAsync() : leader.Process.KillAsync();
-            pauses[round] = await FirstWriteAsync(others, started);
+            pauses[round] = await FirstWriteAsync(others, term, started);
             await ending;
             await leader.RestartAsync();
             await cluster.HealthyAsync();
@@ -48,10 +51,9 @@ internal static class Failover
     }
 
     /// <summary>Milliseconds until a write through a survivor is answered that the old leader had no part in.</summary>
-    private static async Task<double> FirstWriteAsync(ClusterMember[] survivors, long started)
+    private static async Task<double> FirstWriteAsync(ClusterMember[] survivors, ulong term, long started)
     {
         // The old leader may still answer for a moment: what counts is the end of the longest gap, so answers of its term are skipped.
-        ulong term = (await survivors[0].StatusAsync()).RaftTerm;
         var answered = new TaskCompletionSource<double>(TaskCreationOptions.RunContinuationsAsynchronously);
         while (!answered.Task.IsCompleted)
         {
