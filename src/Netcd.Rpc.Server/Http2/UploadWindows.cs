@@ -6,7 +6,7 @@ namespace Netcd.Rpc.Http2;
 /// <remarks>
 /// Withholding the connection's window would block small calls, and could fill it with parts of requests that may not
 /// proceed. Streams start with a large window instead, which saves a round trip. When a request first has to wait, a
-/// SETTINGS frame shrinks the windows of all streams for good (RFC 9113, section 6.9.2), and each stream that may
+/// SETTINGS frame shrinks the windows of all streams permanently (RFC 9113, section 6.9.2), and each stream that may
 /// proceed gets the difference back. The server keeps accepting the large window, because data may be in flight.
 /// </remarks>
 internal sealed class UploadWindows(FrameWriter frames, StreamTable streams, int streamWindow)
