@@ -36,9 +36,10 @@ for name in ${only:-infra1 infra2 infra3}; do
   echo "$name: process $!, clients at 127.0.0.1:${client[$name]}, log in $log"
 done
 
-# A member is ready when its log says so, and has failed when its process is gone.
+# A member is ready when its log says so, and has failed when its process is gone. With -q, grep would exit at the
+# first match, and tail would then fail with a broken pipe.
 for name in "${!pid[@]}"; do
-  until tail -c "+${begin[$name]}" "$dir/$name.log" | grep -q "ready to serve client requests"; do
+  until tail -c "+${begin[$name]}" "$dir/$name.log" | grep "ready to serve client requests" >/dev/null; do
     if ! kill -0 "${pid[$name]}" 2>/dev/null; then
       cause=$(tail -c "+${begin[$name]}" "$dir/$name.log" | sed -n 's/.*"level":"fatal".*"error":"\([^"]*\)".*/\1/p' | tail -n 1)
       echo "$name did not start: ${cause:-see $dir/$name.log}" >&2
