@@ -175,7 +175,7 @@ public sealed partial class EtcdClient : IDisposable
 
     /// <summary>
     /// Closes the connections. Calls in progress, watches and mirrors fail. Sessions, locks and leaderships are
-    /// reported as lost, and their keys expire with their leases. Dispose them first to release them immediately.
+    /// reported as lost, and their keys expire with their leases. <see cref="DisposeAsync"/> deletes them instead.
     /// </summary>
     public void Dispose()
     {
@@ -186,11 +186,18 @@ public sealed partial class EtcdClient : IDisposable
         }
     }
 
-    /// <inheritdoc cref="Dispose"/>
-    public ValueTask DisposeAsync()
+    /// <summary>
+    /// Reports sessions, locks and leaderships as lost, revokes their leases, and then calls <see cref="Dispose"/>. If
+    /// the cluster does not respond within two seconds, the leases are left to expire.
+    /// </summary>
+    public async ValueTask DisposeAsync()
     {
+        if (_parent is null)
+        {
+            await _shared.Calls.Lifetime.ReleaseAsync().ConfigureAwait(false);
+        }
+
         Dispose();
-        return ValueTask.CompletedTask;
     }
 
     /// <summary>What the views of a client share with it.</summary>

@@ -46,7 +46,15 @@ public sealed class LeaseClient
     {
         long asked = _calls.Clock.GetTimestamp();
         LeaseGrantResponse granted = await GrantAsync(ttl, 0, cancellation).ConfigureAwait(false);
-        return new LeaseHandle(this, _renewals, granted, asked, _calls.Clock);
+        var lease = new LeaseHandle(this, _renewals, granted, asked, _calls.Clock);
+        if (!_calls.Lifetime.TryHold(lease))
+        {
+            await lease.DisposeAsync().ConfigureAwait(false);
+            throw new ObjectDisposedException(typeof(EtcdClient).FullName);
+        }
+
+        lease.Lost.Register(() => _calls.Lifetime.Forget(lease));
+        return lease;
     }
 
     /// <summary>Revokes a lease and deletes its keys.</summary>

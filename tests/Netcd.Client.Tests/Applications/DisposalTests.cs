@@ -44,6 +44,25 @@ public sealed class DisposalTests
         await Soon.Async(all.DisposeTwiceAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Asynchronous_disposal_releases_locks_if_the_cluster_is_reachable(bool isMemberDown)
+    {
+        await using InMemoryEtcd etcd = await InMemoryEtcd.StartAsync();
+        await using EtcdClient other = etcd.CreateClient();
+        EtcdClient client = etcd.CreateClient(Options);
+        Resources all = await Resources.OpenAsync(client.WithToken(""));
+        await (isMemberDown ? etcd.Members[0].KillAsync() : Task.CompletedTask);
+
+        await Soon.Async(client.DisposeAsync().AsTask());
+
+        await Soon.TrueAsync(() => all.Lock.Lost.IsCancellationRequested && _clock.Timers.IsEmpty);
+        await (isMemberDown ? etcd.Members[0].RestartAsync() : Task.CompletedTask);
+        Assert.Equal(isMemberDown ? 1 : 0, await other.CountAsync(EtcdKeys.Prefix("lock/")));
+        await Soon.Async(all.DisposeTwiceAsync());
+    }
+
     [Fact]
     public async Task Every_disposable_type_ends_its_own_timers_and_leases()
     {
