@@ -1,6 +1,4 @@
 using System.Net;
-using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -77,18 +75,8 @@ internal static class AwsHttp
             Proxy = proxy,
         };
         handler.SslOptions.CertificateChainPolicy = trust;
-        handler.SslOptions.RemoteCertificateValidationCallback = Accept;
+        handler.SslOptions.RemoteCertificateValidationCallback = CertificateTrust.AcceptServer;
         return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
-    }
-
-    /// <summary>Unlike .NET's own check, this also accepts a chain that ends at a trusted intermediate CA.</summary>
-    private static bool Accept(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
-    {
-        string? refusal = presented is not X509Certificate2 certificate ? "the server presented no certificate"
-            : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                ? ServerNames.Mismatch(certificate, (sender as SslStream)?.TargetHostName ?? "")
-            : CertificateTrust.Refuse(certificate, chain, errors);
-        return refusal is null ? true : throw new AuthenticationException(refusal);
     }
 
     private static X509ChainPolicy ReadBundle(AwsSettings settings, string path)

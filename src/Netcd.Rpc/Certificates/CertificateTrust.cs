@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Rpc.Certificates;
@@ -15,6 +16,18 @@ public static class CertificateTrust
     public const string UnknownAuthority = "x509: certificate signed by unknown authority";
 
     private const X509ChainStatusFlags NoRoot = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
+
+    /// <summary>Validates the name and the chain of a server's certificate, as the callback of a TLS client.</summary>
+    /// <returns>Always true.</returns>
+    /// <exception cref="AuthenticationException">The certificate is refused. The message has the reason.</exception>
+    public static bool AcceptServer(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
+    {
+        string? refusal = presented is not X509Certificate2 certificate ? "the server presented no certificate"
+            : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+                ? ServerNames.Mismatch(certificate, (sender as SslStream)?.TargetHostName ?? "")
+            : Refuse(certificate, chain, errors);
+        return refusal is null ? true : throw new AuthenticationException(refusal);
+    }
 
     /// <summary>Judges what a handshake found; names are not looked at.</summary>
     /// <param name="certificate">The certificate of the other side.</param>

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -64,15 +62,7 @@ internal sealed class KubernetesApi : IDisposable
         var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
         handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         handler.SslOptions.CertificateChainPolicy = trust;
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, presented, chain, errors) =>
-        {
-            // Unlike .NET's own check, this accepts a cluster whose CA is an intermediate.
-            string? refusal = presented is not X509Certificate2 certificate ? "the server presented no certificate"
-                : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                    ? ServerNames.Mismatch(certificate, host)
-                : CertificateTrust.Refuse(certificate, chain, errors);
-            return refusal is null ? true : throw new AuthenticationException(refusal);
-        };
+        handler.SslOptions.RemoteCertificateValidationCallback = CertificateTrust.AcceptServer;
         return new HttpClient(handler)
         {
             BaseAddress = new UriBuilder("https", host, port).Uri,
