@@ -8,6 +8,8 @@ programs, and HELM the helm program. The argument `examples` or `load` runs only
 """
 
 import os
+import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -15,7 +17,7 @@ import tempfile
 import time
 
 from charts import CHART, released_chart
-from control_plane import NAMESPACE, PORT, ControlPlane, run, wait_for
+from control_plane import KUBECTL, NAMESPACE, PORT, ControlPlane, run, wait_for
 from examples import Examples
 from node import Node, create_network
 from workload import Workload, create_secrets
@@ -133,6 +135,13 @@ class Lifecycle:
         self._upgrade("replicas=3,restore.from=")
         self._settle(3)
 
+    def run_the_kubectl_commands_of_doctor(self):
+        source = pathlib.Path(__file__).resolve().parents[2] / "src/etcdctl/Commands/KubernetesChecks.cs"
+        commands = re.findall(r'"(kubectl .*)"', source.read_text())
+        assert commands, f"{source} suggests no command"
+        for command in commands:
+            run("bash", "-o", "pipefail", "-c", command.replace("kubectl", f"{KUBECTL} --kubeconfig=kubeconfig"))
+
     def check_writes(self):
         (lost,) = self._until("the keys are read", lambda: [self.load.lost(self.release)])
         assert not lost, f"{len(lost)} acknowledged writes are lost"
@@ -196,6 +205,7 @@ def run_under_load(test):
         test.scale_up_over_one_old_and_one_empty_volume,
         test.restore_into_a_new_release,
         test.verify_the_backup_in_a_pod,
+        test.run_the_kubectl_commands_of_doctor,
     ):
         began = time.monotonic()
         step()

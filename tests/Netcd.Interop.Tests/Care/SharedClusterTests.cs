@@ -135,6 +135,36 @@ public sealed class SharedClusterTests : IDisposable
         Assert.All(commands, command => Ctl(command));
     }
 
+    [ExtendedFact]
+    public async Task The_commands_of_doctor_promote_a_learner_and_remove_a_member_that_never_started()
+    {
+        await using ProcessCluster cluster =
+            await ProcessCluster.StartAsync(new ClusterOptions { Kinds = [NetcdServer.Tools, NetcdServer.Tools] });
+        using var absent = new DeadPort();
+        _endpoint = (await cluster.LeaderAsync()).Process.Endpoint;
+        await cluster.AddAsync(NetcdServer.Tools, isLearner: true);
+        await cluster.AnnounceAsync($"http://{absent.Endpoint}", isLearner: false);
+
+        MatchCollection commands = Regex.Matches(Ctl("doctor || true"), @"\$ etcdctl (.*member (remove|promote) .*)");
+
+        Assert.Equal(["remove", "promote"], commands.Select(static command => command.Groups[2].Value));
+        Assert.All(commands, command => Ctl(command.Groups[1].Value));
+        Assert.Matches("^(.*, started, .*, false\n){3}$", Ctl("member list"));
+    }
+
+    [ExtendedFact]
+    public async Task Etcdutl_shows_the_space_in_the_files_of_upstream_etcd()
+    {
+        await using EtcdProcess server = await EtcdProcess.StartAsync(RealEtcd.V35.Etcd);
+        _endpoint = server.Endpoint;
+        Ctl("put /small/a v");
+        Ctl($"put /large/a {Value}");
+        Ctl("put /large/a v");
+        Ctl("snapshot save etcd.db");
+
+        Assert.Matches("(?s)/large/.*/small/", Shell("$UTL du etcd.db"));
+    }
+
     private static EtcdClient Connect(ClusterMember member, string user) => new(new EtcdClientOptions
     {
         Endpoints = [member.Process.Endpoint],
