@@ -17,7 +17,10 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
 
     private const long MinBytes = 2 << 20;
     private const double BytesPerSecond = 400e6;
+    private const int Samples = 8;
 
+    private readonly long[] _recentTicks = [.. Enumerable.Repeat(long.MaxValue, Samples)];
+    private uint _samples;
     private long _size = context.IsFair ? Math.Min(MinBytes, maxBytes) : maxBytes;
     private long _used;
 
@@ -41,8 +44,9 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     {
         if (Context.IsFair)
         {
-            // One slow write may be an accident, so the window grows in steps.
-            long wanted = Math.Max(MinBytes, (long)(took.TotalSeconds * BytesPerSecond));
+            // A write can also be slow because it is large or unlucky, so the fastest recent one counts.
+            _recentTicks[Interlocked.Increment(ref _samples) % Samples] = took.Ticks;
+            long wanted = Math.Max(MinBytes, (long)(new TimeSpan(_recentTicks.Min()).TotalSeconds * BytesPerSecond));
             Volatile.Write(ref _size, Math.Min(Math.Min(wanted, 2 * _size), maxBytes));
         }
     }

@@ -87,6 +87,18 @@ public sealed class RequestSchedulerTests
     }
 
     [Fact]
+    public void Write_window_ignores_a_slow_write_among_fast_ones()
+    {
+        WriteWindow writes = Create(heap: 1 << 30).Writes;
+        writes.Enter(3 << 20);
+
+        writes.OnIdleWrite(TimeSpan.FromMilliseconds(1));
+        writes.OnIdleWrite(TimeSpan.FromMilliseconds(60));
+
+        Assert.False(writes.IsOpen);
+    }
+
+    [Fact]
     public void Write_window_grows_when_idle_writes_are_slow()
     {
         WriteWindow writes = Create(heap: 1 << 30).Writes;
