@@ -21,6 +21,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
 
     private ulong _lastIndex;
     private long _bytesSinceCut;
+    private long _bytesSinceCheck;
 
     /// <summary>Cuts after a batch when it is time. Apply loop.</summary>
     /// <param name="index">Last applied index.</param>
@@ -29,7 +30,15 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     public void OnBatchApplied(ulong index, ConfState confState, long bytes)
     {
         Interlocked.Add(ref _bytesSinceCut, bytes);
-        if (index - _lastIndex >= Interval)
+        _bytesSinceCheck += bytes;
+        if (_bytesSinceCheck > world.ShareOfMemory(16))
+        {
+            // Saving a snapshot takes a while, and large writes would fill the heap meanwhile.
+            _bytesSinceCheck = 0;
+            raft.Run(node => CutAlone(node, index, confState));
+            CutWithoutSnapshot(index, confState);
+        }
+        else if (index - _lastIndex >= Interval)
         {
             _lastIndex = index;
             raft.Run(node => CutAlone(node, index, confState));
@@ -41,7 +50,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     /// <param name="confState">Configuration there.</param>
     public void OnSnapshotSaved(ulong index, ConfState confState) => raft.Run(node => CutBehindSnapshot(node, index, confState));
 
-    /// <summary>Bounds the log of a member that takes no snapshots because it has no database. Thread-safe.</summary>
+    /// <summary>Bounds the log in memory without waiting for a snapshot file. Thread-safe.</summary>
     public void CutWithoutSnapshot(ulong index, ConfState confState) => raft.Run(node =>
     {
         if (index <= node.StableIndex)

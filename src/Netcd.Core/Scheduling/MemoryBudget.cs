@@ -10,6 +10,9 @@ internal readonly record struct MemoryBudget(long Heap)
     /// <summary>Large requests, from their first byte until their response.</summary>
     public long Uploads => Math.Min(Heap / 32, 64 << 20);
 
+    /// <summary>Large JSON and v2 requests while they are received and decoded, and until their response.</summary>
+    public long Bodies => Math.Min(Heap / 16, 256 << 20);
+
     /// <summary>Writes that are proposed but not yet applied. The same amount may be in flight to each peer.</summary>
     public long Proposals => Math.Min(Heap / 16, 64 << 20);
 

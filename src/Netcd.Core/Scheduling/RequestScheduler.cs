@@ -32,14 +32,19 @@ internal sealed class RequestScheduler
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
         Logins = new ResourcePool(ContextOf("logins"), passwordThreads * 4 / 3);
         Uploads = new ResourcePool(ContextOf("uploads"), Budget.Uploads);
+        Bodies = new ResourcePool(ContextOf("bodies"), Budget.Bodies);
         Responses = new ResourcePool(ContextOf("responses"), Budget.Responses);
         metrics.GaugesFrom("netcd_queued_requests", "The number of requests that wait for a resource.", ["queue"], () =>
         [
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
-            new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting),
+            new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
-            () => [new(["responses"], Responses.Used), new(["uploads"], Uploads.Used), new(["writes"], Writes.Used)]);
+            () =>
+            [
+                new(["bodies"], Bodies.Used), new(["responses"], Responses.Used), new(["uploads"], Uploads.Used),
+                new(["writes"], Writes.Used),
+            ]);
     }
 
     public MemoryBudget Budget { get; }
@@ -56,6 +61,9 @@ internal sealed class RequestScheduler
 
     /// <inheritdoc cref="MemoryBudget.Uploads"/>
     public ResourcePool Uploads { get; }
+
+    /// <inheritdoc cref="MemoryBudget.Bodies"/>
+    public ResourcePool Bodies { get; }
 
     /// <inheritdoc cref="MemoryBudget.Responses"/>
     public ResourcePool Responses { get; }

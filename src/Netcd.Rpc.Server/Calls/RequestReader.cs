@@ -40,6 +40,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
             }
 
             _state.Memory = await reserving;
+            stream.Input.Expect(MessageFrame.PrefixSize + _state.AnnouncedSize);
             stream.Connection.AdmitUpload(stream);
         }
     }

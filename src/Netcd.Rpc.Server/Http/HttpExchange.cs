@@ -127,6 +127,10 @@ public sealed class HttpExchange
         return body.ToArray();
     }
 
+    /// <summary>Holds the request body back until a task completes, without blocking other HTTP/2 streams.</summary>
+    public Task HoldBodyAsync(Task admitted) =>
+        !admitted.IsCompleted && _context.Request is HttpRequestFeatures own ? own.HoldBodyAsync(admitted) : admitted;
+
     /// <summary>Cuts the connection (HTTP/1.1) or resets the stream (HTTP/2).</summary>
     public void Abort() => _context.Lifetime.Abort();
 

@@ -134,4 +134,7 @@ internal abstract class HttpRequestFeatures :
     public Task SendFileAsync(string path, long offset, long? count, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     public abstract void Abort();
+
+    /// <inheritdoc cref="HttpExchange.HoldBodyAsync"/>
+    public virtual Task HoldBodyAsync(Task admitted) => admitted;
 }

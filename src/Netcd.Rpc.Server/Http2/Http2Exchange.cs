@@ -114,6 +114,13 @@ internal sealed class Http2Exchange : HttpRequestFeatures, IStreamHandler, ITlsC
 
     public override void Abort() => _connection.Reset(_stream, Http2Error.InternalError);
 
+    public override async Task HoldBodyAsync(Task admitted)
+    {
+        _connection.HoldUpload(_stream);
+        await admitted;
+        _connection.AdmitUpload(_stream);
+    }
+
     void IStreamHandler.ClientLeft() => _aborted.CancelAsync();
 
     void IStreamHandler.EndCall(RpcStatus status)

@@ -67,6 +67,18 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
         return true;
     }
 
+    /// <summary>Makes room for a message of a known size in one step, so that no smaller buffers pile up.</summary>
+    public void Expect(int bytes)
+    {
+        lock (_gate)
+        {
+            if (!_isAborted)
+            {
+                MakeRoom(bytes - Length);
+            }
+        }
+    }
+
     /// <summary>Counts all received bytes as given back to the client, and returns how many were not yet.</summary>
     public int CreditAll()
     {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
 namespace Netcd.Server.Gateway;
 
@@ -18,6 +19,7 @@ internal sealed class HttpPeer(HttpExchange exchange) : IGatewayPeer
     {
         while (true)
         {
+            await BodyMemory.ReserveAsync(exchange, _values.Buffered);
             ReadResult result = await exchange.RequestBody.ReadAsync(cancellation);
             long consumed = 0;
             try

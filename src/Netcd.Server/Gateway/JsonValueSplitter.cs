@@ -14,6 +14,9 @@ internal sealed class JsonValueSplitter
     private bool _isInString;
     private bool _isEscaped;
 
+    /// <summary>The bytes of the unfinished value.</summary>
+    public int Buffered => _value.WrittenCount;
+
     /// <summary>Takes the next bytes of the body, up to the end of a value.</summary>
     /// <param name="piece">The bytes.</param>
     /// <param name="taken">How many of them were taken. Pass the rest again.</param>

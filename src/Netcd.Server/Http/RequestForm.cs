@@ -5,6 +5,7 @@ using Microsoft.Extensions.Primitives;
 using Netcd.Core.V2;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
 namespace Netcd.Network.Http;
 
@@ -89,9 +90,15 @@ internal sealed class RequestForm
 
     private async ValueTask<RequestForm> ReadRestAsync(HttpExchange exchange, ReadOnlyMemory<char> query)
     {
-        while (!TryTake(exchange.RequestBody, await exchange.RequestBody.ReadAsync(), query.Span))
+        ReadResult read;
+        long buffered = 0;
+        do
         {
+            await BodyMemory.ReserveAsync(exchange, buffered);
+            read = await exchange.RequestBody.ReadAsync();
+            buffered = read.Buffer.Length;
         }
+        while (!TryTake(exchange.RequestBody, read, query.Span));
 
         return this;
     }

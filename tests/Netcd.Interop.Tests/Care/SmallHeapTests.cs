@@ -15,6 +15,9 @@ public sealed class SmallHeapTests : IAsyncLifetime
     private const int ValueBytes = 100_000;
     private const int Heap = 64 << 20;
 
+    // This is the heap of a container with 128 MiB.
+    private const int HeapForLargeWrites = 96 << 20;
+
     private static readonly RangeRequest All = new() { Key = Key(0), RangeEnd = Key(Keys) };
     private static readonly RequestOp Put = new() { RequestPut = new() { Key = Key(Keys), Value = Key(0) } };
 
@@ -120,9 +123,8 @@ public sealed class SmallHeapTests : IAsyncLifetime
     [ExtendedFact]
     public async Task Concurrent_large_puts_are_held_back_and_all_succeed()
     {
-        // This is the heap of a container with 512 MiB. A smaller one can still run out, as limits.md says.
         await DisposeAsync();
-        await StartAsync(384 << 20);
+        await StartAsync(HeapForLargeWrites);
         var put = new PutRequest { Key = Key(Keys), Value = ByteString.CopyFrom(new byte[1_000_000]) };
 
         var callers = new ParallelOptions { MaxDegreeOfParallelism = 100 };
@@ -130,6 +132,35 @@ public sealed class SmallHeapTests : IAsyncLifetime
 
         Assert.Equal(410, (await RangeAsync(new RangeRequest { Key = put.Key })).Kvs[0].Version);
         await MetricAsync("netcd_reserved_bytes{queue=\"uploads\"} 0", isPresent: true);
+    }
+
+    [ExtendedTheory]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task Concurrent_large_JSON_puts_are_held_back_and_all_succeed(int httpVersion, bool isChunked)
+    {
+        await DisposeAsync();
+        await StartAsync(2 * HeapForLargeWrites);
+        using var http = new HttpClient { BaseAddress = new Uri(_server.ClientUrl) };
+        var put = new PutRequest { Key = Key(Keys), Value = ByteString.CopyFrom(new byte[1_000_000]) };
+        byte[] json = ByteString.CopyFromUtf8(put.ToString()).ToByteArray();
+
+        await Task.WhenAll(Enumerable.Range(0, 100).Select(async _ =>
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, "/v3/kv/put")
+            {
+                Content = new ByteArrayContent(json),
+                Headers = { TransferEncodingChunked = isChunked },
+                Version = httpVersion == 1 ? HttpVersion.Version11 : HttpVersion.Version20,
+                VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            };
+            using HttpResponseMessage response = await http.SendAsync(request);
+            Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        }));
+
+        Assert.Equal(100, (await RangeAsync(new RangeRequest { Key = put.Key })).Kvs[0].Version);
+        await MetricAsync("netcd_reserved_bytes{queue=\"bodies\"} 0", isPresent: true);
     }
 
     [ExtendedFact]

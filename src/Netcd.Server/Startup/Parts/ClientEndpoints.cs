@@ -38,7 +38,7 @@ internal sealed class ClientEndpoints
             ? [new(ProfileEndpoints.Path, new ProfileEndpoints(TimeProvider.System)), new("/config/local/log", new LogLevelEndpoint(options.Log.Switch, log))]
             : [];
         var classic = options.V2.Enable ? new V2RequestMetrics(new ClassicApi(member.V2, member.Members, options, peers, TimeProvider.System, log), metrics, TimeProvider.System) : null;
-        Client = new AccessControl(
+        var endpoints = new AccessControl(
             options.Http,
             new PathRouter(
                 [
@@ -57,6 +57,7 @@ internal sealed class ClientEndpoints
         {
             CertificatesNameUsers = () => options.Tls.Client.ClientCertAuth && options.Http.EnableGateway && member.Auth.View.IsEnabled,
         };
+        Client = new BodyBudget(endpoints, member.Scheduler.Bodies);
     }
 
     /// <summary>The client port.</summary>

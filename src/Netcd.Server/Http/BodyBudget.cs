@@ -1,0 +1,29 @@
+using Microsoft.AspNetCore.Http;
+using Netcd.Core.Scheduling;
+using Netcd.Rpc.Http;
+
+namespace Netcd.Server.Http;
+
+/// <summary>Gives a <see cref="BodyMemory"/> to each request whose body may be large. Thread-safe.</summary>
+internal sealed class BodyBudget(IHttpHandler inner, ResourcePool pool) : IHttpHandler
+{
+    /// <inheritdoc/>
+    public ValueTask HandleAsync(HttpExchange exchange) =>
+        HttpMethods.IsGet(exchange.Method) || exchange.RequestHeaders.ContentLength <= BodyMemory.SmallBody
+            ? inner.HandleAsync(exchange)
+            : HandleLargeAsync(exchange);
+
+    private async ValueTask HandleLargeAsync(HttpExchange exchange)
+    {
+        using var memory = new BodyMemory(exchange, pool);
+        exchange.Features.Set(memory);
+        try
+        {
+            await inner.HandleAsync(exchange);
+        }
+        finally
+        {
+            exchange.Features.Set<BodyMemory>(null);
+        }
+    }
+}
