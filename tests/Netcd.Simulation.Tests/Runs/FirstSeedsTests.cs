@@ -10,15 +10,13 @@ namespace Netcd.Simulation.Tests.Runs;
 /// </summary>
 public sealed class FirstSeedsTests(ITestOutputHelper output)
 {
-    [Theory]
-    [InlineData("1..2")]
-    [InlineData("3..4")]
-    public void Every_promise_holds_in_the_first_seeds(string seeds) => Simulate(seeds, jobs: "2");
+    [Fact]
+    public void Every_promise_holds_in_the_first_seeds() => Simulate("1..2", jobs: "2");
 
     // These run beside the native compiler or other tests, which get the second core.
     [ExtendedTheory]
-    [InlineData("5..7")]
-    [InlineData("8..10")]
+    [InlineData("3..6")]
+    [InlineData("7..10")]
     public void Every_promise_holds_in_the_next_seeds(string seeds) => Simulate(seeds, jobs: "1");
 
     private void Simulate(string seeds, string jobs)
