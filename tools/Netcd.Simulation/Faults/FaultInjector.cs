@@ -64,7 +64,7 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
 
     private SimMachine? Target(Fault fault)
     {
-        if (fault.Target < 0 || fault.Kind == FaultKind.LateAnswers)
+        if (fault.Target < 0 || fault.Kind is FaultKind.LateAnswers or FaultKind.RestartLeader)
         {
             return cluster.Leader;
         }
@@ -79,6 +79,9 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
         {
             case FaultKind.Kill or FaultKind.KillLeaders or FaultKind.KillSurvivor or FaultKind.PowerLoss or FaultKind.Stop or FaultKind.PowerLossAtEffect or FaultKind.PowerLossOfAll or FaultKind.ChangeSettings or FaultKind.BitRot or FaultKind.LoseFiles or FaultKind.AgeFiles:
                 StrikeProcess(fault, machine);
+                break;
+            case FaultKind.RestartLeader:
+                new LeaderRestart(cluster, machine).Begin();
                 break;
             case FaultKind.WipeDisk:
                 if (cluster.AllHaveVotes())

@@ -120,4 +120,7 @@ public enum FaultKind
 
     /// <summary>A disk damages a file of a member, which has to heal by itself.</summary>
     Damage,
+
+    /// <summary>The leader loses power just after a write, and is back before another is elected.</summary>
+    RestartLeader,
 }

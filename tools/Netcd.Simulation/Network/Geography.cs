@@ -60,6 +60,9 @@ public sealed record Geography(TimeSpan RoundTrip, GeographyShape Shape)
 
             // A simulated snapshot takes one message delay for each 4 KiB, which TCP would not.
             CatchUpEntries = 5000,
+
+            // A scrub would open connections, and so hide a timeout that is too short for a new connection.
+            ScrubInterval = TimeSpan.Zero,
         };
     }
 

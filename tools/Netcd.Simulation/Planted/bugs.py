@@ -75,11 +75,11 @@ BUGS = [
         (RAFT + "Node/RaftNode.Reads.cs", "if (!HasCommittedInTerm)\n        {\n            _readsBeforeFirstCommit", "if (!HasCommittedInTerm && !$BUG)\n        {\n            _readsBeforeFirstCommit")]),
     ("read-confirmed-by-old-answer", "a late heartbeat response confirms a newer read (#20418)", "reads", [
         (RAFT + "ReadIndex/ReadQueue.cs", "_acks[from] = Math.Max(position, _acks.GetValueOrDefault(from));", "_acks[from] = $BUG ? NewestPosition : Math.Max(position, _acks.GetValueOrDefault(from));")]),
-    ("follower-read-without-quorum", "the leader and any follower confirm a read", "partition,reads", [
+    ("follower-read-without-quorum", "the leader and any follower confirm a read", "follower-reads", [
         (CORE + "Consensus/FollowerReads.cs", "isQuorum = node.", "isQuorum = $BUG || node.")]),
     ("follower-read-before-commit", "a new leader confirms a follower's read before its first commit", "reads,crash", [
         (CORE + "Consensus/FollowerReads.cs", "knowsCommitIndex = node.", "knowsCommitIndex = $BUG || node.")]),
-    ("follower-read-of-another-term", "a former leader confirms a follower's read", "reads,partition", [
+    ("follower-read-of-another-term", "a former leader confirms a follower's read", "follower-reads", [
         (CORE + "Consensus/FollowerReads.cs", "isOfThisTerm = node.", "isOfThisTerm = $BUG || node.")]),
     ("read-before-applied", "a read does not wait until the read index is applied", "network,crash,calm", [
         (CORE + "Consensus/ReadIndexQueue.cs", "_applied.WhenReached(state.Index,", "_applied.WhenReached($BUG ? 0 : state.Index,")]),
@@ -94,7 +94,7 @@ BUGS = [
         (CORE + "Consensus/ReadIndexQueue.cs", "round.FirstRequest <= request)",
          "(round.FirstRequest <= request || $BUG))")]),
     ("renewal-trusts-late-response", "a late heartbeat response lets a deposed leader renew leases", "deposed", [
-        (CORE + "Consensus/FollowerReports.cs", "isNewer ? sentAt :", "isNewer ? ($BUG ? clock.Now : sentAt) :")]),
+        (CORE + "Consensus/FollowerReports.cs", "bool isNewer =", "sentAt = $BUG ? clock.Now : sentAt; bool isNewer =")]),
     ("renewal-without-quorum", "a leader renews leases for as long as it believes that it leads", "deposed", [
         (CORE + "Consensus/RenewalWindow.cs", "IsOpen => _isOnlyVoter", "IsOpen => $BUG || _isOnlyVoter")]),
     ("first-start-asks-briefly", "a new member never gets a response from distant peers in time", "distant", [

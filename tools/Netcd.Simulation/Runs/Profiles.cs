@@ -30,6 +30,20 @@ public static class Profiles
         new("elections", "leaders die soon after their election, again and again", [5], [KillLeaders]) { Branches = [BuggifyPoint.SmallRaftBatches], FaultRate = 0.3, KvClients = 6, LeaseClients = 0, WatchClients = 0 },
         new("network", "messages are lost, late, doubled, out of order", Many, [Loss, SlowNetwork, Disorder, Clog]),
         new("reads", "impatient readers everywhere, and leaders that hear late what was said to them before they were replaced", Many, [Clog, Clog, LateAnswers, LateAnswers, Isolate, Pause]) { KvClients = 10, RegisterClients = 0, LeaseClients = 0, WatchClients = 0, Patience = TimeSpan.FromMilliseconds(200) },
+        new(
+            "follower-reads",
+            "impatient readers at followers whose leader has restarted, or is cut off together with them",
+            [3, 5],
+            [Split, RestartLeader])
+        {
+            FaultRate = 1,
+            Length = TimeSpan.FromSeconds(5),
+            KvClients = 10,
+            RegisterClients = 0,
+            LeaseClients = 0,
+            WatchClients = 0,
+            Patience = TimeSpan.FromMilliseconds(100),
+        },
         new("disk-errors", "slow, stuck, failing and full disks", Three, [SlowDisk, StuckSync, SlowLoop, FailSync, FailWrite, FullDisk]),
         new("clock", "calendars jump, clocks drift, processes stand still", Three, [ClockJump, ClockRate, Pause, Overload, SlowLoop, Kill]) { LeaseClients = 3 },
         new("lease", "many short leases and locks, with leader changes", Many, [Isolate, Kill, Pause, StuckSync, SlowLoop]) { LeaseClients = 5, LockClients = 3, KvClients = 1 },
