@@ -39,7 +39,7 @@ public sealed class UploadAdmissionTests : IServerResources
         await using RpcClientStream newer = server.Channel.OpenStream(Streaming);
         await EchoAsync(older);
         await EchoAsync(newer);
-        Assert.InRange(held[^1].Call.BufferedRequestBytes, 1, 65_535);
+        Assert.All(held, static upload => Assert.InRange(upload.Call.BufferedRequestBytes, 1, 65_535));
         foreach (var (response, _, grant) in held)
         {
             grant.SetResult(Stream.Null);

@@ -25,7 +25,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
 
     /// <summary>Whether a large message has begun to arrive, and <see cref="ReserveAsync"/> has not run yet.</summary>
     public bool NeedsMemory =>
-        _state.AnnouncedSize > UploadWindows.NarrowSize - MessageFrame.PrefixSize && !_state.HasMemory;
+        _state.AnnouncedSize > ReceiveWindow.DefaultSize - MessageFrame.PrefixSize && !_state.HasMemory;
 
     /// <summary>Waits until the announced message has memory, and holds the client back meanwhile.</summary>
     /// <exception cref="RpcException">The request is refused.</exception>
@@ -41,8 +41,9 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
 
             _state.Memory = await reserving;
             stream.Input.Expect(MessageFrame.PrefixSize + _state.AnnouncedSize);
-            stream.Connection.AdmitUpload(stream);
         }
+
+        stream.Connection.AdmitUpload(stream);
     }
 
     /// <summary>Begins the next call.</summary>

@@ -10,7 +10,10 @@ public abstract class HttpServerOptions
     /// <summary>Open calls per connection; more are refused by HTTP/2. Default: no limit.</summary>
     public uint MaxConcurrentStreams { get; init; } = uint.MaxValue;
 
-    /// <summary>Flow-control window of one stream in bytes: what a client may send ahead of the handler's reads. Default: 1 MiB.</summary>
+    /// <summary>
+    /// The bytes that a client may send on one stream ahead of the handler's reads. The window starts at 65,535 bytes,
+    /// and grows to this size once the handler reads a large request. The default is 1 MiB.
+    /// </summary>
     public int StreamWindowSize { get; init; } = 1024 * 1024;
 
     /// <summary>Flow-control window of one connection in bytes. Default: 4 MiB.</summary>

@@ -15,6 +15,9 @@ namespace Netcd.Rpc.Http;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HttpExchange
 {
+    /// <summary>The bytes of a body that a handler can read before it must decide whether to hold it back.</summary>
+    public const int SmallBody = 60 << 10;
+
     private const long DefaultMaxBodySize = 16 * 1024 * 1024;
 
     private readonly HttpRequestContext _context;

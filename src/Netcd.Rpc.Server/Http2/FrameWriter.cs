@@ -33,7 +33,7 @@ internal sealed class FrameWriter
     {
         bool isLimited = options.MaxConcurrentStreams < int.MaxValue;
         Span<byte> settings = _output.AppendFrame(FrameType.Settings, 0, 0, FrameReader.SettingSize * (isLimited ? 3 : 2));
-        WriteSetting(settings, Setting.InitialWindowSize, (uint)options.StreamWindowSize);
+        WriteSetting(settings, Setting.InitialWindowSize, ReceiveWindow.DefaultSize);
         WriteSetting(settings[FrameReader.SettingSize..], Setting.MaxHeaderListSize, RequestHead.MaxSize);
         if (isLimited)
         {
@@ -45,10 +45,6 @@ internal sealed class FrameWriter
             WriteWindowUpdate(0, options.ConnectionWindowSize - ReceiveWindow.DefaultSize);
         }
     }
-
-    /// <summary>Changes the window of all streams, including the open ones.</summary>
-    public void WriteInitialWindow(uint size) => WriteSetting(
-        _output.AppendFrame(FrameType.Settings, 0, 0, FrameReader.SettingSize), Setting.InitialWindowSize, size);
 
     public void AcknowledgeSettings() => _output.AppendFrame(FrameType.Settings, FrameHeader.Ack, 0, 0);
 

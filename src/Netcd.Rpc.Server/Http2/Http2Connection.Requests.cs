@@ -88,7 +88,7 @@ internal sealed partial class Http2Connection
                 return null;
             }
 
-            stream.Open(id, _responses.InitialWindow, new ReceiveWindow(_options.StreamWindowSize, _options.StreamWindowSize / 2));
+            stream.Open(id, _responses.InitialWindow, ReceiveWindow.OfStream(_options.StreamWindowSize));
             stream.HasRequestEnded = endStream;
             _streams.Add(stream);
             _nextStream = _streams.TakeFree();

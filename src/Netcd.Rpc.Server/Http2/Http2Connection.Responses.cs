@@ -78,7 +78,7 @@ internal sealed partial class Http2Connection
         {
             stream.ReceiveWindow.Return(count);
             hasUpdate = ReturnToConnection(count);
-            hasUpdate |= _uploads.Update(stream);
+            hasUpdate |= stream.TryUpdateWindow(_frames);
         }
 
         if (hasUpdate)
@@ -93,11 +93,9 @@ internal sealed partial class Http2Connection
         lock (_lock)
         {
             stream.Upload = UploadState.Waiting;
-            _uploads.Narrow();
         }
 
         ReturnCredit(stream, stream.Input.CreditAll());
-        RequestFlush();
     }
 
     /// <summary>Lets the client send the rest of a large request.</summary>
@@ -106,7 +104,7 @@ internal sealed partial class Http2Connection
         lock (_lock)
         {
             stream.Upload = UploadState.Admitted;
-            _uploads.Update(stream);
+            stream.TryUpdateWindow(_frames);
         }
 
         RequestFlush();

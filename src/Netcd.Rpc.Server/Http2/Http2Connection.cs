@@ -31,7 +31,6 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     private readonly FrameWriter _frames = new();
     private readonly StreamTable _streams = new();
     private readonly ResponseSender _responses;
-    private readonly UploadWindows _uploads;
     private readonly TransportWriter _output;
     private readonly KeepAlive _keepAlive;
     private readonly PingPolicy _pings;
@@ -63,7 +62,6 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         _pings = new PingPolicy(options.MinPingInterval, options.Clock);
         Backlog = new OutputBacklog(_lock, dispatcher.Output);
         _responses = new ResponseSender(_frames, _streams, _pings, Backlog);
-        _uploads = new UploadWindows(_frames, _streams, options.StreamWindowSize);
         _output = new TransportWriter(transport, _lock, _frames, _responses, _streams);
         _receiveWindow = new ReceiveWindow(Math.Max(options.ConnectionWindowSize, ReceiveWindow.DefaultSize), options.ConnectionWindowSize / 2);
         Dispatcher = dispatcher;

@@ -28,7 +28,7 @@ internal sealed class Http2Exchange : HttpRequestFeatures, IStreamHandler, ITlsC
     {
         _stream = stream;
         _connection = stream.Connection;
-        _body = new LimitedReader(stream.Input);
+        _body = new LimitedReader(stream.Input, stream);
         // The answer to HEAD has no body, whatever the handler writes.
         _writer = HttpMethods.IsHead(stream.Head.Method) ? PipeWriter.Create(Stream.Null) : stream.Output;
         RequestAborted = _aborted.Token;

@@ -53,9 +53,6 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
     /// <inheritdoc cref="UploadState"/>
     public UploadState Upload { get; set; }
 
-    /// <summary>Whether <see cref="UploadWindows"/> has restored the stream's large window.</summary>
-    public bool IsWidened { get; set; }
-
     /// <summary>Whether the handler is still to be started.</summary>
     public bool IsUnstarted { get; set; }
 
@@ -99,7 +96,7 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
         ReceiveWindow = receiveWindow;
         HasRequestEnded = HasSentHead = IsQueued = IsHandlerDone = IsOrphaned = IsOver = false;
         IsUnstarted = true;
-        (Upload, IsWidened) = (UploadState.Admitted, false);
+        Upload = UploadState.Admitted;
         ResponseHead = null;
         ResponseTrailers = null;
         Handler = null;
@@ -118,4 +115,17 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
 
     /// <summary>Runs the handler on a pool thread.</summary>
     public void Execute() => Connection.Dispatcher.Run(this);
+
+    /// <summary>Lets the client send more, if that is permitted and due. Requires the connection's lock.</summary>
+    /// <returns>Whether a WINDOW_UPDATE was written.</returns>
+    public bool TryUpdateWindow(FrameWriter frames)
+    {
+        int more = IsOver || HasRequestEnded || Upload != UploadState.Admitted ? 0 : ReceiveWindow.TakeUpdate();
+        if (more > 0)
+        {
+            frames.WriteWindowUpdate(Id, more);
+        }
+
+        return more > 0;
+    }
 }

@@ -1,12 +1,14 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
+using Netcd.Rpc.Http;
 
 namespace Netcd.Rpc.Http2;
 
 /// <summary>A request body with a size limit.</summary>
-internal sealed class LimitedReader(PipeReader inner) : PipeReader
+internal sealed class LimitedReader(PipeReader inner, Http2Stream stream) : PipeReader
 {
     private long _taken;
+    private long _seen;
     private SequencePosition _start;
     private System.Buffers.ReadOnlySequence<byte> _buffer;
 
@@ -17,6 +19,12 @@ internal sealed class LimitedReader(PipeReader inner) : PipeReader
 
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
+        // A handler that keeps reading a large body has had its chance to hold it back.
+        if (stream.Upload == UploadState.Undecided && _seen > HttpExchange.SmallBody)
+        {
+            stream.Connection.AdmitUpload(stream);
+        }
+
         // The inner reader ignores tokens: it ends when the client disconnects.
         ReadResult result = await inner.ReadAsync(CancellationToken.None);
         Check(result);
@@ -39,7 +47,8 @@ internal sealed class LimitedReader(PipeReader inner) : PipeReader
     {
         _buffer = result.Buffer;
         _start = _buffer.Start;
-        return _taken + _buffer.Length <= Limit.GetValueOrDefault(long.MaxValue)
+        _seen = _taken + _buffer.Length;
+        return _seen <= Limit.GetValueOrDefault(long.MaxValue)
             ? true
             : throw new BadHttpRequestException("Request body too large.", StatusCodes.Status413PayloadTooLarge);
     }

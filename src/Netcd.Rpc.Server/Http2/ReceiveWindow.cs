@@ -13,6 +13,15 @@ internal struct ReceiveWindow(int size, int updateAt)
 
     private int _available = size;
     private int _used;
+    private int _growth;
+
+    /// <summary>Creates the window of a stream, which starts small and reaches its size with the first update.</summary>
+    /// <remarks>
+    /// A large request is held back by withholding that update, because withholding the connection's window would block
+    /// small calls. The window cannot start large and shrink on demand, because a client may have used it by then.
+    /// </remarks>
+    public static ReceiveWindow OfStream(int size) =>
+        new(DefaultSize, DefaultSize / 2) { _growth = Math.Max(0, size - DefaultSize) };
 
     /// <summary>The client has sent so many bytes.</summary>
     /// <returns>False when it may not have.</returns>
@@ -33,7 +42,9 @@ internal struct ReceiveWindow(int size, int updateAt)
             return 0;
         }
 
-        int more = _used;
+        int more = _used + _growth;
+        updateAt += _growth / 2;
+        _growth = 0;
         _available += more;
         _used = 0;
         return more;

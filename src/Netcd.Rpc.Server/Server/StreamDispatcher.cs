@@ -45,7 +45,8 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
 
         RpcMethod? method = stream.IsGrpc ? services?.Find(stream.Head.Path) : null;
         stream.Endpoint = method;
-        stream.Upload = method?.OneRequestHandler is null ? UploadState.Admitted : UploadState.Undecided;
+        bool mayNeedMemory = !stream.IsGrpc || method?.OneRequestHandler is not null;
+        stream.Upload = mayNeedMemory ? UploadState.Undecided : UploadState.Admitted;
         switch (method?.Kind)
         {
             case RpcMethodKind.Unary when !_slow.TakesPool(method.Index):

@@ -9,7 +9,7 @@ internal sealed class BodyBudget(IHttpHandler inner, ResourcePool pool) : IHttpH
 {
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange) =>
-        HttpMethods.IsGet(exchange.Method) || exchange.RequestHeaders.ContentLength <= BodyMemory.SmallBody
+        HttpMethods.IsGet(exchange.Method) || exchange.RequestHeaders.ContentLength <= HttpExchange.SmallBody
             ? inner.HandleAsync(exchange)
             : HandleLargeAsync(exchange);
 

@@ -11,9 +11,6 @@ namespace Netcd.Server.Http;
 /// </summary>
 internal sealed class BodyMemory(HttpExchange exchange, ResourcePool pool) : IDisposable
 {
-    /// <summary>A body of up to this size never waits.</summary>
-    public const int SmallBody = 60 << 10;
-
     // A body is buffered, decoded and encoded again.
     private const int Copies = 4;
 
@@ -50,14 +47,15 @@ internal sealed class BodyMemory(HttpExchange exchange, ResourcePool pool) : IDi
     {
         Volatile.Write(ref _hasProgressed, true);
         long? length = exchange.RequestHeaders.ContentLength;
-        if (_memory is not null || (length ?? buffered) <= SmallBody)
+        if (_memory is not null || (length ?? buffered) <= HttpExchange.SmallBody)
         {
             return;
         }
 
         long bytes = Copies * Math.Min(length ?? long.MaxValue, LargestBody);
         var flow = new Flow(exchange.RemoteAddress?.ToString() ?? "@", exchange.Peer, "");
-        Task<ResourcePool.Reservation> reserving = pool.ReserveAsync(default, flow, bytes, SmallBody).AsTask();
+        Task<ResourcePool.Reservation> reserving =
+            pool.ReserveAsync(default, flow, bytes, HttpExchange.SmallBody).AsTask();
         await exchange.HoldBodyAsync(reserving);
         _memory = await reserving;
         if (_memory.Error != EtcdError.None)

@@ -138,6 +138,7 @@ public sealed class SmallHeapTests : IAsyncLifetime
     [InlineData(1, false)]
     [InlineData(1, true)]
     [InlineData(2, false)]
+    [InlineData(2, true)]
     public async Task Concurrent_large_JSON_puts_are_held_back_and_all_succeed(int httpVersion, bool isChunked)
     {
         await DisposeAsync();
