@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Netcd.Rpc.Http;
-using Netcd.Server.Http;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Server.Gateway;
 

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Primitives;
 using Netcd.Core.V2;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
-using Netcd.Server.Http;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Network.Http;
 

@@ -15,7 +15,7 @@ public sealed class MemoryShareTests
     {
         var time = new SimSchedule(1);
         using var trace = new StringWriter();
-        var settings = new ClusterSettings { Members = 1, SnapshotCount = 10, CatchUpEntries = 100 };
+        var settings = new ClusterSettings { Members = 3, SnapshotCount = 10, CatchUpEntries = 100 };
         var cluster = new SimCluster(time, settings, new Trace(time, trace));
         cluster.StartAll();
         time.Run(cluster.AllHaveVotes, TimeSpan.FromMinutes(1));

@@ -13,6 +13,7 @@ using Netcd.Server.Gateway;
 using Netcd.Server.Hosting;
 using Netcd.Server.Http;
 using Netcd.Server.Metrics;
+using Netcd.Server.Uploads;
 using Netcd.Server.WebConsole;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;

@@ -3,7 +3,7 @@ using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
 
-namespace Netcd.Server.Http;
+namespace Netcd.Server.Uploads;
 
 /// <summary>
 /// The memory for the large body of a JSON or v2 request. If the request stalls while others wait for that memory, it

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Netcd.Core.Scheduling;
 using Netcd.Rpc.Http;
 
-namespace Netcd.Server.Http;
+namespace Netcd.Server.Uploads;
 
 /// <summary>Gives a <see cref="BodyMemory"/> to each request whose body may be large. Thread-safe.</summary>
 internal sealed class BodyBudget(IHttpHandler inner, ResourcePool pool) : IHttpHandler
