@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -6,8 +7,10 @@ namespace Netcd.Extensions.Tests;
 
 public sealed class AspireTests
 {
-    private readonly IDistributedApplicationBuilder _builder =
-        DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true, ProjectDirectory = "/app" });
+    private static readonly string Project = Path.GetFullPath("/app");
+
+    private readonly IDistributedApplicationBuilder _builder = DistributedApplication.CreateBuilder(
+        new DistributedApplicationOptions { DisableDashboard = true, ProjectDirectory = Project });
 
     [Fact]
     public async Task A_server_of_the_application_tells_its_address()
@@ -18,7 +21,8 @@ public sealed class AspireTests
 
         Assert.Equal("dnx", etcd.Resource.Command);
         Assert.Matches(
-            "^etcd@[0-9.]+ --source /packages --yes -- --data-dir /app/data --listen-client-urls http://127.0.0.1:40001 --advertise-client-urls http://127.0.0.1:40001 ",
+            $"^etcd@[0-9.]+ --source /packages --yes -- --data-dir {Regex.Escape(Path.Join(Project, "data"))} "
+            + "--listen-client-urls http://127.0.0.1:40001 --advertise-client-urls http://127.0.0.1:40001 ",
             string.Join(' ', await ArgumentsAsync(etcd.Resource)));
         Assert.Equal("http://localhost:2400", await etcd.Resource.ConnectionStringExpression.GetValueAsync(default));
         Assert.Equal("http://localhost:2400", (await ConfigureAsync(web.Resource)).EnvironmentVariables.ToDictionary()["ConnectionStrings__etcd"]);
@@ -30,7 +34,8 @@ public sealed class AspireTests
     {
         IResourceBuilder<NetcdResource> etcd = _builder.AddNetcd("etcd", executable: "/usr/local/bin/etcd");
         Assert.Equal("/usr/local/bin/etcd", etcd.Resource.Command);
-        Assert.Equal(["--data-dir", "/app/obj/netcd/etcd"], (await ArgumentsAsync(etcd.Resource)).Take(2));
+        Assert.Equal(
+            ["--data-dir", Path.Join(Project, "obj", "netcd", "etcd")], (await ArgumentsAsync(etcd.Resource)).Take(2));
     }
 
     [Fact]
@@ -61,7 +66,7 @@ public sealed class AspireTests
         {
             Args = ["--operation", "publish"],
             DisableDashboard = true,
-            ProjectDirectory = "/app",
+            ProjectDirectory = Project,
         });
 
         builder.AddNetcd("etcd").PublishAsContainer(static container => container.WithImageRegistry("example.test"));

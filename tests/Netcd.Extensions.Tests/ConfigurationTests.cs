@@ -59,7 +59,7 @@ public sealed class ConfigurationTests(RunningMember member) : IClassFixture<Run
     public async Task An_application_starts_with_its_last_good_copy_and_catches_up()
     {
         using var folder = new TempFolder();
-        string file = folder["cache/settings.json"];
+        string file = Path.GetFullPath(folder["cache/settings.json"]);
         await member.Client.PutAsync("offline/Color", "red");
         Build(new Wire(member.Url), file).Dispose();
         Assert.Equal(["settings.json"], Directory.GetFiles(folder["cache"]).Select(Path.GetFileName));

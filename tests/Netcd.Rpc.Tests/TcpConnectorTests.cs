@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Rpc.Connections;
+using Netcd.TestSupport;
 
 namespace Netcd.Rpc.Tests;
 
@@ -8,7 +9,7 @@ public sealed class TcpConnectorTests : IDisposable
 {
     private readonly List<Socket> _sockets = [];
 
-    [Fact]
+    [LinuxFact]
     public async Task Silent_address_does_not_block_the_next_one()
     {
         IPEndPoint working = Listening();
@@ -31,7 +32,7 @@ public sealed class TcpConnectorTests : IDisposable
         Assert.Equal((2, SocketError.ConnectionRefused), (attempts, failure.SocketErrorCode));
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Cancellation_closes_every_attempt()
     {
         using var cancellation = new CancellationTokenSource();
@@ -74,10 +75,10 @@ public sealed class TcpConnectorTests : IDisposable
         return endPoint;
     }
 
-    // The system does not complete a connection while the listener's backlog is full.
+    // Linux does not complete a connection while the listener's backlog is full.
     private IPEndPoint Silent()
     {
-        IPEndPoint endPoint = Listening(backlog: OperatingSystem.IsLinux() ? 0 : 1);
+        IPEndPoint endPoint = Listening(backlog: 0);
         NewSocket().Connect(endPoint);
         return endPoint;
     }

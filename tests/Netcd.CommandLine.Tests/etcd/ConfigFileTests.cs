@@ -111,7 +111,7 @@ public sealed class ConfigFileTests
 
         Assert.Equal(1, start.ExitCode);
         string told = Assert.Single(start.Error.Split('\n'), static l => l.Contains("failed to verify flags", StringComparison.Ordinal));
-        Assert.Contains("\"path\":\"/", told);
+        Assert.Matches("\"path\":\"(/|[A-Za-z]:)", told);
         Assert.Contains($"\"line\":{line}}}", told);
         Assert.DoesNotContain("   at ", start.Error);
     }

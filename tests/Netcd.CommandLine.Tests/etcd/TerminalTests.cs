@@ -47,6 +47,6 @@ public sealed class TerminalTests
         string text = Greeting.Of(options);
         Assert.Contains($"try      {command}\n", text);
         Assert.Contains($"clients  {url}\n", text);
-        Assert.Contains("data     /data\n", text);
+        Assert.Contains($"data     {Path.GetFullPath("/data")}\n", text);
     }
 }

@@ -35,13 +35,20 @@ public sealed class DataFolder : IDisposable
 
     /// <summary>Names of all files and folders below a folder, in order.</summary>
     public string[] Below(string name) => [.. Directory.EnumerateFileSystemEntries(this[name], "*", SearchOption.AllDirectories)
-        .Select(path => System.IO.Path.GetRelativePath(this[name], path)).Order(StringComparer.Ordinal)];
+        .Where(static path => !IsLockOfExistingFile(new FileInfo(path)))
+        .Select(path => System.IO.Path.GetRelativePath(this[name], path).Replace('\\', '/'))
+        .Order(StringComparer.Ordinal)];
 
     /// <summary>Everything in the folder with its length and its first megabyte: logs are preallocated.</summary>
     public Dictionary<string, string> Content() => Directory.EnumerateFileSystemEntries(Path, "*", SearchOption.AllDirectories)
         .ToDictionary(static path => path, static path => Directory.Exists(path) ? "" : Describe(path));
 
     public void Dispose() => Directory.Delete(Path, recursive: true);
+
+    // Only Windows and macOS have these files.
+    private static bool IsLockOfExistingFile(FileInfo file) =>
+        file is { Name: ['.', .. var name], Extension: ".lock" }
+        && File.Exists(System.IO.Path.Join(file.DirectoryName, name[..^file.Extension.Length]));
 
     private static string Describe(string path)
     {

@@ -103,7 +103,7 @@ public sealed class DirectoryTests
     public async Task Verification_finds_damage_in_database_and_log()
     {
         using DataFolder folder = await DataFolder.RestoredAsync();
-        string wal = Directory.GetFiles(folder["data/member/wal"])[0];
+        string wal = Directory.GetFiles(folder["data/member/wal"], "*.wal")[0];
         byte[] log = File.ReadAllBytes(wal);
         log[100] ^= 1;
         File.WriteAllBytes(wal, log);

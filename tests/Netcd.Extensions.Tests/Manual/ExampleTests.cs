@@ -8,7 +8,7 @@ public sealed class ExampleTests
     public void Every_example_is_compiled()
     {
         string here = Folder();
-        string root = Path.GetFullPath("../../..", here);
+        string root = Path.GetFullPath(Path.Join(here, "../../.."));
         string code = Flatten(string.Concat(Directory.GetFiles(here, "*.cs").Concat(Directory.GetFiles(Path.Join(root, "samples"), "*.cs")).Select(File.ReadAllText)));
         string[] guides = ["dotnet.md", "production.md", "from-dotnet-etcd.md"];
         string[] pages =

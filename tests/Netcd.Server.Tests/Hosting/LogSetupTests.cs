@@ -23,7 +23,8 @@ public sealed class LogSetupTests : IDisposable
         string line = Encoding.UTF8.GetString(_output.ToArray());
         Assert.Matches("""^\{"level":"info","ts":"[^"]*","caller":"[^"]*","msg":"hello","n":1\}\n$""", line);
         Assert.Equal(line, Encoding.UTF8.GetString(_error.ToArray()));
-        Assert.Equal(line, File.ReadAllText(_folder["log"]));
+        using FileStream file = File.Open(_folder["log"], FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        Assert.Equal(line, new StreamReader(file).ReadToEnd());
     }
 
     [Fact]
@@ -51,10 +52,11 @@ public sealed class LogSetupTests : IDisposable
     public void An_output_that_cannot_be_opened_is_an_error()
     {
         Assert.False(LogSetup.TryCreate(new LogOptions { Outputs = [_folder.Path] }, Streams, TimeProvider.System, new LogLevelSwitch(LogLevel.Info), out _, out string error));
-        Assert.Equal($"open sink \"{_folder.Path}\": open {_folder.Path}: is a directory", error);
+        string quoted = _folder.Path.Replace(@"\", @"\\");
+        Assert.Equal($"open sink \"{quoted}\": open {_folder.Path}: is a directory", error);
     }
 
-    [Fact]
+    [LinuxFact]
     public void A_file_that_others_cut_or_write_to_is_appended_to()
     {
         ZapJsonLog log = Create(new LogOptions { Outputs = [_folder["log"]] });

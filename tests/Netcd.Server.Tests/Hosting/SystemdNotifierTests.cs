@@ -11,7 +11,7 @@ public sealed class SystemdNotifierTests : IDisposable
     private readonly TempFolder _folder = new();
     private readonly RecordingLog _log = new();
 
-    [Theory]
+    [LinuxTheory]
     [InlineData(false)]
     [InlineData(true)]
     public void Readiness_is_told_at_the_socket_that_systemd_names(bool isAbstract)
@@ -25,7 +25,7 @@ public sealed class SystemdNotifierTests : IDisposable
         Assert.Equal("successfully notified init daemon", _log.Lines[^1].Message);
     }
 
-    [Fact]
+    [LinuxFact]
     public void Nobody_to_tell_is_no_failure_and_a_dead_socket_is_one_that_is_logged()
     {
         SystemdNotifier.NotifyReady(null, _log);

@@ -34,7 +34,7 @@ public sealed class DebugEndpointsTests
         Assert.DoesNotContain("{0}", body);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Threads_are_listed_with_what_they_use()
     {
         await using PageServer server = await PageServer.StartAsync([new(ProfileEndpoints.Path, new ProfileEndpoints(TimeProvider.System))]);
@@ -63,7 +63,7 @@ public sealed class DebugEndpointsTests
         Assert.Equal(405, (await server.AskAsync("/config/local/log")).Status);
     }
 
-    [Fact]
+    [LinuxFact]
     public void Lines_go_to_journald_with_their_level_as_priority()
     {
         using var folder = new TempFolder();

@@ -98,7 +98,7 @@ public sealed class SnapshotDirectoryTests
     public void Databases_of_older_snapshots_are_released()
     {
         SnapshotDirectory directory = Directory();
-        Assert.Equal($"{Path}/0000000000000010.snap.db", directory.DatabasePath(16));
+        Assert.Equal(System.IO.Path.Join(Path, "0000000000000010.snap.db"), directory.DatabasePath(16));
         foreach (string path in (string[])[directory.DatabasePath(15), directory.DatabasePath(16), $"{Path}/odd.snap.db"])
         {
             _disk.WriteFile(path, "x"u8);

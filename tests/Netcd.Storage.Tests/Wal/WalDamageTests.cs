@@ -86,7 +86,9 @@ public sealed class WalDamageTests
     {
         foreach (Line line in outcome.Log)
         {
-            string path = line.Path is null ? "" : $" path={(line.Path.EndsWith(".wal") ? WalFixture.Directory + "/" + line.Path : line.Path)}";
+            string path = line.Path is null
+                ? ""
+                : $" path={(line.Path.EndsWith(".wal") ? Path.Join(WalFixture.Directory, line.Path) : line.Path)}";
             string expected = line.Msg + path + (line.Error is null ? "" : $" error={line.Error}");
             Assert.Contains(log.Texts, l => l.EndsWith(expected, StringComparison.Ordinal) && l.StartsWith(line.Level, StringComparison.OrdinalIgnoreCase));
         }

@@ -78,6 +78,8 @@ internal sealed class PortableDisk : IDisk
                 throw;
             }
 
+            PortableLock.Clear(source);
+
             // Open handles to the replaced file stay usable, but the file no longer has a name.
             _open.ExceptWith(replaced);
             foreach (PortableFile file in moved)
@@ -163,13 +165,15 @@ internal sealed class PortableDisk : IDisk
         const int PermissionDenied = 13;
         const int Exists = 17;
         const int ExistsOnWindows = unchecked((int)0x80070050);
+        const int NameTakenOnWindows = unchecked((int)0x800700b7);
         const int NoSpace = 28;
         const int NoSpaceOnWindows = unchecked((int)0x80070070);
         return failure switch
         {
             FileNotFoundException or DirectoryNotFoundException => new FileNotFoundException($"{operation} {path}: no such file or directory", path, failure),
             UnauthorizedAccessException => new IOException($"{operation} {path}: permission denied", PermissionDenied),
-            { HResult: Exists or ExistsOnWindows } => new IOException($"{operation} {path}: file exists", Exists),
+            { HResult: Exists or ExistsOnWindows or NameTakenOnWindows } =>
+                new IOException($"{operation} {path}: file exists", Exists),
             { HResult: NoSpace or NoSpaceOnWindows } => new IOException($"{operation} {path}: no space left on device", NoSpace),
             _ => new IOException($"{operation} {path}: {failure.Message}", failure),
         };

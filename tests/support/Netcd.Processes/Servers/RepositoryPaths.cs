@@ -13,7 +13,8 @@ public static class RepositoryPaths
 
     /// <summary>Returns the executable that this build made of a project, such as <c>src/etcd</c>.</summary>
     public static string Executable(string project) =>
-        Path.Join(Root, project, Metadata("OutputDirectory"), Path.GetFileName(project));
+        Path.Join(Root, project, Metadata("OutputDirectory"), Path.GetFileName(project))
+        + (OperatingSystem.IsWindows() ? ".exe" : "");
 
     private static string Metadata(string key)
     {
