@@ -51,6 +51,11 @@ else
     SYSROOT=$work/sysroot-$arch scripts/publish.sh "$work/$arch" linux-${arch/amd64/x64} -p:Version="$version" \
       -p:CppCompilerAndLinker="$PWD/packaging/cc.sh" -p:ObjCopyName=$triplet-objcopy
   done
+  if command -v zip >/dev/null; then
+    packaging/windows.sh "$version" "$out"
+  else
+    echo "Skipping Windows: zip is missing; Debian has it in the package zip"
+  fi
   dotnet pack --nologo -v quiet -p:Version="$version" -p:PackageOutputPath="$out"
 fi
 

@@ -2,7 +2,7 @@
 # Tests other platforms on a Debian 12 machine with an x64 processor. It takes too long for CI.
 #   scripts/test-platforms.sh [windows] [musl] [arm64]     The default is all three.
 #
-# Needs root and these packages: curl iproute2 for all, wine wine64 zip unzip for Windows, musl-tools for musl, and
+# Needs root and these packages: curl iproute2 for all, zip unzip for Windows, musl-tools for musl, and
 # qemu-user gcc-aarch64-linux-gnu libc6-dev-arm64-cross for arm64. Programs and logs are kept in artifacts/platforms.
 # With NO_BUILD=1, it relies on an earlier `dotnet build`.
 set -euo pipefail
@@ -11,6 +11,7 @@ source scripts/test-tools.sh
 source scripts/debian.sh
 
 readonly work=$PWD/artifacts/platforms
+export WINE_ROOT=$test_tools/wine-10
 readonly reuse=(-p:BuildProjectReferences=false -p:RestoreSeparately=true)
 
 # publish PROJECT RUNTIME OUT [OPTION ...]
@@ -18,8 +19,26 @@ publish() {
   dotnet publish "$1" -r "$2" -o "$3" --self-contained "${reuse[@]}" "${@:4}" --nologo -v quiet
 }
 
+# Debian 12 has Wine 8, under which .NET programs hang at random. This unpacks Wine 10 and its libraries from Debian 13.
+install_wine() (
+  [[ ! -d $WINE_ROOT ]] || return 0
+  local root=$WINE_ROOT.partial package
+  use_debian "$root/apt" trixie
+  apt-get -qq install -y --download-only base-files coreutils dash libc-bin libgnutls30t64 wine wine64
+  for package in "$root"/apt/cache/archives/*.deb; do
+    dpkg-deb -x "$package" "$root"
+  done
+
+  # Wine loads this library only from its own directory, and only with its signature after the DOS header.
+  local zlib=$root/usr/lib/x86_64-linux-gnu/wine/x86_64-windows/zlib1.dll
+  cp "$root/usr/x86_64-w64-mingw32/lib/zlib1.dll" "$zlib"
+  printf 'Wine builtin DLL' | dd of="$zlib" bs=32 seek=2 conv=sync,notrunc status=none
+  rm -r "$root/apt"
+  mv "$root" "$WINE_ROOT"
+)
+
 build_windows() {
-  require wine "Install the packages wine and wine64."
+  install_wine
   local version
   version=$(sed -n 's/.*<VersionPrefix>\(.*\)<.*/\1/p' Directory.Build.props)
   LEVEL=1 packaging/windows.sh "$version" "$1" "${reuse[@]}"

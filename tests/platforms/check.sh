@@ -11,17 +11,22 @@ cd "$work/run"
 trap 'echo "FAILED at line $LINENO. The logs are in $PWD." >&2' ERR
 
 export LC_ALL=C.UTF-8 DOTNET_EnableWriteXorExecute=0
-suffix='' projects=()
+suffix='' projects=() exclusions=()
 case $platform in
   windows)
-    # The prefix links to /, which would mislead tools that search the repository.
-    export WINEPREFIX=${XDG_CACHE_HOME:-$HOME/.cache}/netcd/wine-prefix
+    for directory in /dev /proc /sys "${tests%/*}"; do
+      mount --mkdir --rbind "$directory" "$WINE_ROOT$directory"
+    done
+    cp /etc/{hosts,passwd} "$WINE_ROOT/etc"
+    export WINEPREFIX=/prefix
     export WINEDEBUG=-all WINEDLLOVERRIDES=winemenubuilder.exe,mshtml=
-    unset DOTNET_ROOT DISPLAY
-    emulator=(/usr/lib/wine/wine64) suffix=.exe
-    projects=(Embedded Storage Core)
-    mkdir -p "$WINEPREFIX"
-    /usr/lib/wine/wineserver64 -p
+    unset DOTNET_ROOT DISPLAY TMPDIR
+    in_root=(chroot "$WINE_ROOT" env -C "$PWD")
+    emulator=("${in_root[@]}" /usr/lib/wine/wine64) suffix=.exe
+    projects=(Backup CommandLine Core Embedded Extensions Raft Storage)
+    exclusions=("$tests/platforms/windows.exclusions")
+    mkdir -p "$WINE_ROOT$WINEPREFIX"
+    "${in_root[@]}" /usr/lib/wine/wineserver64 -p
     WINEDLLOVERRIDES=mscoree,$WINEDLLOVERRIDES "${emulator[@]}" wineboot -i &>wineboot.log
     ;;
   musl)
@@ -109,15 +114,10 @@ fi
 jobs -p | xargs kill -9
 wait 2>/dev/null
 
-# Under Wine 8, test runs have crashed or hung at random. These settings make the runtime suspend fewer threads.
-if [[ $platform == windows ]]; then
-  export DOTNET_TieredCompilation=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x8000000 DOTNET_PROCESSOR_COUNT=1
-fi
-
 status=0
 for project in "${projects[@]}"; do
   assembly=$(realpath --relative-to . "$tests/Netcd.$project.Tests/bin/Release/net10.0/Netcd.$project.Tests.dll")
-  run runner/TestRunner "$assembly" &>"$project.log" || status=1
+  run runner/TestRunner "$assembly" "${exclusions[@]}" &>"$project.log" || status=1
   grep -aE '^FAILED|\.dll: [0-9]+ tests' "$project.log" || echo "$project: no result; see $PWD/$project.log"
 done
 exit "$status"
