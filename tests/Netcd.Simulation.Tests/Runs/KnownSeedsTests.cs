@@ -45,6 +45,7 @@ public sealed class KnownSeedsTests
     [InlineData("damage", 2241, "the scrubber missed a flipped bit in the type of a WAL record")]
     [InlineData("damage", 2554, "a repairing member trimmed entries that were not in its WAL yet")]
     [InlineData("damage", 4082, "verify rejected a directory without a .snap file, from which the member starts")]
+    [InlineData("windows", 1851366954, "a checker did not find a database that was being replaced")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

@@ -102,7 +102,7 @@ public sealed class SimulationRun
         {
             Play();
         }
-        catch (Exception e) when (e is InvariantViolationException or InvalidOperationException)
+        catch (Exception e) when (e is InvariantViolationException or InvalidOperationException or IOException)
         {
             _cluster.Violations.Add("simulation", e.ToString());
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Core.Membership;
 using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
 
@@ -15,7 +16,10 @@ internal readonly record struct StoredVersion(EtcdVersion? Cluster, EtcdVersion?
     /// <param name="disk">A disk that nobody uses.</param>
     public static StoredVersion Read(MemoryDisk disk)
     {
-        using BoltDatabase database = BoltDatabase.Open(disk, "/data/member/snap/db", new BoltOptions { ReadOnly = true }, NullLog.Instance);
+        // After a crash on Windows, the database may still have the name under which it was being replaced.
+        IDisk files = disk.HasWindowsRules ? new WindowsDisk(disk) : disk;
+        using BoltDatabase database =
+            BoltDatabase.Open(files, "/data/member/snap/db", new BoltOptions { ReadOnly = true }, NullLog.Instance);
         using ReadTransaction read = database.BeginRead();
         return new StoredVersion(Get(read, "cluster"u8, "clusterVersion"u8), Get(read, "meta"u8, "storageVersion"u8));
     }
