@@ -64,7 +64,7 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
 
     private SimMachine? Target(Fault fault)
     {
-        if (fault.Target < 0 || fault.Kind is FaultKind.LateAnswers or FaultKind.RestartLeader)
+        if (fault.Target < 0 || fault.Kind is FaultKind.LateAnswers or FaultKind.RestartLeader or FaultKind.StallLeader)
         {
             return cluster.Leader;
         }
@@ -82,6 +82,10 @@ public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Faul
                 break;
             case FaultKind.RestartLeader:
                 new LeaderRestart(cluster, machine).Begin();
+                break;
+            case FaultKind.StallLeader:
+                machine.SlowLoop = ("apply", TimeSpan.FromSeconds(2 + (4 * fault.Amount)));
+                Later(fault, () => machine.SlowLoop = default);
                 break;
             case FaultKind.WipeDisk:
                 if (cluster.AllHaveVotes())

@@ -123,4 +123,7 @@ public enum FaultKind
 
     /// <summary>The leader loses power just after a write, and is back before another is elected.</summary>
     RestartLeader,
+
+    /// <summary>The leader takes seconds to apply each batch of entries.</summary>
+    StallLeader,
 }

@@ -204,7 +204,7 @@ BUGS = [
         (CORE + "LocalMember/LostDataCheck.cs", "if (rule.Permits(responses))", "if ($BUG || rule.Permits(responses))"),
         (CORE + "Bootstrap/LostDataVerdict.cs", "&& MemberIds.TryParse(member, out ulong memberId)",
          "&& MemberIds.TryParse(member, out ulong memberId) && !$BUG")]),
-    ("lease-expires-at-sick-leader", "a leader that refuses renewals still expires the leases", "sick-leader", [
+    ("lease-expires-at-sick-leader", "a leader that refuses renewals still expires the leases", "stalled-leader", [
         (CORE + "Leases/Lessor.Time.cs", "if (seen > now && ", "if (!$BUG && seen > now && "),
         (CORE + "LocalMember/LaggingLeaderMonitor.cs", "bool isLate = ", "bool isLate = !$BUG && ")]),
     ("overload-refusal-applied", "a request that was rejected for overload is still proposed", "overload", [

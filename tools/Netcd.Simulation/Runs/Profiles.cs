@@ -76,6 +76,13 @@ public static class Profiles
             KvClients = 2,
             WatchClients = 0,
         },
+        new("stalled-leader", "the leader applies too slowly to confirm lease renewals", Three, [StallLeader])
+        {
+            FaultRate = 0.3,
+            LeaseClients = 8,
+            KvClients = 1,
+            WatchClients = 0,
+        },
         new(
             "failover",
             "leaders are suspected rightly and wrongly, links break, and members work ahead of a hung disk and crash",
