@@ -63,6 +63,9 @@ public sealed record ClusterSettings
     /// <summary>Whether leaders act like etcd in a repair: they send no snapshot on request, and no digest.</summary>
     public bool RepairsAsWithEtcd { get; init; }
 
+    /// <summary>The name of a loop that is slow while its member repairs its database, or null for none.</summary>
+    public string? SlowRepairLoop { get; init; }
+
     /// <summary>Space quota in bytes, 0 for the default.</summary>
     public long Quota { get; init; }
 

@@ -117,7 +117,9 @@ public sealed partial class SimMachine
         var process = new SimWorld(_cluster.Schedule, Disk)
         {
             RareBranches = _cluster.RareBranches,
-            TurnDelay = (loop, blocks) => TurnDelay + (loop == SlowLoop.Name ? SlowLoop.Delay : TimeSpan.Zero) + (blocks ? Faults.SyncDelay(_cluster.Settings.SyncLatency) : TimeSpan.Zero),
+            TurnDelay = (loop, blocks) => TurnDelay + (loop == SlowLoop.Name ? SlowLoop.Delay : TimeSpan.Zero)
+                + TimeSpan.FromMilliseconds(StartedForRepair && loop == _cluster.Settings.SlowRepairLoop ? 200 : 0)
+                + (blocks ? Faults.SyncDelay(_cluster.Settings.SyncLatency) : TimeSpan.Zero),
             CalendarOffset = CalendarOffset,
             ClockRate = ClockRate,
             AvailableMemory = _cluster.Settings.Memory,

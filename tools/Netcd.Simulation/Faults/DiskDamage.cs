@@ -25,6 +25,12 @@ internal sealed class DiskDamage(SimCluster cluster, Random random)
         }
 
         machine.MustHeal = true;
+        if (cluster.Settings.SlowRepairLoop is not null)
+        {
+            ForceRepair(machine);
+            return;
+        }
+
         if (machine is { IsServing: true, Process: { } process, Member: { } member } && random.Next(4) == 0)
         {
             process.After(TimeSpan.Zero, () => _ = DamageDuringBackupAsync(machine, member.Backend));
@@ -36,6 +42,21 @@ internal sealed class DiskDamage(SimCluster cluster, Random random)
         {
             bool hitsDatabase = files.Contains(Database) && random.Next(3) > 0;
             Damage(machine, hitsDatabase ? Database : files[random.Next(files.Length)]);
+        }
+    }
+
+    /// <summary>Damages every data page, because a single fault mostly hits a free one and causes no repair.</summary>
+    private static void ForceRepair(SimMachine machine)
+    {
+        const int PageSize = 4096;
+        if (machine is { IsServing: true, Member: { IsRepairing: false, Backend.Damage.IsFound: false } member })
+        {
+            for (int at = 2 * PageSize; at < member.Backend.Size; at += PageSize)
+            {
+                machine.Disk.MakeUnreadable(Database, at);
+            }
+
+            member.Backend.ForgetVerifiedPages();
         }
     }
 

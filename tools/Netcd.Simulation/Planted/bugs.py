@@ -291,7 +291,7 @@ BUGS = [
         (CORE + "Integrity/Scrubber.cs", "await Divergence.", "if (!$BUG) await Divergence.")]),
     ("wal-set-aside-early", "damaged WAL segments are removed before a snapshot replaces them", "damage", [
         (CORE + "Integrity/LogRenewal.cs", "while (snapshots.Durable", "while (!$BUG && snapshots.Durable")]),
-    ("repair-ahead-of-wal", "a received database is used before the WAL reaches it", "damage", [
+    ("repair-ahead-of-wal", "a received database is used before the WAL reaches it", "slow-repair", [
         (CORE + "Integrity/DatabaseRepair.cs", "while (raft.CommitIndex <", "while (!$BUG && raft.CommitIndex <"),
         (CORE + "Integrity/DatabaseRepair.cs", "await wal.SyncToEndAsync(", "if (!$BUG) await wal.SyncToEndAsync(")]),
     ("repairing-member-snapshots", "a member without a database takes Raft snapshots and sends them", "damage", [

@@ -67,6 +67,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Whether clusters are recovered from what some disks hold at moments of the run.</summary>
     public bool ChecksRecovery { get; init; }
 
+    /// <summary>Whether repairs are slow, so that many writes and Raft snapshots happen during each.</summary>
+    public bool HasSlowRepairs { get; init; }
+
     /// <summary>Whether the run ends with damage to any number of members.</summary>
     public bool EndsWithWideDamage { get; init; }
 

@@ -134,6 +134,14 @@ public static class Profiles
             AuthClients = 1,
             RegisterClients = 0,
         },
+        new("slow-repair", "a damaged member falls behind the writes while it repairs its database", Three, [Damage])
+        {
+            HasSlowRepairs = true,
+            FaultRate = 1.5,
+            Length = TimeSpan.FromSeconds(6),
+            KvClients = 3,
+            RegisterClients = 0,
+        },
         new("cold-damage", "disks damage history that nobody reads, so only the scrubber can find it", Three, [Damage])
         {
             FaultRate = 1.5,

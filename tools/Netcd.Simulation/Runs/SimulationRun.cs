@@ -70,6 +70,13 @@ public sealed class SimulationRun
             };
         }
 
+        if (profile.HasSlowRepairs)
+        {
+            // Only databases are damaged, and rejoining would hide a repair that leaves the WAL unusable.
+            string loop = draw.Next(2) == 0 ? "wal" : "raft";
+            settings = settings with { SlowRepairLoop = loop, SnapshotCount = 5, Heals = false };
+        }
+
         if (profile.EndsWithWideDamage)
         {
             // A damaged leader sends no snapshot, so the log must be as long as usual for stopped members to catch up.
