@@ -33,7 +33,7 @@ internal sealed class ClientLifetime(TimeProvider clock)
         }
     }
 
-    /// <summary>Disposes the resources that are still held, but does not wait long for an unreachable cluster.</summary>
+    /// <summary>Disposes the remaining resources, but does not wait long for an unreachable cluster.</summary>
     public async Task ReleaseAsync()
     {
         IAsyncDisposable[] held;

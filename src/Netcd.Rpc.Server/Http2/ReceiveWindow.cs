@@ -15,7 +15,7 @@ internal struct ReceiveWindow(int size, int updateAt)
     private int _used;
     private int _growth;
 
-    /// <summary>Creates the window of a stream, which starts small and reaches its size with the first update.</summary>
+    /// <summary>Creates a stream's window, which starts small and reaches its size with the first update.</summary>
     /// <remarks>
     /// A large request is held back by withholding that update, because withholding the connection's window would block
     /// small calls. The window cannot start large and shrink on demand, because a client may have used it by then.

@@ -94,7 +94,8 @@ BUGS = [
         (CORE + "Consensus/ReadIndexQueue.cs", "round.FirstRequest <= request)",
          "(round.FirstRequest <= request || $BUG))")]),
     ("renewal-trusts-late-response", "a late heartbeat response lets a deposed leader renew leases", "deposed", [
-        (CORE + "Consensus/FollowerReports.cs", "bool isNewer =", "sentAt = $BUG ? clock.Now : sentAt; bool isNewer =")]),
+        (CORE + "Consensus/FollowerReports.cs", "bool isNewer =",
+         "sentAt = $BUG ? clock.Now : sentAt; bool isNewer =")]),
     ("renewal-without-quorum", "a leader renews leases for as long as it believes that it leads", "deposed", [
         (CORE + "Consensus/RenewalWindow.cs", "IsOpen => _isOnlyVoter", "IsOpen => $BUG || _isOnlyVoter")]),
     ("first-start-asks-briefly", "a new member never gets a response from distant peers in time", "distant", [
