@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Simulation.Runs;
+using Netcd.TestSupport;
 
 namespace Netcd.Simulation.Tests.Runs;
 
@@ -13,7 +14,7 @@ public sealed class DeterminismTests
 
     public static TheoryData<string> ProfileNames => [.. Profiles.All.Select(static p => p.Name)];
 
-    [Theory]
+    [ExtendedTheory]
     [MemberData(nameof(ProfileNames))]
     public void The_same_seed_gives_the_same_trace_byte_for_byte(string profile)
     {

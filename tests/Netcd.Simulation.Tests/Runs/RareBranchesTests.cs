@@ -1,6 +1,7 @@
 using Netcd.Core.World;
 using Netcd.Simulation.Runs;
 using Netcd.Simulation.World;
+using Netcd.TestSupport;
 
 namespace Netcd.Simulation.Tests.Runs;
 
@@ -8,7 +9,7 @@ public sealed class RareBranchesTests
 {
     private const int MaxSeeds = 60;
 
-    [Fact]
+    [ExtendedFact]
     public void Every_point_is_reached_and_taken_in_some_seed()
     {
         var missing = new HashSet<BuggifyPoint>(Enum.GetValues<BuggifyPoint>());
