@@ -1,9 +1,7 @@
-using Xunit;
-
 namespace Netcd.TestSupport;
 
 /// <summary>Marks a test that needs Linux, for example for signals or <c>/proc</c>. Other systems skip it.</summary>
-public class LinuxFactAttribute : FactAttribute
+public class LinuxFactAttribute : Xunit.FactAttribute
 {
     public LinuxFactAttribute() => Skip = SkipReason;
 
