@@ -22,7 +22,10 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
     /// <summary>The amount that is reserved.</summary>
     public long Used => Volatile.Read(ref _used);
 
-    protected override bool HasRoom => Used < capacity - (capacity / 4);
+    /// <summary>The capacity without the part that is kept for flows that hold nothing.</summary>
+    public long SharedCapacity => capacity - (capacity / 4);
+
+    protected override bool HasRoom => Used < SharedCapacity;
 
     /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
     public async ValueTask<Reservation> ReserveAsync(RequestOrigin origin, Flow flow, long amount, int requestBytes = 0)
@@ -65,6 +68,9 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
 
         /// <summary>The reason why nothing was reserved, or <see cref="EtcdError.None"/>.</summary>
         public EtcdError Error => error;
+
+        /// <summary>The member's clock.</summary>
+        public TimeProvider Clock => pool.Context.Clock;
 
         /// <summary>Whether other requests wait for the resource.</summary>
         public bool IsContended => pool.Waiting > 0;

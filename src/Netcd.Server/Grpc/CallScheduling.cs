@@ -3,6 +3,7 @@ using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Server.Grpc;
 
@@ -42,7 +43,10 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
             await scheduler.Uploads.ReserveAsync(OriginOf(call), FlowOf(call), bytes, bytes);
         if (memory.Error == EtcdError.None)
         {
-            return new UploadReservation(call, memory, TimeProvider.System);
+            return new UploadReservation(
+                memory,
+                () => call.BufferedRequestBytes,
+                () => call.Abort(RpcStatusCode.Canceled, "etcdserver: a large request has stalled while others wait"));
         }
 
         memory.Dispose();

@@ -17,13 +17,8 @@ internal sealed class BodyMemory(HttpExchange exchange, ResourcePool pool) : IDi
     // Reading fails above this size, and a body of unknown length may reach it.
     private const long LargestBody = 16 << 20;
 
-    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
-
-    private readonly Lock _lock = new();
-    private ResourcePool.Reservation? _memory;
-    private ITimer? _timer;
-    private bool _hasProgressed;
-    private bool _isDisposed;
+    private UploadReservation? _memory;
+    private long _buffered;
 
     /// <summary>Waits for memory once a body turns out to be large. Call it before each read of the body.</summary>
     /// <param name="exchange">The request.</param>
@@ -32,48 +27,29 @@ internal sealed class BodyMemory(HttpExchange exchange, ResourcePool pool) : IDi
     public static ValueTask ReserveAsync(HttpExchange exchange, long buffered) =>
         exchange.Features.Get<BodyMemory>()?.ReserveAsync(buffered) ?? default;
 
-    /// <summary>Releases the memory. No check runs afterward, so the exchange may serve another request.</summary>
-    public void Dispose()
-    {
-        _timer?.Dispose();
-        _memory?.Dispose();
-        lock (_lock)
-        {
-            _isDisposed = true;
-        }
-    }
+    /// <inheritdoc cref="UploadReservation.Dispose"/>
+    public void Dispose() => _memory?.Dispose();
 
     private async ValueTask ReserveAsync(long buffered)
     {
-        Volatile.Write(ref _hasProgressed, true);
+        Volatile.Write(ref _buffered, buffered);
         long? length = exchange.RequestHeaders.ContentLength;
         if (_memory is not null || (length ?? buffered) <= HttpExchange.SmallBody)
         {
             return;
         }
 
-        long bytes = Copies * Math.Min(length ?? long.MaxValue, LargestBody);
+        // One body must not take the part of the memory that is kept for other clients.
+        long bytes = Math.Min(Copies * Math.Min(length ?? long.MaxValue, LargestBody), pool.SharedCapacity);
         var flow = new Flow(exchange.RemoteAddress?.ToString() ?? "@", exchange.Peer, "");
         Task<ResourcePool.Reservation> reserving =
             pool.ReserveAsync(default, flow, bytes, HttpExchange.SmallBody).AsTask();
         await exchange.HoldBodyAsync(reserving);
-        _memory = await reserving;
-        if (_memory.Error != EtcdError.None)
+        ResourcePool.Reservation memory = await reserving;
+        _memory = new UploadReservation(memory, () => Volatile.Read(ref _buffered), exchange.Abort);
+        if (memory.Error != EtcdError.None)
         {
-            throw new BadHttpRequestException(_memory.Error.Message(), StatusCodes.Status429TooManyRequests);
-        }
-
-        _timer = TimeProvider.System.CreateTimer(_ => Check(), null, StallTimeout, StallTimeout);
-    }
-
-    private void Check()
-    {
-        lock (_lock)
-        {
-            if (!Interlocked.Exchange(ref _hasProgressed, false) && !_isDisposed && _memory!.IsContended)
-            {
-                exchange.Abort();
-            }
+            throw new BadHttpRequestException(memory.Error.Message(), StatusCodes.Status429TooManyRequests);
         }
     }
 }
