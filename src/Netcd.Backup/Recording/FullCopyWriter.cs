@@ -1,4 +1,5 @@
 using Netcd.Backup.Catalog;
+using Netcd.Core.Scheduling;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Recording;
@@ -57,7 +58,7 @@ internal sealed class FullCopyWriter(
             return;
         }
 
-        bool isSound = await files.VerifyAsync(copy, cancellation);
+        bool isSound = await files.VerifyAsync(copy, stored.Transfer, cancellation);
         _unverified = null;
         if (!isSound)
         {
@@ -121,7 +122,7 @@ internal sealed class FullCopyWriter(
             copy = rebuilt;
         }
 
-        return new(copy, before);
+        return new(copy, before, image.Transfer);
     }
 
     private async Task<FullCopy?> WriteRebuiltAsync(SourceImage damaged, FullCopy copy, CancellationToken cancellation)
@@ -149,5 +150,6 @@ internal sealed class FullCopyWriter(
 
     /// <param name="Copy">The copy.</param>
     /// <param name="Before">The last segment that was stored before the copy was taken, or null.</param>
-    private sealed record StoredCopy(FullCopy Copy, Segment? Before);
+    /// <param name="Transfer">Paces the verification of the copy, unless it is null.</param>
+    private sealed record StoredCopy(FullCopy Copy, Segment? Before, PacedTransfer? Transfer);
 }

@@ -46,6 +46,7 @@ public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
         return new SourceImage(image.Read, (long)image.ConsistentIndex, image.Dispose)
         {
             ScratchPath = member.TemporaryPath("backup"),
+            Transfer = image.Transfer,
         };
     }
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Mvcc;
 using Netcd.Storage;
@@ -23,6 +24,9 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
 
     /// <summary>Where a <see cref="RebuiltImage"/> may be stored, or null if the source has no place for it.</summary>
     internal string? ScratchPath { get; init; }
+
+    /// <summary>Makes the copy yield to the clients of a member, or null for another source.</summary>
+    internal PacedTransfer? Transfer { get; init; }
 
     /// <summary>The frozen database.</summary>
     internal ReadTransaction Content => database;
@@ -82,6 +86,7 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
         {
             cancellation.ThrowIfCancellationRequested();
             yield return block.AsMemory(0, UnlessDamaged(() => database.ReadImage(offset, block)));
+            Transfer?.Advance(BlockBytes);
         }
 
         // The check comes last for two reasons. It then covers damage that arose during the copy. And an unreadable
@@ -118,6 +123,7 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
                 && KeyValueView.TryParse(value, out KeyValueView pair)
                 && (isTombstone || value.IsEmpty || pair.ModRevision == revision.Main);
             problem = isSound ? null : $"the record {Convert.ToHexString(key)} is not a valid key-value pair";
+            Transfer?.Advance(value.Length);
             return isSound;
         });
         return problem;

@@ -1,6 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
+using Netcd.Core.Scheduling;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Recording;
@@ -49,14 +50,14 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
     /// <summary>Reads a new copy back. A damaged one is deleted, because a restore would prefer it.</summary>
     /// <returns>False if the copy is missing or was damaged.</returns>
     /// <exception cref="IOException">The store failed, which says nothing about the copy.</exception>
-    public async Task<bool> VerifyAsync(FullCopy copy, CancellationToken cancellation)
+    public async Task<bool> VerifyAsync(FullCopy copy, PacedTransfer? transfer, CancellationToken cancellation)
     {
         string name = timeline.PathOf(copy.Name);
         bool isSound = false;
         await context.InBackgroundAsync(() =>
         {
             // One bad read can be a fault of the transfer.
-            isSound = IsReadable(name, cancellation) || IsReadable(name, cancellation);
+            isSound = IsReadable(name, transfer, cancellation) || IsReadable(name, transfer, cancellation);
             if (!isSound)
             {
                 Store.Delete(name);
@@ -130,7 +131,7 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
                 chain.Timeline.ClusterId == timeline.ClusterId && chain.Timeline.Generation == timeline.Generation))
             {
                 files = _retention.Expired(catalog, chain.Timeline, chain.Copy, changes.Now);
-                if (files.Length == 0 || IsReadable(chain.Timeline.PathOf(chain.Copy.Name), default))
+                if (files.Length == 0 || IsReadable(chain.Timeline.PathOf(chain.Copy.Name), null, default))
                 {
                     break;
                 }
@@ -155,13 +156,14 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
                 || (id.MemberId != 0 && id.MemberId == timeline.MemberId));
     }
 
-    private bool IsReadable(string name, CancellationToken cancellation)
+    private bool IsReadable(string name, PacedTransfer? transfer, CancellationToken cancellation)
     {
         try
         {
-            foreach (ReadOnlyMemory<byte> _ in context.Archive.Read(name))
+            foreach (ReadOnlyMemory<byte> block in context.Archive.Read(name))
             {
                 cancellation.ThrowIfCancellationRequested();
+                transfer?.Advance(block.Length);
             }
 
             return true;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Scheduling;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Metrics;
 
@@ -15,8 +16,10 @@ public sealed class BackendImage : IDisposable
     private readonly long _start;
     private bool _disposed;
 
-    internal BackendImage(ReadTransaction read, ulong index, ulong term, TimeProvider clock, Histogram duration)
+    internal BackendImage(
+        ReadTransaction read, ulong index, ulong term, TimeProvider clock, Histogram duration, PacedTransfer transfer)
     {
+        Transfer = transfer;
         Read = read;
         ConsistentIndex = index;
         Term = term;
@@ -35,6 +38,9 @@ public sealed class BackendImage : IDisposable
     public ulong Term { get; }
 
     internal ReadTransaction Read { get; }
+
+    /// <summary>A reader reports its progress here, so that it yields to clients.</summary>
+    internal PacedTransfer Transfer { get; }
 
     /// <summary>Reads a part of the image.</summary>
     /// <returns>The number of bytes read, which is less than requested only at the end of the image.</returns>

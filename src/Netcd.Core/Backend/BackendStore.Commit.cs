@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Failpoints;
@@ -17,6 +18,9 @@ public sealed partial class BackendStore
 
     /// <summary>Runs before each commit, and blocks until the WAL holds everything that was applied.</summary>
     internal Action? BeforeCommit { get; set; }
+
+    /// <summary>Slows jobs and the readers of images down while requests wait, unless it is null.</summary>
+    internal MaintenancePace? Pace { get; set; }
 
     /// <summary>How long the current commit has taken, or zero if there is none. Thread-safe.</summary>
     internal TimeSpan CommitTime => Volatile.Read(ref _commitStartedAt) is not long.MinValue and var startedAt
@@ -138,7 +142,9 @@ public sealed partial class BackendStore
 
     private void RunJobs()
     {
+        long start = _world.Clock.GetTimestamp();
         TimeSpan? pause = _jobs.RunSlice();
+        pause = pause == TimeSpan.Zero && Pace is { } pace ? pace.PauseAfter(_world.Clock.GetElapsedTime(start)) : pause;
 
         // A job may fail on damage, but a commit inside it may not, because the next one would drop the frozen writes.
         _commitFailure?.Throw();

@@ -1,3 +1,4 @@
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -21,8 +22,8 @@ public sealed partial class BackendStore
     /// Commits, then opens an image of the database for a backup or a Raft snapshot. Dispose the image promptly,
     /// because it prevents pages from being reused.
     /// </summary>
-    public Task<BackendImage> OpenImageAsync() => Ask(() =>
-        new BackendImage(_database.BeginImage(), DurableIndex, Term, _world.Clock, _metrics.Snapshot));
+    public Task<BackendImage> OpenImageAsync() => Ask(() => new BackendImage(
+        _database.BeginImage(), DurableIndex, Term, _world.Clock, _metrics.Snapshot, new PacedTransfer(Pace, _world)));
 
     /// <summary>
     /// Copies the database to a compact file while commits continue, then renames that file over the old one. If

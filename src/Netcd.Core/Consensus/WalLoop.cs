@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Raft;
@@ -20,6 +21,8 @@ namespace Netcd.Core.Consensus;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalLoop
 {
+    private const long NoTime = long.MinValue;
+
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
     private readonly WriteAheadLog _wal;
@@ -49,6 +52,10 @@ public sealed class WalLoop
     private ulong _appliedEarly;
     private ulong _lastIndex;
 
+    // When the oldest entry of the next group was queued, and the size of the group that is being written.
+    private long _waitingSince = NoTime;
+    private (int Entries, long Bytes) _groupSize;
+
     /// <summary>Creates the loop.</summary>
     /// <param name="wal">The log, open for appending.</param>
     /// <param name="snapshots">Takes the file of a received snapshot before the log gets its mark.</param>
@@ -62,12 +69,20 @@ public sealed class WalLoop
         _loop = world.CreateLoop("wal", Turn, onFault, LoopWaits.ForOneSync);
     }
 
+    /// <summary>Is told how long entries wait for the disk, unless it is null.</summary>
+    internal MaintenancePace? Pace { get; init; }
+
     /// <summary>
     /// Takes a storage-append message; called on the raft loop. Raft bounds what is in flight by the size of uncommitted entries.
     /// A commit index alone wakes nobody: it is written along with the next entries.
     /// </summary>
     public void Append(in Message message)
     {
+        if (!message.Entries.IsEmpty && Volatile.Read(ref _waitingSince) == NoTime)
+        {
+            Volatile.Write(ref _waitingSince, _world.Clock.GetTimestamp());
+        }
+
         _appends.Enqueue(message);
         _queued++;
         if (!IsCommitOnly(message))
@@ -230,6 +245,7 @@ public sealed class WalLoop
 
         if (_group.Count > 0)
         {
+            long waitingSince = Interlocked.Exchange(ref _waitingSince, NoTime);
             Failpoint.Reach("raftBeforeSave");
 
             // A moved commit index alone need not reach the disk: it is found again from the entries. A snapshot counts only
@@ -255,10 +271,21 @@ public sealed class WalLoop
 
             Volatile.Write(ref _written, _written + _group.Count);
             _group.Clear();
+            ReportWait(waitingSince);
         }
 
         _isBroken = false;
         return isComplete;
+    }
+
+    private void ReportWait(long since)
+    {
+        // Append can lose the time in a race with the previous group. These entries then count with the next one.
+        if (since != NoTime && _groupSize.Entries > 0)
+        {
+            Pace?.OnLogged(_world.Clock.GetElapsedTime(since), _groupSize.Entries, _groupSize.Bytes);
+            _groupSize = default;
+        }
     }
 
     private void Write(in Message append)
@@ -272,6 +299,7 @@ public sealed class WalLoop
         foreach (ref readonly Entry entry in append.Entries.Span)
         {
             _wal.Append((int)entry.Type, entry.Term, entry.Index, entry.Data.Span);
+            _groupSize = (_groupSize.Entries + 1, _groupSize.Bytes + entry.Data.Length);
         }
 
         if (!append.Entries.IsEmpty)

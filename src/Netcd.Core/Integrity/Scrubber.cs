@@ -1,5 +1,6 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
@@ -18,6 +19,8 @@ internal sealed class Scrubber(
 
     // A member that is restarted every day must still be scrubbed, but not while it is busy starting.
     private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(1);
+
+    private readonly PacedTransfer _transfer = new(files.Backend.Pace, world);
 
     /// <summary>Replaces a damaged WAL or snapshot file.</summary>
     public required LogRenewal Renewal { get; init; }
@@ -145,9 +148,10 @@ internal sealed class Scrubber(
         return damaged;
     }
 
-    private Task PaceAsync(long bytes, CancellationToken cancellation)
+    private async Task PaceAsync(long bytes, CancellationToken cancellation)
     {
         metrics.ScrubbedBytes.Add(bytes);
-        return world.Clock.DelayAsync(TimeSpan.FromSeconds((double)bytes / options.ScrubRate), cancellation);
+        await _transfer.AdvanceAsync(bytes, cancellation);
+        await world.Clock.DelayAsync(TimeSpan.FromSeconds((double)bytes / options.ScrubRate), cancellation);
     }
 }

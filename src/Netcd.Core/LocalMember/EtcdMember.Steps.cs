@@ -49,7 +49,8 @@ public sealed partial class EtcdMember
         Scheduler = new RequestScheduler(world, options.FairScheduling, options.PasswordParallelism, metrics, Fault);
         _pending = new PendingRequests(world) { Durations = shared.Durations, Window = Scheduler.Writes };
         AppliedIndex = new AppliedIndex(files.AppliedIndex);
-        _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault);
+        _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault) { Pace = Scheduler.Maintenance };
+        Backend.Pace = Scheduler.Maintenance;
         Backend.BeforeCommit = _walLoop.EnsureAppliedIsDurable;
         Raft = NewRaftLoop(shared.Timing, shared.RaftMetrics, shared.Divergent);
         _selfRemoval = new SelfRemoval(Raft, Membership, world.Clock, log);

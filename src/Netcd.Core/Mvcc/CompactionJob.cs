@@ -78,7 +78,10 @@ internal sealed class CompactionJob : IBackendJob
             return Timeout.InfiniteTimeSpan;
         }
 
-        return _recordsDone ? TimeSpan.Zero : _store.Options.CompactionPause ?? AtLeastAMillisecond(_store.Clock.GetElapsedTime(began));
+        // Without a pace that follows the load, the job leaves half of the time to requests.
+        bool isPaced = _store.Backend.Pace is { IsOn: true };
+        TimeSpan usual = isPaced ? TimeSpan.Zero : AtLeastAMillisecond(_store.Clock.GetElapsedTime(began));
+        return _recordsDone ? TimeSpan.Zero : _store.Options.CompactionPause ?? usual;
     }
 
     /// <inheritdoc/>

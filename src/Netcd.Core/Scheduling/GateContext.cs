@@ -9,6 +9,7 @@ namespace Netcd.Core.Scheduling;
 /// <param name="Waits">Receives the duration of each wait in seconds.</param>
 /// <param name="Refusals">Counts the refused requests.</param>
 /// <param name="Totals">Receives the cost of each flow.</param>
+/// <param name="Maintenance">Slows maintenance down when requests wait.</param>
 /// <param name="OnFault">Called if a worker fails. The member must then stop.</param>
 internal sealed record GateContext(
     TimeProvider Clock,
@@ -17,6 +18,7 @@ internal sealed record GateContext(
     Histogram Waits,
     Counter Refusals,
     FlowTotals Totals,
+    MaintenancePace Maintenance,
     Action<Exception> OnFault)
 {
     /// <summary>Returns the flow under which a request is queued.</summary>
@@ -26,6 +28,7 @@ internal sealed record GateContext(
     {
         TimeSpan wait = Clock.GetElapsedTime(since);
         Waits.Observe(wait.TotalSeconds);
+        Maintenance.OnWaited(wait);
         Totals.Add(flow, new FlowCost { Waited = wait });
     }
 

@@ -25,8 +25,10 @@ internal sealed class RequestScheduler
             "netcd_queue_refused_requests_total",
             "Total number of requests rejected because their queue was full.",
             "queue");
-        GateContext ContextOf(string queue) =>
-            new(world.Clock, isFair, Budget.Queue, waits.With(queue), refusals.With(queue), Totals, onFault);
+        Maintenance = new MaintenancePace(world.Clock, isFair, metrics.Counter(
+            "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited."));
+        GateContext ContextOf(string queue) => new(
+            world.Clock, isFair, Budget.Queue, waits.With(queue), refusals.With(queue), Totals, Maintenance, onFault);
 
         Writes = new WriteWindow(ContextOf("writes"), Budget.Proposals);
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
@@ -50,6 +52,8 @@ internal sealed class RequestScheduler
     public MemoryBudget Budget { get; }
 
     public FlowTotals Totals { get; } = new();
+
+    public MaintenancePace Maintenance { get; }
 
     public WriteWindow Writes { get; }
 

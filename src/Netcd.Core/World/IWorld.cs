@@ -51,4 +51,11 @@ public interface IWorld
 
     /// <summary>Runs work that may take long (compaction scans, snapshot sending) away from every loop.</summary>
     void RunInBackground(string name, Action work);
+
+    /// <summary>
+    /// Blocks work that <see cref="RunInBackground"/> runs. A world in which such work takes no time returns at once.
+    /// </summary>
+    void PauseBackground(TimeSpan time)
+    {
+    }
 }

@@ -43,6 +43,7 @@ internal static class SnapshotStream
             }
 
             await call.FlushAsync();
+            await image.Transfer.AdvanceAsync(length, CancellationToken.None);
         }
 
         log.Info("sending database sha256 checksum to client", [("total-bytes", image.Size), ("checksum-size", SHA256.HashSizeInBytes)]);

@@ -74,6 +74,9 @@ public sealed class RealWorld : IWorld, IDisposable
         thread.Start();
     }
 
+    /// <inheritdoc/>
+    public void PauseBackground(TimeSpan time) => Thread.Sleep(time);
+
     /// <summary>Ends the threads. After the member has stopped.</summary>
     public void Dispose() => _threads?.Dispose();
 }

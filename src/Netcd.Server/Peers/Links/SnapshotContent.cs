@@ -44,6 +44,7 @@ internal sealed class SnapshotContent : HttpContent
             }
 
             await stream.WriteAsync(part.AsMemory(0, length), cancellationToken);
+            await _snapshot.Database.Transfer.AdvanceAsync(length, cancellationToken);
             sent += length;
         }
     }
