@@ -17,4 +17,7 @@ internal enum BenchMode
 
     /// <summary>Measures netcd beside Redis, with much data and with crowds.</summary>
     Limits,
+
+    /// <summary>Measures capacity at a latency target, latency during maintenance, and adding a member.</summary>
+    Latency,
 }

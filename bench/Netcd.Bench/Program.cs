@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Bench;
+using Netcd.Bench.Latency;
 using Netcd.Bench.Limits;
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
@@ -16,6 +17,9 @@ try
             return 0;
         case BenchMode.Limits:
             await LimitsRun.RunAsync(options, Console.Out);
+            return 0;
+        case BenchMode.Latency:
+            await LatencyRun.RunAsync(options);
             return 0;
         case BenchMode.List:
             AllScenarios.Of(options.Sizes).SelectMany(static s => s.Rows).ToList().ForEach(static row => Console.WriteLine(row.Name));

@@ -26,6 +26,7 @@ internal sealed record Sizes
         Pods = 10_000,
         RenewalsPerSecond = 1_000,
         KubernetesTime = TimeSpan.FromSeconds(3),
+        JoinKeys = 20_000,
         Crowd = 20_000,
         LargeKeys = 200_000,
         Settling = TimeSpan.FromSeconds(1),
@@ -81,6 +82,9 @@ internal sealed record Sizes
 
     /// <summary>How long the Kubernetes load is measured.</summary>
     public TimeSpan KubernetesTime { get; private init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>The keys of 1 KiB that a new member receives. They make a database of 1 GB.</summary>
+    public int JoinKeys { get; private init; } = 725_000;
 
     /// <summary>Watchers, and leases, at the limits.</summary>
     public int Crowd { get; private init; } = 1_000_000;

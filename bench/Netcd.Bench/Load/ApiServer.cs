@@ -51,12 +51,14 @@ internal sealed class ApiServer : IDisposable
                 ? RevisionOf(response)
                 : throw new InvalidDataException($"{Key(resource, number).ToStringUtf8()} was not at {revision}")));
 
-    /// <summary>Reads a pod, and then writes it.</summary>
-    public void UpdatePod(int number) => Call(Pods, Range, new RangeRequest { Key = Key(Pods, number) }, response =>
-    {
-        ReadOnlySpan<byte> pod = LastField(response, RangeResponse.KvsFieldNumber);
-        Update(Pods, number, (long)ProtoReader.NumberIn(pod, KeyValue.ModRevisionFieldNumber), static _ => { });
-    });
+    /// <summary>Reads a pod, calls <paramref name="read"/>, and then writes the pod.</summary>
+    public void UpdatePod(int number, Action read) =>
+        Call(Pods, Range, new RangeRequest { Key = Key(Pods, number) }, response =>
+        {
+            read();
+            ReadOnlySpan<byte> pod = LastField(response, RangeResponse.KvsFieldNumber);
+            Update(Pods, number, (long)ProtoReader.NumberIn(pod, KeyValue.ModRevisionFieldNumber), static _ => { });
+        });
 
     /// <summary>Reads a page of pods, and passes on the request for the next page.</summary>
     public void ListPods(RangeRequest page, Action<RangeRequest> listed) => Call(Pods, Range, page, response =>

@@ -1,6 +1,6 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
-using System.Net.Security;
 using Netcd.Processes;
 using Netcd.Protocol.Rpc;
 using static Netcd.Bench.Load.KubernetesObjects;
@@ -10,148 +10,133 @@ namespace Netcd.Bench.Load;
 /// <summary>
 /// The load of three Kubernetes API servers. Nodes renew their Lease objects in turn at a fixed rate. With every
 /// twentieth renewal, a pod is read and written and an event is created. Everything is watched with previous values,
-/// pods are listed in pages all the time, and a compaction starts with the load.
+/// and pods are listed in pages all the time.
 /// <para>
 /// An operation is a renewal, but the CPU time is that of all the work. Latency counts from the moment at which a
 /// renewal was due, so it includes any time for which a slow server has held back the generator.
 /// </para>
 /// </summary>
-internal sealed class KubernetesLoad
+internal sealed class KubernetesLoad : IDisposable
 {
     private const int ApiServers = 3;
     private const int RenewalsPerEvent = 20;
-    private const int PutsPerFill = 100;
 
     private static readonly TimeSpan PageInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private readonly ApiServer[] _servers;
-    private readonly long[] _revisions;
-    private readonly int _pods;
+    private readonly KubernetesData _data;
     private readonly int _rate;
+    private readonly ConcurrentQueue<double> _renewals = new();
+    private readonly ConcurrentQueue<double> _reads = new();
+    private readonly Stopwatch _clock = new();
     private RangeRequest? _nextPage = FirstPage(Pods);
-    private int _renewals;
 
-    private KubernetesLoad(ApiServer[] servers, long[] revisions, int pods, int rate) =>
-        (_servers, _revisions, _pods, _rate) = (servers, revisions, pods, rate);
+    private KubernetesLoad(ApiServer[] servers, KubernetesData data, int rate) =>
+        (_servers, _data, _rate) = (servers, data, rate);
 
-    /// <summary>Creates the objects, runs the load, and waits until every watcher has received every event.</summary>
-    /// <param name="cluster">An empty cluster. The API servers are spread over its members.</param>
-    /// <param name="cost">The cost of its members.</param>
-    /// <param name="tls">Provides the TLS settings of a client.</param>
-    /// <param name="sizes">The number of nodes and pods, and the duration.</param>
+    /// <summary>Spreads the API servers over the members, and warms their connections up.</summary>
+    /// <param name="data">The objects, which nothing else may write until the load is disposed.</param>
     /// <param name="rate">Renewals per second.</param>
-    public static async Task<LoadResult> RunAsync(
-        ProcessCluster cluster, ProcessCost cost, Func<SslClientAuthenticationOptions> tls, Sizes sizes, int rate)
+    public static async Task<KubernetesLoad> StartAsync(KubernetesData data, int rate)
     {
-        ClusterMember leader = await cluster.LeaderAsync();
-        var grant = new LeaseGrantRequest { ID = EventLease, TTL = 3600 };
-        await leader.CallAsync("Lease/LeaseGrant", grant, LeaseGrantResponse.Parser);
-        await FillAsync(leader, Pods, sizes.Pods);
-
-        // The first round of leases is history that the compaction removes.
-        await FillAsync(leader, Leases, sizes.Nodes);
-        long[] revisions = await FillAsync(leader, Leases, sizes.Nodes);
-        foreach (ClusterMember member in cluster.Members)
+        IReadOnlyList<ClusterMember> members = data.Cluster.Processes.Members;
+        foreach (ClusterMember member in members)
         {
             // A linearizable read makes sure that no watcher receives the events of the fill.
             await member.CallAsync("KV/Range", new RangeRequest { Key = Key(Pods, 0) }, RangeResponse.Parser, Timeout);
         }
 
-        ApiServer[] servers = [.. Enumerable.Range(0, ApiServers).Select(number =>
-            new ApiServer(IPEndPoint.Parse(cluster.Members[number % cluster.Members.Count].Process.Endpoint), tls))];
+        ApiServer[] servers = [.. Enumerable.Range(0, ApiServers).Select(number => new ApiServer(
+            IPEndPoint.Parse(members[number % members.Count].Process.Endpoint), data.Cluster.ClientOptions))];
+        var load = new KubernetesLoad(servers, data, rate);
         try
         {
             await Task.WhenAll(servers.Select(static server => server.WatchAsync()));
-            var load = new KubernetesLoad(servers, revisions, sizes.Pods, rate);
-            await load.RenewAsync(WarmUp);
-            TimeSpan cpu = cost.Cpu;
-            await leader.CallAsync(
-                "KV/Compact", new CompactionRequest { Revision = revisions.Min() }, CompactionResponse.Parser);
-            return await load.RenewAsync(sizes.KubernetesTime) with { Cpu = cost.Cpu - cpu };
+            await load.RunAsync(Task.Delay(WarmUp));
+            return load;
         }
-        finally
+        catch
         {
-            Array.ForEach(servers, static server => server.Dispose());
+            load.Dispose();
+            throw;
         }
     }
 
-    /// <returns>The revision of each object.</returns>
-    private static async Task<long[]> FillAsync(ClusterMember member, string resource, int count)
+    /// <summary>Runs the load until a task ends, and waits until every watcher has received every event.</summary>
+    /// <returns>The latencies of the renewals, and those of the linearizable reads of single pods.</returns>
+    public async Task<(LoadResult Renewals, LoadResult Reads)> RunAsync(Task until)
     {
-        long[] revisions = new long[count];
-        var options = new ParallelOptions { MaxDegreeOfParallelism = 8 };
-        await Parallel.ForEachAsync(Enumerable.Range(0, count).Chunk(PutsPerFill), options, async (numbers, _) =>
-        {
-            var txn = new TxnRequest();
-            txn.Success.Add(numbers.Select(number => new RequestOp { RequestPut = Put(resource, number) }));
-            TxnResponse response = await member.CallAsync("KV/Txn", txn, TxnResponse.Parser, Timeout);
-            revisions.AsSpan(numbers[0], numbers.Length).Fill(response.Header.Revision);
-        });
-        return revisions;
-    }
-
-    private async Task<LoadResult> RenewAsync(TimeSpan duration)
-    {
-        int first = _renewals;
-        long started = Stopwatch.GetTimestamp();
-        double[] latencies = await Task.Factory.StartNew(() => Renew(duration), TaskCreationOptions.LongRunning);
-        int events = Enumerable.Range(first, latencies.Length).Count(static n => n % RenewalsPerEvent == 0);
+        _renewals.Clear();
+        _reads.Clear();
+        await Task.Factory.StartNew(() => Renew(until), TaskCreationOptions.LongRunning);
+        await until;
         await Task.WhenAll(_servers.SelectMany(server => (Task[])[
-            server.ReceiveAsync(Leases, latencies.Length),
-            server.ReceiveAsync(Pods, events),
-            server.ReceiveAsync(Events, events)])).WaitAsync(Timeout);
-        double seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
-        return LoadResult.Of(latencies) with { Seconds = seconds };
+            server.ReceiveAsync(Leases, _renewals.Count),
+            server.ReceiveAsync(Pods, _reads.Count),
+            server.ReceiveAsync(Events, _reads.Count)])).WaitAsync(Timeout);
+        double seconds = _clock.Elapsed.TotalSeconds;
+        return (LoadResult.Of(_renewals) with { Seconds = seconds }, LoadResult.Of(_reads) with { Seconds = seconds });
     }
+
+    public void Dispose() => Array.ForEach(_servers, static server => server.Dispose());
 
     /// <summary>Starts the calls that are due about once per millisecond, and finally waits for them.</summary>
-    private double[] Renew(TimeSpan duration)
+    private void Renew(Task until)
     {
-        double[] latencies = new double[(int)(duration.TotalSeconds * _rate)];
-        var clock = Stopwatch.StartNew();
+        _clock.Restart();
+        TimeSpan now = TimeSpan.Zero;
         TimeSpan pageDue = TimeSpan.Zero;
-        int sent = 0;
-        for (TimeSpan now = default; now < duration || !_servers.All(static s => s.IsIdle); now = clock.Elapsed)
+
+        // Even a task that has ended already gets one read.
+        for (int sent = 0; !until.IsCompleted || sent < RenewalsPerEvent; now = _clock.Elapsed)
         {
-            if (now > duration + Timeout)
+            while (sent < now.TotalSeconds * _rate && _servers[_data.Renewals % ApiServers].HasRoom)
             {
-                throw new TimeoutException($"calls had no response {Timeout} after the load");
+                StartRenewal(due: 1000.0 * sent++ / _rate);
             }
 
-            while (now < duration && sent < now.TotalSeconds * _rate && _servers[_renewals % ApiServers].HasRoom)
-            {
-                int number = sent++;
-                StartRenewal(() => latencies[number] = clock.Elapsed.TotalMilliseconds - (1000.0 * number / _rate));
-            }
-
-            if (now < duration && now >= pageDue && Interlocked.Exchange(ref _nextPage, null) is { } page)
+            if (now >= pageDue && Interlocked.Exchange(ref _nextPage, null) is { } page)
             {
                 pageDue = now + PageInterval;
                 _servers[0].ListPods(page, next => Volatile.Write(ref _nextPage, next));
             }
 
-            Array.ForEach(_servers, static server => server.Flush());
-            Thread.Sleep(1);
+            FlushAndPause();
         }
 
-        return latencies[..sent];
+        while (!_servers.All(static server => server.IsIdle))
+        {
+            if (_clock.Elapsed > now + Timeout)
+            {
+                throw new TimeoutException($"calls had no response {Timeout} after the load");
+            }
+
+            FlushAndPause();
+        }
     }
 
-    private void StartRenewal(Action renewed)
+    private void FlushAndPause()
     {
-        int number = _renewals++;
-        int node = number % _revisions.Length;
+        Array.ForEach(_servers, static server => server.Flush());
+        Thread.Sleep(1);
+    }
+
+    private void StartRenewal(double due)
+    {
+        int number = _data.Renewals++;
+        int node = number % _data.Revisions.Length;
         ApiServer server = _servers[number % ApiServers];
-        server.Update(Leases, node, _revisions[node], revision =>
+        server.Update(Leases, node, _data.Revisions[node], revision =>
         {
-            _revisions[node] = revision;
-            renewed();
+            _data.Revisions[node] = revision;
+            _renewals.Enqueue(_clock.Elapsed.TotalMilliseconds - due);
         });
         if (number % RenewalsPerEvent == 0)
         {
-            server.UpdatePod(number / RenewalsPerEvent % _pods);
+            int pod = number / RenewalsPerEvent % _data.Sizes.Pods;
+            server.UpdatePod(pod, () => _reads.Enqueue(_clock.Elapsed.TotalMilliseconds - due));
             server.Update(Events, number, revision: 0, static _ => { });
         }
     }

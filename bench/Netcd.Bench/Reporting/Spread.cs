@@ -19,6 +19,9 @@ internal sealed class Spread(IReadOnlyDictionary<int, double> rounds)
         }
     }
 
+    /// <summary>Returns the spread of values that are in the order of their rounds.</summary>
+    public static Spread Of(IEnumerable<double> values) => new(values.Index().ToDictionary());
+
     /// <summary>These values divided by those that others have in the same round.</summary>
     public Spread Over(Spread other) => new(rounds.Where(r => other.Has(r.Key)).ToDictionary(static r => r.Key, r => r.Value / other.In(r.Key)));
 

@@ -96,7 +96,8 @@ internal static class KeySpaceScenario
         trial.Record(rows.MemoryAfterRestart, Metric.Resident, server.Cost.ResidentMegabytes);
     }
 
-    private static async Task SaveAsync(RpcChannel channel)
+    /// <summary>Downloads a snapshot.</summary>
+    public static async Task SaveAsync(RpcChannel channel)
     {
         await using RpcClientStream stream = channel.OpenStream("/etcdserverpb.Maintenance/Snapshot");
         await stream.WriteAsync(new SnapshotRequest());

@@ -1,6 +1,5 @@
 using Netcd.Bench.Load;
 using Netcd.Bench.Servers;
-using Netcd.Processes;
 
 namespace Netcd.Bench.Scenarios;
 
@@ -22,18 +21,14 @@ internal static class KubernetesScenarios
             [new Target(Metric.PerSecond, rate, IsAbsolute: true), .. targets]);
         return new Scenario([row], async trial =>
         {
-            using var certificate = new TestCertificate();
-            await using ProcessCluster cluster = await ProcessCluster.StartAsync(new ClusterOptions
-            {
-                Kinds = [.. Enumerable.Repeat(new Toolset(trial.Program, trial.Program, "", null), members)],
-                Host = TestCertificate.Host,
-                HasPeerTls = true,
-                ClientTls = certificate.ClientOptions,
-                Arguments = _ => ["--quota-backend-bytes=8589934592", .. certificate.Flags],
-            });
-            var cost = new ProcessCost([.. cluster.Members.Select(static member => member.Process.ProcessId)]);
-            LoadResult load = await KubernetesLoad.RunAsync(cluster, cost, certificate.ClientOptions, sizes, rate);
-            trial.Record(row, load, cost);
+            await using KubernetesCluster cluster = await KubernetesCluster.StartAsync(trial.Program, members);
+            KubernetesData data = await KubernetesData.CreateAsync(cluster, sizes);
+            await data.AddHistoryAsync();
+            using KubernetesLoad load = await KubernetesLoad.StartAsync(data, rate);
+            TimeSpan cpu = cluster.Cost.Cpu;
+            await data.CompactAsync(waits: false);
+            LoadResult renewals = (await load.RunAsync(Task.Delay(sizes.KubernetesTime))).Renewals;
+            trial.Record(row, renewals with { Cpu = cluster.Cost.Cpu - cpu }, cluster.Cost);
         })
         { MaxRounds = 3 };
     }

@@ -1,0 +1,72 @@
+using Netcd.Bench.Servers;
+using Netcd.Processes;
+using Netcd.Protocol.Rpc;
+using static Netcd.Bench.Load.KubernetesObjects;
+
+namespace Netcd.Bench.Load;
+
+/// <summary>The objects of a simulated Kubernetes cluster, which several loads can use one after another.</summary>
+internal sealed class KubernetesData
+{
+    private const int PutsPerFill = 100;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
+
+    private long _historyEnd;
+
+    private KubernetesData(KubernetesCluster cluster, Sizes sizes) => (Cluster, Sizes) = (cluster, sizes);
+
+    public KubernetesCluster Cluster { get; }
+
+    public Sizes Sizes { get; }
+
+    /// <summary>The current revision of each node's Lease object.</summary>
+    public long[] Revisions { get; private set; } = [];
+
+    /// <summary>The number of renewals so far, which also names the events.</summary>
+    public int Renewals { get; set; }
+
+    /// <summary>Creates the pods and the Lease objects in an empty cluster.</summary>
+    public static async Task<KubernetesData> CreateAsync(KubernetesCluster cluster, Sizes sizes)
+    {
+        var data = new KubernetesData(cluster, sizes);
+        ClusterMember leader = await cluster.Processes.LeaderAsync();
+        var grant = new LeaseGrantRequest { ID = EventLease, TTL = 3600 };
+        await leader.CallAsync("Lease/LeaseGrant", grant, LeaseGrantResponse.Parser);
+        await data.FillAsync(Pods, sizes.Pods);
+        data.Revisions = await data.FillAsync(Leases, sizes.Nodes);
+        return data;
+    }
+
+    /// <summary>Writes every Lease object again, so that the next compaction has history to remove.</summary>
+    public async Task AddHistoryAsync()
+    {
+        Revisions = await FillAsync(Leases, Sizes.Nodes);
+        _historyEnd = Revisions.Max();
+    }
+
+    /// <summary>Removes the history that <see cref="AddHistoryAsync"/> made.</summary>
+    /// <param name="waits">Whether to wait until the leader has finished the compaction.</param>
+    public async Task CompactAsync(bool waits)
+    {
+        ClusterMember leader = await Cluster.Processes.LeaderAsync();
+        var request = new CompactionRequest { Revision = _historyEnd, Physical = waits };
+        await leader.CallAsync("KV/Compact", request, CompactionResponse.Parser, Timeout);
+    }
+
+    /// <returns>The revision of each object.</returns>
+    private async Task<long[]> FillAsync(string resource, int count)
+    {
+        ClusterMember leader = await Cluster.Processes.LeaderAsync();
+        long[] revisions = new long[count];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 8 };
+        await Parallel.ForEachAsync(Enumerable.Range(0, count).Chunk(PutsPerFill), options, async (numbers, _) =>
+        {
+            var txn = new TxnRequest();
+            txn.Success.Add(numbers.Select(number => new RequestOp { RequestPut = Put(resource, number) }));
+            TxnResponse response = await leader.CallAsync("KV/Txn", txn, TxnResponse.Parser, Timeout);
+            revisions.AsSpan(numbers[0], numbers.Length).Fill(response.Header.Revision);
+        });
+        return revisions;
+    }
+}
