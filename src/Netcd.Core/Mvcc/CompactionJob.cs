@@ -112,7 +112,9 @@ internal sealed class CompactionJob : IBackendJob
                 places = _store.Index.HistoryPlaces;
             }
 
-            _superseded = _store.Index.FindSuperseded(places, trimmedThrough: _previous, _revision);
+            // The previous compaction may have been abandoned at a damaged page.
+            bool hasPreviousFinished = CompactionMeta.Read(_store.Backend, CompactionMeta.Finished) == _previous;
+            _superseded = _store.Index.FindSuperseded(places, trimmedThrough: _previous, _revision, hasPreviousFinished);
         }
     }
 

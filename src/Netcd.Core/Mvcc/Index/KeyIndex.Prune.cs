@@ -8,10 +8,11 @@ internal sealed partial class KeyIndex
     private const int MergeBelow = IndexLeaf.MaxEntries / 4;
     private const int MergedAtMost = IndexLeaf.MaxEntries * 3 / 4;
 
-    /// <inheritdoc cref="SupersededRevisions(HistoryLog, ValueTuple{long, long}, long, long)"/>
+    /// <inheritdoc cref="SupersededRevisions(HistoryLog, ValueTuple{long, long}, long, long, bool)"/>
     /// <remarks>This does not require the gate.</remarks>
-    public SupersededRevisions FindSuperseded((long First, long End) places, long trimmedThrough, long revision) =>
-        new(_history, places, trimmedThrough, revision);
+    public SupersededRevisions FindSuperseded(
+        (long First, long End) places, long trimmedThrough, long revision, bool isTrimmedRemoved) =>
+        new(_history, places, trimmedThrough, revision, isTrimmedRemoved);
 
     /// <summary>Starts pruning. From now on, reads at older revisions are unreliable.</summary>
     public void BeginPrune(long revision)
