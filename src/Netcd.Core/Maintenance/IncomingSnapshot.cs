@@ -17,6 +17,9 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     // Bytes arrive in pieces of a few kilobytes.
     private const int WriteBytes = 1 << 20;
 
+    // Every other sync on the same disk has to wait for the data that its cache holds.
+    private const int MaxUnsyncedBytes = 16 << 20;
+
     private readonly ArrayBufferWriter<byte> _gathered = new();
     private readonly IDisk _disk;
     private readonly string _path;
@@ -29,6 +32,7 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     private ArrivingImage? _image;
     private IDiskFile? _file;
     private long _length;
+    private long _synced;
     private Action? _endTransfer;
 
     /// <summary>Opens the temporary file.</summary>
@@ -138,6 +142,11 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
         file.StartWriteBack(_length, pages.Length);
         _length += pages.Length;
         _gathered.ResetWrittenCount();
+        if (_length - _synced >= MaxUnsyncedBytes)
+        {
+            file.SyncData();
+            _synced = _length;
+        }
     }
 
     private void Check()
