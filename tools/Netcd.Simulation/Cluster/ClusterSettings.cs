@@ -33,8 +33,8 @@ public sealed record ClusterSettings
     /// <summary>Revisions per compaction slice.</summary>
     public int CompactionBatch { get; init; } = 1000;
 
-    /// <summary>Pause between two slices.</summary>
-    public TimeSpan CompactionPause { get; init; } = TimeSpan.FromMilliseconds(10);
+    /// <summary>Pause between two slices, or null to follow the load.</summary>
+    public TimeSpan? CompactionPause { get; init; } = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Interval of watch progress notices.</summary>
     public TimeSpan WatchProgressInterval { get; init; } = TimeSpan.FromMilliseconds(100);
@@ -110,7 +110,7 @@ public sealed record ClusterSettings
             BatchInterval = TimeSpan.FromMilliseconds(Pick(random, 1, 5, 20, 100)),
             BatchLimit = Pick(random, 1, 10, 100, 10_000),
             CompactionBatch = Pick(random, 1, 5, 20, 100, 1000),
-            CompactionPause = Pick(random, TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(10), MaxCompactionPause),
+            CompactionPause = Pick<TimeSpan?>(random, null, TimeSpan.FromMilliseconds(10), MaxCompactionPause),
             WatchProgressInterval = TimeSpan.FromMilliseconds(Pick(random, 100, 100, 500, 600_000)),
             PreVote = random.Next(3) != 0,
             LeaseCheckpoint = random.Next(3) == 0,
