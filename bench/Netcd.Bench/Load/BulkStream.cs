@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 
 namespace Netcd.Bench;
@@ -59,13 +60,25 @@ internal sealed class BulkStream(BulkConnection connection, int id, BulkStream.R
         }
 
         Keep(data);
+        if (IsAnswered)
+        {
+            ReplacePartial([]);
+        }
+    }
+
+    // New arrays for every large response would cause full collections, whose pauses would count as latency.
+    private void ReplacePartial(byte[] next)
+    {
+        _partial.AsSpan(0, _partialLength).CopyTo(next);
+        ArrayPool<byte>.Shared.Return(_partial);
+        _partial = next;
     }
 
     private void Keep(ReadOnlySpan<byte> data)
     {
         if (_partial.Length < _partialLength + data.Length)
         {
-            Array.Resize(ref _partial, 2 * (_partialLength + data.Length));
+            ReplacePartial(ArrayPool<byte>.Shared.Rent(_partialLength + data.Length));
         }
 
         data.CopyTo(_partial.AsSpan(_partialLength));
