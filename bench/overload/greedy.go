@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"sort"
 	"strings"
@@ -107,6 +108,11 @@ func watches(streams, perStream int) func(target) {
 		}
 		select {}
 	}
+}
+
+// elsewhere connects from another address than the victim's. Before its handshake, nothing else identifies a client.
+func elsewhere(f func(target)) func(target) {
+	return func(t target) { t.from = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}; f(t) }
 }
 
 func reconnects(t target) {

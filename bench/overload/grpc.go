@@ -25,7 +25,8 @@ const recvWindow = 16 << 20 // what grpc-go grows to
 
 type target struct {
 	addr, certs, token string
-	readRate           int // bytes per second; 0 is as fast as possible
+	readRate           int      // bytes per second; 0 is as fast as possible
+	from               net.Addr // the client's own address; nil lets the system choose
 }
 type conn struct {
 	target
@@ -56,7 +57,7 @@ var tlsOnce sync.Once
 var tlsConfig *tls.Config
 
 func dial(t target) (*conn, error) {
-	nc, err := net.DialTimeout("tcp", t.addr, 10*time.Second)
+	nc, err := (&net.Dialer{Timeout: 10 * time.Second, LocalAddr: t.from}).Dial("tcp", t.addr)
 	if err != nil {
 		return nil, errors.New("cannot connect")
 	}

@@ -60,6 +60,7 @@ func scenarios() []scenario {
 		{name: "expire-100k", about: "100,000 leases expire within a second", members: 3, seconds: 9, prepare: manyLeases},
 		{name: "login", about: "200 logins with a password in flight", members: 1, prepare: enableAuth, greedy: flood(200, 0, "Auth/Authenticate", same(login))},
 		{name: "tls-storm", about: "500 loops of connect (mutual TLS), get, close", members: 1, greedy: reconnects},
+		{name: "tls-storm-far", about: "the same from another address than the victim's", members: 1, greedy: elsewhere(reconnects)},
 		{name: "count-1m", about: "200 count-only ranges over a million keys", data: "many", members: 3, greedy: flood(200, 0, "KV/Range", same(many().num(9, 1)))},
 		{name: "page-1m", about: "200 ranges with limit 100 over a million keys", data: "many", members: 3, greedy: flood(200, 0, "KV/Range", same(many().num(3, 100)))},
 		{name: "newest-1m", about: "8 ranges for the newest of a million keys (limit 1, sorted)", data: "many", members: 3, greedy: flood(8, 0, "KV/Range", same(many().num(3, 1).num(5, 2).num(6, 3)))},

@@ -76,9 +76,12 @@ func run(s scenario) error {
 			return fmt.Errorf("copy: %s", out)
 		}
 	}
-	if s.name == "tls-storm" {
+	if strings.HasPrefix(s.name, "tls-storm") {
 		c.certs = work + "/certs"
-		makeCerts(c.certs)
+		// The client loads its certificates only once.
+		if _, err := os.Stat(c.certs); err != nil {
+			makeCerts(c.certs)
+		}
 	}
 	err := c.start()
 	if err == nil && s.prepare != nil {
