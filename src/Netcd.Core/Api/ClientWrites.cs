@@ -59,7 +59,7 @@ internal sealed class ClientWrites(Proposer proposer, RequestScheduler? schedule
             EtcdError error = memory?.Error ?? EtcdError.None;
             if (error == EtcdError.None && !scheduler!.Writes.IsOpen)
             {
-                error = await scheduler.Writes.WaitAsync(origin, flow, WriteWindow.EntryCost + size + weight, size);
+                error = await scheduler.Writes.WaitAsync(origin, flow, WriteWindow.CostOf(size + weight), size);
             }
 
             if (error != EtcdError.None)

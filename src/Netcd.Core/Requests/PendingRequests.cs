@@ -42,7 +42,7 @@ public sealed class PendingRequests(IWorld world)
 
         Completion<ApplyResult> request = _pool.Rent();
         request.Tag = (int)kind;
-        int cost = WriteWindow.EntryCost + bytes;
+        int cost = WriteWindow.CostOf(bytes);
         request.Share = (cost, Window?.Enter(cost) == true);
         ValueTask<ApplyResult> task = request.Task;
         _waiting.Add(id, request);

@@ -12,11 +12,11 @@ namespace Netcd.Core.Scheduling;
 /// <param name="maxBytes">The largest window.</param>
 internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate(context)
 {
-    /// <summary>Each write counts this much in addition to its size.</summary>
-    public const int EntryCost = 1 << 10;
+    /// <summary>A write counts at least this much, because small writes take time too.</summary>
+    public const int EntryCost = 2000;
 
-    private const long MinBytes = 2 << 20;
-    private const double BytesPerSecond = 400e6;
+    private const long MinBytes = 3_000_000;
+    private const double BytesPerSecond = 600e6;
     private const int Samples = 8;
 
     private readonly long[] _recentTicks = [.. Enumerable.Repeat(long.MaxValue, Samples)];
@@ -28,6 +28,9 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     public long Used => Volatile.Read(ref _used);
 
     protected override bool HasRoom => Used < Volatile.Read(ref _size);
+
+    /// <summary>Returns the cost of a write of some size.</summary>
+    public static int CostOf(int bytes) => Math.Max(EntryCost, bytes);
 
     /// <summary>Counts a proposal until <see cref="Leave"/>.</summary>
     /// <returns>True if no other proposal is in flight.</returns>
