@@ -51,7 +51,9 @@ public sealed partial class WriteAheadLog : IDisposable
         _metadata = metadata;
         _segments = segments;
         _encoder = new RecordEncoder();
-        _zeros = new byte[options.ZeroAheadBytes];
+
+        // The collector never copies a pinned array, so these pages are never written and take no memory.
+        _zeros = GC.AllocateArray<byte>(options.ZeroAheadBytes, pinned: true);
         _pipeline = new SegmentPipeline(disk, directory, options.SegmentBytes, log);
         Metadata = WalMessages.DecodeMetadata(metadata);
     }

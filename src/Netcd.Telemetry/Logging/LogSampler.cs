@@ -11,8 +11,9 @@ internal sealed class LogSampler(TimeProvider clock)
     private const int CountersPerLevel = 4096;
     private const int Levels = (int)LogLevel.Fatal + 1;
 
-    private readonly long[] _resetAt = new long[Levels * CountersPerLevel];
-    private readonly int[] _counts = new int[Levels * CountersPerLevel];
+    // The collector neither clears nor moves a new pinned array, so counters that are never used take no memory.
+    private readonly long[] _resetAt = GC.AllocateArray<long>(Levels * CountersPerLevel, pinned: true);
+    private readonly int[] _counts = GC.AllocateArray<int>(Levels * CountersPerLevel, pinned: true);
 
     /// <summary>Whether this line is to be written. Lines that announce the end of the member always are.</summary>
     public bool Passes(LogLevel level, string message)

@@ -31,7 +31,7 @@ internal sealed class EntrySlab
             _used = 0;
             if (++_current == _chunks.Count)
             {
-                _chunks.Add(new Entry[ChunkLength]);
+                _chunks.Add(GC.AllocateUninitializedArray<Entry>(ChunkLength));
             }
         }
 
@@ -63,7 +63,7 @@ internal sealed class EntrySlab
     private ArraySegment<Entry> RentLarge(int length)
     {
         int spare = _spareLarge.FindIndex(table => table.Length >= length);
-        Entry[] table = spare >= 0 ? _spareLarge[spare] : new Entry[length];
+        Entry[] table = spare >= 0 ? _spareLarge[spare] : GC.AllocateUninitializedArray<Entry>(length);
         if (spare >= 0)
         {
             _spareLarge.RemoveAt(spare);
