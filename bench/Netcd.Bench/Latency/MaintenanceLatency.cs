@@ -20,7 +20,7 @@ internal sealed class MaintenanceLatency
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember follower = cluster.Members.Last(member => member != leader);
         using var folder = new TempFolder();
-        await MeasureAsync("None", () => Task.Delay(data.Sizes.Settling));
+        await MeasureAsync("None", () => Task.Delay(2 * data.Sizes.Settling), FillPurgedAsync(leader, data.Sizes));
         await data.AddHistoryAsync();
         await MeasureAsync("Compaction", () => data.CompactAsync(waits: true));
         await MeasureAsync("Defragmentation of the leader", () =>
@@ -71,6 +71,13 @@ internal sealed class MaintenanceLatency
         }
 
         return text.ToString();
+    }
+
+    // Deleting the WAL segments of the fill stalls the disk, which would inflate the baseline. A small fill has none.
+    private static async Task FillPurgedAsync(ClusterMember member, Sizes sizes)
+    {
+        await Task.WhenAny(member.Process.Log.LineAsync("\"purged\""), Task.Delay(8 * sizes.Settling));
+        await Task.Delay(sizes.Settling);
     }
 
     private static Task<string> CheckpointSavedAsync(ClusterMember member) => member.Process.Log.LineAsync("\"saved key index\"");
