@@ -54,7 +54,8 @@ internal sealed class CapacitySearch(string name, Sizes sizes)
         double p99 = renewals.Percentile(0.99);
         Steps.Add((rate, p99));
         Console.Error.WriteLine(
-            $"{name} at {rate:N0}/s for {renewals.Seconds:0} s: p50 {renewals.Percentile(0.5):0.0} ms, p99 {p99:0.0} ms");
+            $"{name} at {rate:N0}/s for {renewals.Seconds:0} s: "
+            + $"p50 {renewals.Percentile(0.5):0.0} ms, p99 {p99:0.0} ms");
         return p99;
     }
 }

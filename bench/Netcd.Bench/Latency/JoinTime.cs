@@ -59,7 +59,8 @@ internal static class JoinTime
         return Parallel.ForEachAsync(Enumerable.Range(0, keys).Chunk(PutsPerFill), options, async (numbers, _) =>
         {
             var txn = new TxnRequest();
-            txn.Success.Add(numbers.Select(n => new RequestOp { RequestPut = new() { Key = Filler.Key(n), Value = value } }));
+            txn.Success.Add(numbers.Select(
+                n => new RequestOp { RequestPut = new() { Key = Filler.Key(n), Value = value } }));
             await member.CallAsync("KV/Txn", txn, TxnResponse.Parser, Timeout);
         });
     }

@@ -20,7 +20,8 @@ internal static class LatencyChart
         var x = new Axis(CapacitySearch.MinRate, all.Max(static step => step.Rate), Left, Right);
         var y = new Axis(1, Math.Max(100, all.Max(static step => step.P99)), Bottom, Top);
         var svg = new StringBuilder(Invariant($"""
-            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 900 410" font-family="sans-serif" font-size="12" role="img">
+            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 900 410" font-family="sans-serif"
+              font-size="12" role="img">
             <rect width="100%" height="100%" fill="white"/>
             <text x="12" y="24" font-size="15">p99 in milliseconds during a compaction (dashed line: the target)</text>
             <text x="{(Left + Right) / 2}" y="402" text-anchor="middle">Offered renewals per second</text>
@@ -39,7 +40,8 @@ internal static class LatencyChart
             """)));
         foreach ((int index, CapacitySearch server) in servers.Index())
         {
-            IEnumerable<string> medians = server.Steps.Order().GroupBy(static step => step.Rate, static step => step.P99)
+            IEnumerable<string> medians = server.Steps.Order()
+                .GroupBy(static step => step.Rate, static step => step.P99)
                 .Select(rate => Invariant($"{x.At(rate.Key)},{y.At(Spread.Of(rate).Median)}"));
             IEnumerable<string> dots = server.Steps
                 .Select(step => Invariant($"""<circle cx="{x.At(step.Rate)}" cy="{y.At(step.P99)}" r="3"/>"""));

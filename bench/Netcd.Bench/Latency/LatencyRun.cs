@@ -42,7 +42,8 @@ internal static class LatencyRun
             {
                 Spread etcd = await JoinTime.MeasureAsync(options.Real, TimeSpan.FromMilliseconds(delay), options);
                 Spread netcd = await JoinTime.MeasureAsync(options.Netcd, TimeSpan.FromMilliseconds(delay), options);
-                output.WriteLine($"| {delay} | {etcd.Text("0.0")} | {netcd.Text("0.0")} | {netcd.Median / etcd.Median:0.00} |");
+                output.WriteLine(
+                    $"| {delay} | {etcd.Text("0.0")} | {netcd.Text("0.0")} | {netcd.Median / etcd.Median:0.00} |");
             }
         }
     }
@@ -58,8 +59,10 @@ internal static class LatencyRun
             }
         }
 
-        output.WriteLine($"| Server | Renewals per second with p99 ≤ {CapacitySearch.TargetMilliseconds} ms |\n|---|---:|");
-        output.WriteLine(string.Concat(servers.Select(static s => $"| {s.Name} | {new Spread(s.Rounds).Text("N0")} |\n")));
+        output.WriteLine($"| Server | Renewals per second with p99 ≤ {CapacitySearch.TargetMilliseconds} ms |");
+        output.WriteLine("|---|---:|");
+        output.WriteLine(
+            string.Concat(servers.Select(static s => $"| {s.Name} | {new Spread(s.Rounds).Text("N0")} |\n")));
         if (options.Out is { } path)
         {
             await File.WriteAllTextAsync(Path.ChangeExtension(path, "svg"), LatencyChart.Of(servers));

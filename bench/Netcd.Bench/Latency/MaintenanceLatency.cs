@@ -80,13 +80,14 @@ internal sealed class MaintenanceLatency
         await Task.Delay(sizes.Settling);
     }
 
-    private static Task<string> CheckpointSavedAsync(ClusterMember member) => member.Process.Log.LineAsync("\"saved key index\"");
+    private static Task<string> CheckpointSavedAsync(ClusterMember member) =>
+        member.Process.Log.LineAsync("\"saved key index\"");
 
     private static async Task CheckpointStartedAsync(ClusterMember member)
     {
         Task saved = CheckpointSavedAsync(member);
-        while (!saved.IsCompleted
-            && !Directory.EnumerateFiles(member.Process.DataDirectory, "*index*.tmp", SearchOption.AllDirectories).Any())
+        string unfinished = Path.Combine(member.Process.DataDirectory, "member", "key-index.tmp");
+        while (!saved.IsCompleted && !File.Exists(unfinished))
         {
             await Task.Delay(5);
         }

@@ -144,7 +144,10 @@ public sealed partial class BackendStore
     {
         long start = _world.Clock.GetTimestamp();
         TimeSpan? pause = _jobs.RunSlice();
-        pause = pause == TimeSpan.Zero && Pace is { } pace ? pace.PauseAfter(_world.Clock.GetElapsedTime(start)) : pause;
+        if (pause == TimeSpan.Zero && Pace is { } pace)
+        {
+            pause = pace.PauseAfter(_world.Clock.GetElapsedTime(start));
+        }
 
         // A job may fail on damage, but a commit inside it may not, because the next one would drop the frozen writes.
         _commitFailure?.Throw();

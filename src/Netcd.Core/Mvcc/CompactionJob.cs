@@ -113,8 +113,8 @@ internal sealed class CompactionJob : IBackendJob
             }
 
             // The previous compaction may have been abandoned at a damaged page.
-            bool hasPreviousFinished = CompactionMeta.Read(_store.Backend, CompactionMeta.Finished) == _previous;
-            _superseded = _store.Index.FindSuperseded(places, trimmedThrough: _previous, _revision, hasPreviousFinished);
+            bool isPreviousDone = CompactionMeta.Read(_store.Backend, CompactionMeta.Finished) == _previous;
+            _superseded = _store.Index.FindSuperseded(places, trimmedThrough: _previous, _revision, isPreviousDone);
         }
     }
 

@@ -2,10 +2,10 @@ using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Scheduling;
 
-/// <summary>Decides how long maintenance pauses between its slices, so that it yields to clients. Thread-safe.</summary>
+/// <summary>Decides how long maintenance pauses between slices, so that it yields to clients. Thread-safe.</summary>
 /// <remarks>
 /// The member counts as busy for as long as requests have waited, added up over all of them. Only local waits count, so
-/// the distance between members has no effect, and a follower without clients still yields to the writes that it stores.
+/// the distance between members has no effect, and a follower without clients yields to the writes that it stores.
 /// Every pause is bounded, so maintenance finishes under any load.
 /// </remarks>
 /// <param name="clock">Measures how long the member stays busy.</param>

@@ -12,7 +12,8 @@ public sealed class UploadReservationTests
     [InlineData(10, true, true)]
     [InlineData(10, false, false)]
     [InlineData(20_000, true, false)]
-    public async Task An_upload_is_ended_only_if_it_barely_moves_while_others_wait(int bytes, bool othersWait, bool isEnded)
+    public async Task An_upload_is_ended_only_if_it_barely_moves_while_others_wait(
+        int bytes, bool othersWait, bool isEnded)
     {
         var world = new StepWorld { AvailableMemory = 64 << 20 };
         ResourcePool pool = new RequestScheduler(world, isFair: true, 1, new MetricRegistry(), e => throw e).Bodies;

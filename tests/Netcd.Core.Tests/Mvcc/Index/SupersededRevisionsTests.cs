@@ -9,7 +9,8 @@ public sealed class SupersededRevisionsTests
     [InlineData(100, 200, true, false)]
     [InlineData(100, 200, false, true)]
     [InlineData(300_000, 2, true, true)]
-    public void Answers_are_exact_or_left_to_the_index(int revisions, int changes, bool isTrimmedRemoved, bool needsIndex)
+    public void Answers_are_exact_or_left_to_the_index(
+        int revisions, int changes, bool isTrimmedRemoved, bool needsIndex)
     {
         var random = new Random(revisions);
         var history = new HistoryLog();
