@@ -123,6 +123,7 @@ public sealed class ProcessRun
         await WaitAsync(() => _stage.Working == 0, "answers to all clients");
         await WaitAsync(() => !LeaseCheck.Alive(target.Truth, _stage.Leases).Any(), "expiry of leases");
         await WriteEverywhereAsync(target);
+        await WaitForAllLeasesAsync(target.Cluster);
         HashKVResponse equal = await target.Cluster.EqualAsync();
         await WaitAsync(() => recorders.TrueForAll(r => r.Seen >= equal.Header.Revision || r.HasEnded), "history of all members");
         _stage.FinalRevision = equal.Header.Revision;
@@ -148,6 +149,13 @@ public sealed class ProcessRun
             }
         }
     }
+
+    // The stage does not know the leases of locks, or those whose put had no response. If one expired later, watchers
+    // would see a deletion after the end of the recorded history.
+    private static Task WaitForAllLeasesAsync(ProcessCluster cluster) =>
+        Task.WhenAll(cluster.Running.Select(static member => Poll.UntilAsync("the last expiry", Patience, async () =>
+            (await member.CallAsync("Lease/LeaseLeases", new LeaseLeasesRequest(), LeaseLeasesResponse.Parser))
+            .Leases.Count == 0)));
 
     private async Task WriteEverywhereAsync(ProcessTarget target)
     {
