@@ -22,7 +22,11 @@ public sealed partial class MvccStore
 
     /// <summary>The state inside the current transaction, including its own changes.</summary>
     internal ReadState WriteState =>
-        new(_index, _backend.Snapshot, _sub > 0 ? NextRevision : _revision, _compacted) { IsPartial = _sub > 0 };
+        new(_index, _backend.Snapshot, _sub > 0 ? NextRevision : _revision, _compacted)
+        {
+            IsPartial = _sub > 0,
+            IsWriter = true,
+        };
 
     /// <summary>The revision of the last applied change, whether or not it is published.</summary>
     internal long AppliedRevision => _revision;

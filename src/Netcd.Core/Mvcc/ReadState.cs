@@ -20,6 +20,9 @@ internal readonly record struct ReadState(KeyIndex Index, BackendSnapshot Snapsh
     /// <summary>Whether the latest revision belongs to a transaction that may make further changes.</summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>Whether this is the apply loop's state, which may use the writer's members of the index.</summary>
+    public bool IsWriter { get; init; }
+
     /// <summary>Checks that a revision can be read. Zero or a negative value means the latest revision.</summary>
     public EtcdError Check(long revision) =>
         revision <= 0 ? EtcdError.None

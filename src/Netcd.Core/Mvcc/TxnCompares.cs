@@ -47,7 +47,9 @@ internal static class TxnCompares
     {
         if (compare.RangeEnd.IsEmpty)
         {
-            var key = state.Index.Find(compare.Key, state.Revision);
+            KeyAt key = state.IsWriter
+                ? state.Index.FindNewest(compare.Key)
+                : state.Index.Find(compare.Key, state.Revision);
             return key.Exists ? HoldsFor(state, compare, key) : HoldsForMissing(compare);
         }
 

@@ -50,8 +50,9 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
     public void Replace(int position, in KeyState state)
     {
         ReadOnlySpan<byte> encoded = StateCodec.Write(state, stackalloc byte[StateCodec.MaxSize]);
-        LiveCount -= this[position].IsLive ? 1 : 0;
-        Resize(position, StateCodec.SizeOf(EntryAt(position)), encoded.Length);
+        ReadOnlySpan<byte> old = EntryAt(position);
+        LiveCount -= StateCodec.IsLive(old) ? 1 : 0;
+        Resize(position, StateCodec.SizeOf(old), encoded.Length);
         encoded.CopyTo(EntryAt(position));
         AddToTotals(state);
     }

@@ -48,6 +48,7 @@ internal sealed partial class KeyIndex
             return upper;
         }
 
+        _recentLeaf = null;
         FindPath(start);
         if (HasDead(leaf))
         {

@@ -17,14 +17,21 @@ internal sealed partial class KeyIndex
     private readonly KeyList _keys = new();
     private int _depth;
 
+    // The leaf of the writer's last lookup. Only pruning removes leaves from the tree, and it clears this field.
+    private IndexLeaf? _recentLeaf;
+
     /// <summary>Gets the newest state of a key, even if it is deleted.</summary>
     public bool TryGetNewest(ReadOnlySpan<byte> key, out KeyState state)
     {
-        var leaf = Descend(key, out _, out _);
-        int position = leaf.View.LowerBound(key, out bool found);
+        IndexLeaf leaf = Locate(key, out int position, out bool found);
         state = found ? leaf[position] : default;
         return found;
     }
+
+    /// <summary>Does the same as <see cref="Find"/> at the newest revision.</summary>
+    public KeyAt FindNewest(ReadOnlySpan<byte> key) => TryGetNewest(key, out KeyState state)
+        ? new KeyAt(state.IsLive, state.Revision, IsNewest: true, state.Created, state.Version)
+        : default;
 
     /// <summary>Records a put.</summary>
     /// <returns>The key's new state.</returns>
@@ -34,8 +41,7 @@ internal sealed partial class KeyIndex
     /// <returns>The key's new state.</returns>
     public KeyState Put(ReadOnlySpan<byte> key, Revision revision, long lease, out KeyState old)
     {
-        var leaf = Descend(key, out _, out _);
-        int position = leaf.View.LowerBound(key, out bool found);
+        IndexLeaf leaf = Locate(key, out int position, out bool found);
         var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = revision.Main, Version = 1, Lease = lease };
         old = found ? leaf[position] : default;
         if (old.IsLive)
@@ -44,7 +50,7 @@ internal sealed partial class KeyIndex
             state.Version = old.Version + 1;
         }
 
-        Store(key, leaf, position, found, ref state);
+        Store(key, leaf, position, found, old, ref state);
         return state;
     }
 
@@ -54,9 +60,8 @@ internal sealed partial class KeyIndex
     public void Set(ReadOnlySpan<byte> key, Revision revision, long created, long version, long lease = 0)
     {
         var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = created, Version = version, Lease = lease };
-        var leaf = Descend(key, out _, out _);
-        int position = leaf.View.LowerBound(key, out bool found);
-        Store(key, leaf, position, found, ref state);
+        IndexLeaf leaf = Locate(key, out int position, out bool found);
+        Store(key, leaf, position, found, found ? leaf[position] : default, ref state);
     }
 
     /// <summary>Sets the lease of a key's newest change, if the key exists. The index must not have readers yet.</summary>
@@ -73,15 +78,14 @@ internal sealed partial class KeyIndex
     /// <summary>Records the deletion of a key. Returns false if the key does not exist.</summary>
     public bool Delete(ReadOnlySpan<byte> key, Revision revision)
     {
-        var leaf = Descend(key, out _, out _);
-        int position = leaf.View.LowerBound(key, out bool found);
-        if (!found || !leaf[position].IsLive)
+        IndexLeaf leaf = Locate(key, out int position, out bool found);
+        if (!found || leaf[position] is not { IsLive: true } old)
         {
             return false;
         }
 
         var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub };
-        Supersede(leaf, position, ref state);
+        Supersede(leaf, position, old, ref state);
         return true;
     }
 
@@ -113,7 +117,7 @@ internal sealed partial class KeyIndex
                 {
                     visitor.Visit(_keys[i - first], old);
                     var state = new KeyState { Modified = main, Sub = sub++ };
-                    Supersede(leaf, i, ref state);
+                    Supersede(leaf, i, old, ref state);
                 }
             }
 
@@ -126,11 +130,29 @@ internal sealed partial class KeyIndex
         }
     }
 
-    private void Store(ReadOnlySpan<byte> key, IndexLeaf leaf, int position, bool found, ref KeyState state)
+    // A transaction usually writes the key that it has just compared, or one of its neighbors.
+    private IndexLeaf Locate(ReadOnlySpan<byte> key, out int position, out bool found)
+    {
+        if (_recentLeaf is { } recent)
+        {
+            position = recent.View.LowerBound(key, out found);
+            if (found)
+            {
+                return recent;
+            }
+        }
+
+        IndexLeaf leaf = _recentLeaf = Descend(key, out _, out _);
+        position = leaf.View.LowerBound(key, out found);
+        return leaf;
+    }
+
+    private void Store(
+        ReadOnlySpan<byte> key, IndexLeaf leaf, int position, bool found, in KeyState old, ref KeyState state)
     {
         if (found)
         {
-            Supersede(leaf, position, ref state);
+            Supersede(leaf, position, old, ref state);
         }
         else
         {
@@ -138,10 +160,9 @@ internal sealed partial class KeyIndex
         }
     }
 
-    private void Supersede(IndexLeaf leaf, int position, ref KeyState next)
+    private void Supersede(IndexLeaf leaf, int position, in KeyState state, ref KeyState next)
     {
         Changes++;
-        KeyState state = leaf[position];
         next.History = _history.Append(new HistoryNode
         {
             Main = state.Modified,

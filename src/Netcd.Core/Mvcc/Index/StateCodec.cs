@@ -20,6 +20,9 @@ internal static class StateCodec
     // This code means eight bytes instead of seven.
     private const int WidestCode = (1 << CodeBits) - 1;
 
+    // The version is the third number.
+    private const int VersionCode = WidestCode << (2 * CodeBits);
+
     private static ReadOnlySpan<long> Masks => [0, 0xFF, 0xFFFF, 0xFF_FFFF, 0xFFFF_FFFF, 0xFF_FFFF_FFFF, 0xFFFF_FFFF_FFFF, -1];
 
     /// <summary>Encodes a state.</summary>
@@ -62,6 +65,10 @@ internal static class StateCodec
         state.Lease = codes == 0 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[at..]);
         return state;
     }
+
+    /// <summary>Returns whether an encoded state has a version other than 0, without decoding it.</summary>
+    public static bool IsLive(ReadOnlySpan<byte> bytes) =>
+        (BinaryPrimitives.ReadUInt16LittleEndian(bytes) & VersionCode) != 0;
 
     /// <summary>Returns the encoded length of the state at the start of <paramref name="bytes"/>.</summary>
     public static int SizeOf(ReadOnlySpan<byte> bytes)

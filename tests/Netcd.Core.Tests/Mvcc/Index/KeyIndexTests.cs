@@ -19,6 +19,7 @@ public class KeyIndexTests
         for (long revision = 2; revision < changes; revision++)
         {
             byte[] key = Key(random.Next(keys));
+            Assert.Equal(index.Find(key, revision), index.FindNewest(key));
             if (random.Next(4) == 0)
             {
                 Assert.Equal(model.Delete(key, revision), index.Delete(key, new Revision(revision, 0)));
@@ -85,6 +86,34 @@ public class KeyIndexTests
         Assert.Equal(0, Count(index, revision));
         index.Put(Key(7), new Revision(++revision, 0));
         Assert.Equal(1, Count(index, revision));
+    }
+
+    [Fact]
+    public void A_key_can_be_written_again_after_pruning_has_merged_its_leaf_into_another()
+    {
+        var index = new KeyIndex();
+        int last = (2 * IndexLeaf.MaxEntries) - 1;
+        for (int i = 0; i <= last; i++)
+        {
+            index.Put(Ordered(i), new Revision(2, i));
+        }
+
+        for (int i = 1; i < last; i++)
+        {
+            index.Delete(Ordered(i), new Revision(3, i));
+        }
+
+        // The first pruning shrinks both leaves. The second merges them, because the first has a deleted key again.
+        Prune(index, 3);
+        index.Put(Ordered(1), new Revision(5, 0));
+        index.Delete(Ordered(1), new Revision(6, 0));
+        index.Put(Ordered(last), new Revision(7, 0));
+
+        Prune(index, 7);
+        index.Put(Ordered(last), new Revision(8, 0));
+
+        Assert.Null(index.CopyLeaf(Ordered(0), new IndexLeaf()));
+        Assert.Equal(new Revision(8, 0), index.Find(Ordered(last), 8).Revision);
     }
 
     [Fact]
