@@ -49,13 +49,15 @@ internal sealed class KeysOnlyReader
         for (; next < revisions.Length; next++)
         {
             KeyValueView pair = Peek(state, revisions[next], out bool isIndexed);
-            int size = ProtoSize.Message(PairsField, pair.EncodedSize);
+            int pairSize = pair.EncodedSize;
+            int size = ProtoSize.Message(PairsField, pairSize);
             if (written > 0 && size > limit - written)
             {
                 break;
             }
 
-            WriteField(pair, output);
+            pair.WriteTo(new ProtoWriter(output.GetSpan(size)).Reserve(PairsField, pairSize));
+            output.Advance(size);
             written += size;
             RememberKey(pair.Key);
             MovePast(pair.Key, isIndexed);
@@ -77,15 +79,6 @@ internal sealed class KeysOnlyReader
         }
 
         return size;
-    }
-
-    private static void WriteField(in KeyValueView pair, IBufferWriter<byte> output)
-    {
-        int size = pair.EncodedSize;
-        Span<byte> target = output.GetSpan(ProtoSize.Message(PairsField, size));
-        var writer = new ProtoWriter(target);
-        writer.MessageStart(PairsField, size);
-        output.Advance(writer.Written + pair.WriteTo(target[writer.Written..]));
     }
 
     private KeyValueView Peek(in ReadState state, Revision wanted, out bool isIndexed)
@@ -133,7 +126,9 @@ internal sealed class KeysOnlyReader
         }
     }
 
-    private bool HasEntry()
+    private bool HasEntry() => _position < _leaf.Count || TryLoadLeaf();
+
+    private bool TryLoadLeaf()
     {
         while (_position == _leaf.Count && _nextLeaf is { } start)
         {

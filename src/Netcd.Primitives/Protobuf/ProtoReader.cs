@@ -10,6 +10,7 @@ namespace Netcd.Primitives.Protobuf;
 ref partial struct ProtoReader(ReadOnlySpan<byte> message)
 {
     private const int MaxGroupDepth = 32;
+    private const int MaxVarintBytes = 10;
 
     private readonly ReadOnlySpan<byte> _message = message;
     private int _position;
@@ -190,22 +191,31 @@ ref partial struct ProtoReader(ReadOnlySpan<byte> message)
             return true;
         }
 
-        return TryLongVarint(out value);
+        // Passing the result's address would keep it out of a register on the short path too.
+        bool isValid = TryLongVarint(out ulong number);
+        value = number;
+        return isValid;
     }
 
     private bool TryLongVarint(out ulong value)
     {
-        value = 0;
-        for (int shift = 0; shift < 64 && _position < _message.Length; shift += 7)
+        // Locals stay in registers, unlike the fields and the result.
+        ReadOnlySpan<byte> rest = _message[_position..];
+        ulong number = 0;
+        for (int i = 0; i < rest.Length && i < MaxVarintBytes; i++)
         {
-            byte b = _message[_position++];
-            value |= (ulong)(b & 0x7f) << shift;
+            byte b = rest[i];
+            number |= (ulong)(b & 0x7f) << (7 * i);
             if (b < 0x80)
             {
-                return shift < 63 || b <= 1;
+                _position += i + 1;
+                value = number;
+                return i < MaxVarintBytes - 1 || b <= 1;
             }
         }
 
+        _position += Math.Min(rest.Length, MaxVarintBytes);
+        value = number;
         return false;
     }
 
