@@ -79,7 +79,8 @@ internal sealed class Arena
         }
         else
         {
-            _chunks.Add(GC.AllocateUninitializedArray<byte>(ChunkSize));
+            // The chunks that are kept for reuse would otherwise be copied from generation to generation.
+            _chunks.Add(GC.AllocateUninitializedArray<byte>(ChunkSize, pinned: _smallChunks < MostChunksKept));
         }
 
         _current = _chunks.Count - 1;

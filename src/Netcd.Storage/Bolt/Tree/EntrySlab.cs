@@ -31,7 +31,7 @@ internal sealed class EntrySlab
             _used = 0;
             if (++_current == _chunks.Count)
             {
-                _chunks.Add(GC.AllocateUninitializedArray<Entry>(ChunkLength));
+                _chunks.Add(GC.AllocateUninitializedArray<Entry>(ChunkLength, pinned: _current < MostChunksKept));
             }
         }
 
