@@ -9,7 +9,7 @@ namespace Netcd.Telemetry.Metrics;
 public sealed class MetricFamilyOf<T> : MetricFamily
     where T : class
 {
-    private readonly ConcurrentDictionary<string, KeyValuePair<string[], T>> _series = new();
+    private readonly ConcurrentDictionary<string[], T> _series = new(LabelValuesComparer.Instance);
     private readonly Func<T> _create;
 
     internal MetricFamilyOf(string name, string help, string type, string[] labelNames, Func<T> create)
@@ -24,13 +24,16 @@ public sealed class MetricFamilyOf<T> : MetricFamily
             throw new ArgumentException($"metric {Name} has {LabelNames.Count} labels, got {labelValues.Length}", nameof(labelValues));
         }
 
-        return _series.GetOrAdd(string.Join('\u0001', labelValues), _ => new(labelValues, _create())).Value;
+        return _series.GetOrAdd(labelValues, static (_, create) => create(), _create);
     }
 
     /// <summary>Drops a series, for example of a removed peer.</summary>
-    public void Remove(params string[] labelValues) => _series.TryRemove(string.Join('\u0001', labelValues), out _);
+    public void Remove(params string[] labelValues) => _series.TryRemove(labelValues, out _);
 
     /// <inheritdoc/>
     public override IReadOnlyList<KeyValuePair<string[], object>> Series() =>
-        [.. _series.OrderBy(s => s.Key, StringComparer.Ordinal).Select(s => new KeyValuePair<string[], object>(s.Value.Key, s.Value.Value))];
+    [
+        .. _series.Select(static series => new KeyValuePair<string[], object>(series.Key, series.Value))
+            .OrderBy(static series => series.Key, LabelValuesComparer.Instance),
+    ];
 }
