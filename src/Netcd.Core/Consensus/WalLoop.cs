@@ -69,7 +69,7 @@ public sealed class WalLoop
         _loop = world.CreateLoop("wal", Turn, onFault, LoopWaits.ForOneSync);
     }
 
-    /// <summary>Is told how long entries wait for the disk, unless it is null.</summary>
+    /// <summary>Receives the time that entries wait for the disk, unless it is null.</summary>
     internal MaintenancePace? Pace { get; init; }
 
     /// <summary>

@@ -54,8 +54,9 @@ internal static partial class FlagTable
     private static FlagSpec[] Overload() =>
     [
         new("fair-scheduling", FlagKind.Bool, "true", FlagGroup.Overload,
-            "Share an overloaded member fairly among users, connections and key prefixes, and expire leases in bulk. "
-            + "Set to false to serve requests in the order of their arrival. The limits on memory always apply.")
+            "Share an overloaded member fairly among users, connections and key prefixes, slow maintenance down while "
+            + "requests wait, and expire leases in bulk. Set to false to serve requests in the order of their arrival. "
+            + "The limits on memory always apply.")
             { Set = Into.Member((o, v) => o with { FairScheduling = v.IsTrue }) },
         new("quota-file", FlagKind.String, "", FlagGroup.Overload,
             "Path to a file that limits the size, number of keys and write rate of key prefixes, and the write rate "
