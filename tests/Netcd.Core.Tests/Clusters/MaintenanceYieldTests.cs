@@ -2,7 +2,7 @@ using Netcd.Core.Backend;
 
 namespace Netcd.Core.Tests.Clusters;
 
-/// <summary>How long a job takes on a follower that has no clients of its own. All times are simulated.</summary>
+/// <summary>How long maintenance takes with and without waiting requests. All times are simulated.</summary>
 public sealed class MaintenanceYieldTests
 {
     private const int Slices = 500;
@@ -34,6 +34,28 @@ public sealed class MaintenanceYieldTests
 
         // Simulated slices take no time, so each pause has the minimum length of a millisecond.
         Assert.True(pauses == took.TotalMilliseconds > Slices / 2, $"the job took {took}");
+    }
+
+    [Fact]
+    public void A_scrub_takes_longer_while_requests_wait() =>
+        Assert.True(TimeOfScrub(isBusy: true) > TimeOfScrub(isBusy: false));
+
+    private static TimeSpan TimeOfScrub(bool isBusy)
+    {
+        var cluster = new TestCluster(1, 1, static o => o with { ScrubInterval = TimeSpan.FromSeconds(5) });
+        TestMember member = cluster.Start().Members[0];
+        for (int i = 0; i < 4; i++)
+        {
+            cluster.Do(() => member.PutAsync($"k{i}", new string('v', 1_000_000)));
+        }
+
+        long started = cluster.Clock.GetTimestamp();
+        cluster.Run(() =>
+        {
+            member.Member!.Scheduler.Maintenance.OnWaited(TimeSpan.FromSeconds(isBusy ? 1 : 0));
+            return member.Log.Has("scrubbed the data directory");
+        });
+        return cluster.Clock.GetElapsedTime(started);
     }
 
     private sealed class EmptyJob : IBackendJob
