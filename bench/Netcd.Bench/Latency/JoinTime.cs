@@ -1,17 +1,13 @@
 using System.Diagnostics;
 using Google.Protobuf;
+using Netcd.Bench.Load;
 using Netcd.Processes;
-using Netcd.Protocol.Rpc;
 
 namespace Netcd.Bench.Latency;
 
 /// <summary>Measures how long it takes to add a member to an idle cluster with a large database.</summary>
 internal static class JoinTime
 {
-    private const int PutsPerFill = 100;
-
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
-
     /// <summary>Returns the seconds from adding a learner until it serves clients.</summary>
     /// <param name="program">The server.</param>
     /// <param name="roundTrip">The delay that relays add between the members, or zero for no relays.</param>
@@ -28,7 +24,8 @@ internal static class JoinTime
             Arguments = static _ => ["--snapshot-count=1000"],
         });
         ClusterMember leader = cluster.Members[0];
-        await FillAsync(leader, options.Sizes.JoinKeys);
+        ByteString value = Filler.Value(1024);
+        await MemberFill.RunAsync(leader, options.Sizes.JoinKeys, n => new() { Key = Filler.Key(n), Value = value });
         await Task.Delay(options.Sizes.Settling);
         long bytes = (await leader.StatusAsync()).DbSize;
         List<double> seconds = [];
@@ -50,18 +47,5 @@ internal static class JoinTime
         }
 
         return Spread.Of(seconds);
-    }
-
-    private static Task FillAsync(ClusterMember member, int keys)
-    {
-        ByteString value = Filler.Value(1024);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = 8 };
-        return Parallel.ForEachAsync(Enumerable.Range(0, keys).Chunk(PutsPerFill), options, async (numbers, _) =>
-        {
-            var txn = new TxnRequest();
-            txn.Success.Add(numbers.Select(
-                n => new RequestOp { RequestPut = new() { Key = Filler.Key(n), Value = value } }));
-            await member.CallAsync("KV/Txn", txn, TxnResponse.Parser, Timeout);
-        });
     }
 }

@@ -8,8 +8,6 @@ namespace Netcd.Bench.Load;
 /// <summary>The objects of a simulated Kubernetes cluster, which several loads can use one after another.</summary>
 internal sealed class KubernetesData
 {
-    private const int PutsPerFill = 100;
-
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
     private long _historyEnd;
@@ -55,18 +53,6 @@ internal sealed class KubernetesData
     }
 
     /// <returns>The revision of each object.</returns>
-    private async Task<long[]> FillAsync(string resource, int count)
-    {
-        ClusterMember leader = await Cluster.Processes.LeaderAsync();
-        long[] revisions = new long[count];
-        var options = new ParallelOptions { MaxDegreeOfParallelism = 8 };
-        await Parallel.ForEachAsync(Enumerable.Range(0, count).Chunk(PutsPerFill), options, async (numbers, _) =>
-        {
-            var txn = new TxnRequest();
-            txn.Success.Add(numbers.Select(number => new RequestOp { RequestPut = Put(resource, number) }));
-            TxnResponse response = await leader.CallAsync("KV/Txn", txn, TxnResponse.Parser, Timeout);
-            revisions.AsSpan(numbers[0], numbers.Length).Fill(response.Header.Revision);
-        });
-        return revisions;
-    }
+    private async Task<long[]> FillAsync(string resource, int count) =>
+        await MemberFill.RunAsync(await Cluster.Processes.LeaderAsync(), count, number => Put(resource, number));
 }
