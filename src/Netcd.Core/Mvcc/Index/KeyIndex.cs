@@ -124,6 +124,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
                 return total;
             }
 
+            total += found.Count >= limit ? parent.SkipWholeLeaves(range, revision, ref upper) : 0;
             start = upper;
         }
     }

@@ -117,6 +117,32 @@ public class KeyIndexTests
     }
 
     [Fact]
+    public void Counting_across_many_branches_agrees_with_listing_at_any_revision()
+    {
+        const int Keys = 20_000;
+        var random = new Random(7);
+        var index = new KeyIndex();
+        for (int i = 0; i < Keys; i++)
+        {
+            index.Put(Ordered(i), new Revision(2, i));
+        }
+
+        for (int revision = 3; revision < 100; revision++)
+        {
+            index.Delete(Ordered(random.Next(Keys)), new Revision(revision, 0));
+            int start = random.Next(Keys);
+            var range = new KeyRange(Ordered(start), Ordered(random.Next(start, 2 * Keys)));
+            long at = random.Next(2, revision + 1);
+            (RevisionList all, RevisionList page) = (new(64), new(64));
+
+            index.Collect(range, at, long.MaxValue, ref all);
+
+            Assert.Equal(all.Count, index.Collect(range, at, random.Next(200), ref page));
+            Assert.True(all.Items.StartsWith(page.Items));
+        }
+    }
+
+    [Fact]
     public void Keys_of_every_length_are_kept_apart()
     {
         var index = new KeyIndex();
