@@ -5,7 +5,15 @@ internal sealed class LabelValuesComparer : IEqualityComparer<string[]>, ICompar
 {
     public static readonly LabelValuesComparer Instance = new();
 
-    public int Compare(string[]? x, string[]? y) => x.AsSpan().SequenceCompareTo(y, StringComparer.Ordinal);
+    public int Compare(string[]? x, string[]? y)
+    {
+        ReadOnlySpan<string> first = x;
+        ReadOnlySpan<string> second = y;
+        int same = first.CommonPrefixLength(second);
+        return same < Math.Min(first.Length, second.Length)
+            ? string.CompareOrdinal(first[same], second[same])
+            : first.Length - second.Length;
+    }
 
     public bool Equals(string[]? x, string[]? y) => Compare(x, y) == 0;
 
