@@ -270,14 +270,21 @@ internal sealed partial class Http2Connection
     }
 
     /// <summary>Starts what the batch left unstarted: streams whose client goes on sending, and requests in several batches.</summary>
-    private void StartUnstarted()
+    /// <returns>False if the slice ended first.</returns>
+    private bool StartUnstarted(TimeSlice slice)
     {
-        foreach (Http2Stream stream in _unstarted)
+        for (int i = 0; i < _unstarted.Count; i++)
         {
-            Start(stream);
+            Start(_unstarted[i]);
+            if (!slice.TryContinue())
+            {
+                _unstarted.RemoveRange(0, i + 1);
+                return false;
+            }
         }
 
         _unstarted.Clear();
+        return true;
     }
 
     private void Start(Http2Stream stream)

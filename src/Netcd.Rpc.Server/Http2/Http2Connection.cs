@@ -200,6 +200,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
 
     private async Task ReadAsync()
     {
+        var slice = new TimeSlice(_options.Clock);
         int inARow = 0;
         while (true)
         {
@@ -213,7 +214,17 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
 
             _reader.Received(count);
             _keepAlive.Received();
-            RunBatch();
+            if (inARow == 0)
+            {
+                slice.Restart();
+            }
+
+            while (!RunBatch(slice))
+            {
+                await Task.Yield();
+                slice.Restart();
+            }
+
             if (_output.Backlog() is { } backlog)
             {
                 await backlog;
@@ -228,7 +239,8 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     }
 
     /// <summary>Takes everything that has arrived, then sends all answers that are ready with one write.</summary>
-    private void RunBatch()
+    /// <returns>False if the slice ended first. The batch must then be continued before the next read.</returns>
+    private bool RunBatch(TimeSlice slice)
     {
         Http2Connection? outer = _current;
         _current = this;
@@ -237,9 +249,13 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
             while (_reader.TryRead(out FrameHeader header, out ReadOnlySpan<byte> payload))
             {
                 Take(header, payload);
+                if (!slice.TryContinue())
+                {
+                    return false;
+                }
             }
 
-            StartUnstarted();
+            return StartUnstarted(slice);
         }
         finally
         {
