@@ -34,6 +34,7 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     private readonly LeaderCalls _leader;
     private readonly IPeerCalls _peers;
     private readonly TimeProvider _clock;
+    private int _waitingRenewals;
 
     /// <summary>
     /// Creates the API for one member. <paramref name="ids"/> generates the IDs of leases that are granted without one.
@@ -69,6 +70,9 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     /// must still wait, because the grant may be in an entry that is not applied yet.
     /// </summary>
     public bool RenewsKnownAtOnce { get; init; }
+
+    /// <summary>Whether a renewal is waiting at this leader, which also delays the others on its stream.</summary>
+    internal bool HasWaitingRenewal => Volatile.Read(ref _waitingRenewals) > 0;
 
     /// <summary>Grants a lease. If the request has no ID, one is generated.</summary>
     /// <returns>A result whose response is a <see cref="LeaseGrantResponse"/>.</returns>
@@ -195,36 +199,10 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     }
 
     /// <inheritdoc/>
-    public override async ValueTask<PeerResult<long>> RenewHereAsync(long leaseId, CancellationToken cancellation)
+    public override ValueTask<PeerResult<long>> RenewHereAsync(long leaseId, CancellationToken cancellation)
     {
-        Failpoint.Reach("beforeServeHTTPLeaseRenew");
-        if (!_raft.IsConfirmedLeader)
-        {
-            // The renewal came in time, so the lease must not expire while a quorum confirms the leadership.
-            Lessor.Extend(leaseId);
-            if (!await _raft.EnsureLeadershipAsync())
-            {
-                return PeerResult<long>.NoAnswer("not primary lessor");
-            }
-        }
-
-        if (!IsCaughtUp && !(RenewsKnownAtOnce && Lessor.TryGet(leaseId, out _)))
-        {
-            // The renewal came in time, so the lease must not expire because this member is slow to confirm it.
-            Lessor.Extend(leaseId);
-            if (!await WaitForAppliedAsync())
-            {
-                return PeerResult<long>.Failed(EtcdError.TimeoutWaitAppliedIndex);
-            }
-        }
-
-        LeaseRenewal renewal = await Lessor.RenewAsync(leaseId, this, cancellation);
-        return renewal.Status switch
-        {
-            LeaseRenewalStatus.Renewed => PeerResult<long>.Of(renewal.Ttl),
-            LeaseRenewalStatus.NotFound => PeerResult<long>.Failed(EtcdError.LeaseNotFound),
-            _ => PeerResult<long>.NoAnswer("not primary lessor"),
-        };
+        ValueTask<PeerResult<long>> renewal = RenewAsLeaderAsync(leaseId, cancellation);
+        return renewal.IsCompleted ? renewal : CountAsWaitingAsync(renewal);
     }
 
     /// <inheritdoc/>
@@ -286,6 +264,51 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     private EtcdError MayRead(in AuthCaller caller, long leaseId) => RequestPermissions.LeaseReads(_auth.PermitOf(caller), leaseId, Lessor);
 
     private bool IsCaughtUp => _applied.Value >= _raft.CommitIndex;
+
+    private async ValueTask<PeerResult<long>> RenewAsLeaderAsync(long leaseId, CancellationToken cancellation)
+    {
+        Failpoint.Reach("beforeServeHTTPLeaseRenew");
+        if (!_raft.IsConfirmedLeader)
+        {
+            // The renewal came in time, so the lease must not expire while a quorum confirms the leadership.
+            Lessor.Extend(leaseId);
+            if (!await _raft.EnsureLeadershipAsync())
+            {
+                return PeerResult<long>.NoAnswer("not primary lessor");
+            }
+        }
+
+        if (!IsCaughtUp && !(RenewsKnownAtOnce && Lessor.TryGet(leaseId, out _)))
+        {
+            // The renewal came in time, so the lease must not expire because this member is slow to confirm it.
+            Lessor.Extend(leaseId);
+            if (!await WaitForAppliedAsync())
+            {
+                return PeerResult<long>.Failed(EtcdError.TimeoutWaitAppliedIndex);
+            }
+        }
+
+        LeaseRenewal renewal = await Lessor.RenewAsync(leaseId, this, cancellation);
+        return renewal.Status switch
+        {
+            LeaseRenewalStatus.Renewed => PeerResult<long>.Of(renewal.Ttl),
+            LeaseRenewalStatus.NotFound => PeerResult<long>.Failed(EtcdError.LeaseNotFound),
+            _ => PeerResult<long>.NoAnswer("not primary lessor"),
+        };
+    }
+
+    private async ValueTask<PeerResult<long>> CountAsWaitingAsync(ValueTask<PeerResult<long>> renewal)
+    {
+        Interlocked.Increment(ref _waitingRenewals);
+        try
+        {
+            return await renewal;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waitingRenewals);
+        }
+    }
 
     private async ValueTask<bool> WaitForAppliedAsync()
     {

@@ -169,7 +169,7 @@ public sealed partial class EtcdMember
             versions,
             .. compactors,
             new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log),
-            new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Lessor, Store),
+            new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store),
             new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock),
             new CorruptionMonitor(options, _corruption, Raft, world.Clock, log),
         ];

@@ -1,3 +1,4 @@
+using Netcd.Core.Api;
 using Netcd.Core.Consensus;
 using Netcd.Core.Leases;
 using Netcd.Core.Membership;
@@ -14,9 +15,6 @@ namespace Netcd.Core.LocalMember;
 /// <remarks>Durations are counted in timer ticks, so that a suspended process does not look like a hung disk.</remarks>
 internal sealed class LaggingLeaderMonitor : IDisposable
 {
-    // A renewal is refused after waiting for one second. The pause begins before that.
-    private const int PauseTicks = 4;
-
     // A leader that is slow but advances may only be working off a burst, so it keeps leadership for longer.
     private const int SlowLeaderFactor = 5;
 
@@ -25,6 +23,7 @@ internal sealed class LaggingLeaderMonitor : IDisposable
     private readonly RaftLoop _raft;
     private readonly AppliedIndex _applied;
     private readonly MvccStore _store;
+    private readonly LeaseApi _leases;
     private readonly Lessor? _lessor;
     private readonly ILog _log;
     private readonly ITimer _timer;
@@ -33,11 +32,7 @@ internal sealed class LaggingLeaderMonitor : IDisposable
     private readonly int _graceTicks;
 
     // The Raft loop owns the remaining fields.
-    private ulong _awaited;
-    private ulong _lastApplied;
-    private long _lastKeys;
-    private int _lateTicks;
-    private int _stuckTicks;
+    private volatile ApplyLag? _lag;
     private int _pausedTicks;
     private int _ticksUntilResume;
     private int _ticksUntilTransfer;
@@ -45,13 +40,13 @@ internal sealed class LaggingLeaderMonitor : IDisposable
 
     /// <summary>Starts watching.</summary>
     public LaggingLeaderMonitor(
-        MemberEnvironment environment, RaftLoop raft, AppliedIndex applied, Lessor lessor, MvccStore store)
+        MemberEnvironment environment, RaftLoop raft, AppliedIndex applied, LeaseApi leases, MvccStore store)
     {
-        (_raft, _applied, _store, _log) = (raft, applied, store, environment.Log);
+        (_raft, _applied, _leases, _store, _log) = (raft, applied, leases, store, environment.Log);
 
         // A test that advances its own lease clock expects every step to count, however busy the machine is.
-        _lessor = environment.World.ExpiryClock == environment.Clock ? lessor : null;
-        _graceTicks = PauseTicks + (int)Math.Ceiling(environment.Options.ElectionTimeout / Interval);
+        _lessor = environment.World.ExpiryClock == environment.Clock ? leases.Lessor : null;
+        _graceTicks = ApplyLag.LimitTicks + (int)Math.Ceiling(environment.Options.ElectionTimeout / Interval);
         _timer = environment.Clock.CreateTimer(_ => OnTimer(), null, Interval, Interval);
     }
 
@@ -60,7 +55,7 @@ internal sealed class LaggingLeaderMonitor : IDisposable
 
     private void OnTimer()
     {
-        if (_raft.View.IsLeader || Volatile.Read(ref _awaited) != 0)
+        if (_raft.View.IsLeader || _lag is not null)
         {
             _raft.Run(Tick);
         }
@@ -70,23 +65,16 @@ internal sealed class LaggingLeaderMonitor : IDisposable
     {
         if (!_raft.View.IsLeader)
         {
-            _awaited = 0;
-            _lateTicks = _stuckTicks = _pausedTicks = _ticksUntilResume = _ticksUntilTransfer = 0;
+            _lag = null;
+            _pausedTicks = _ticksUntilResume = _ticksUntilTransfer = 0;
             _lessor?.SetPaused(false);
             return;
         }
 
         ulong applied = _applied.Value;
-        bool isLate = applied < _awaited;
-        _awaited = isLate ? _awaited : _raft.CommitIndex;
-        _lateTicks = isLate ? _lateTicks + 1 : 0;
-
-        // One entry can delete keys for seconds, and every other member would take just as long.
-        long keys = _store.LiveKeys;
-        _stuckTicks = isLate && applied == _lastApplied && keys == _lastKeys ? _stuckTicks + 1 : 0;
-        (_lastApplied, _lastKeys) = (applied, keys);
-
-        bool isLagging = _lateTicks >= PauseTicks;
+        ApplyLag lag = _lag ??= new ApplyLag();
+        lag.Observe(applied, _raft.CommitIndex, _store.LiveKeys, _leases.HasWaitingRenewal);
+        bool isLagging = lag.IsLagging;
         _ticksUntilResume = isLagging ? _graceTicks : Math.Max(0, _ticksUntilResume - 1);
         _pausedTicks = _ticksUntilResume > 0 ? _pausedTicks + 1 : 0;
         _lessor?.SetPaused(_pausedTicks > 0);
@@ -98,20 +86,21 @@ internal sealed class LaggingLeaderMonitor : IDisposable
         }
 
         _ticksUntilTransfer = Math.Max(0, _ticksUntilTransfer - 1);
-        bool mustLeave = _stuckTicks >= _graceTicks || (isLagging && _pausedTicks >= SlowLeaderFactor * _graceTicks);
+        bool mustLeave =
+            lag.StuckTicks >= _graceTicks || (isLagging && _pausedTicks >= SlowLeaderFactor * _graceTicks);
         if (mustLeave && _ticksUntilTransfer == 0)
         {
-            Transfer(node);
+            Transfer(node, lag.Awaited);
         }
     }
 
-    private void Transfer(RawNode node)
+    private void Transfer(RawNode node, ulong awaited)
     {
         var candidates = new List<ulong>();
         foreach (ProgressStatus peer in node.Status().Progress)
         {
             // A follower that is just as slow to apply would be no better as the leader.
-            bool isAhead = peer.Match >= _awaited && !(_raft.AppliedIndexOf(peer.Id) < _awaited);
+            bool isAhead = peer.Match >= awaited && !(_raft.AppliedIndexOf(peer.Id) < awaited);
             if (!peer.IsLearner && isAhead && _raft.Connections.IsConnected(peer.Id))
             {
                 candidates.Add(peer.Id);

@@ -64,6 +64,22 @@ public sealed class SickLeaderTests
         cluster.Run(() => member.Lessor.Count == 0);
     }
 
+    [Fact]
+    public void Renewal_counts_as_waiting_until_the_slow_leader_answers_it()
+    {
+        TestCluster cluster = StartWithLease(1);
+        TestMember only = cluster.Members[0];
+        EtcdMember member = only.Member!;
+        only.SlowLoop = ("apply", TimeSpan.FromSeconds(5));
+        cluster.Schedule.Add(TimeSpan.Zero, () => _ = only.PutAsync("k", "v"));
+        cluster.Schedule.Add(TimeSpan.FromSeconds(0.2), () => _ = member.Leases.RenewHereAsync(Lease + 1, default));
+
+        cluster.RunFor(TimeSpan.FromSeconds(0.5));
+        Assert.True(member.Leases.HasWaitingRenewal);
+        cluster.RunFor(TimeSpan.FromSeconds(1));
+        Assert.False(member.Leases.HasWaitingRenewal);
+    }
+
     private static (EtcdError, long) Renew(TestCluster cluster, EtcdMember member) =>
         cluster.Do(async () => await member.Leases.KeepAliveAsync(Lease, default));
 

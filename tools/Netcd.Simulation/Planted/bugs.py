@@ -207,7 +207,7 @@ BUGS = [
          "&& MemberIds.TryParse(member, out ulong memberId) && !$BUG")]),
     ("lease-expires-at-sick-leader", "a leader that refuses renewals still expires the leases", "stalled-leader", [
         (CORE + "Leases/Lessor.Time.cs", "if (seen > now && ", "if (!$BUG && seen > now && "),
-        (CORE + "LocalMember/LaggingLeaderMonitor.cs", "bool isLate = ", "bool isLate = !$BUG && ")]),
+        (CORE + "LocalMember/ApplyLag.cs", "bool isLate = ", "bool isLate = !$BUG && ")]),
     ("overload-refusal-applied", "a request that was rejected for overload is still proposed", "overload", [
         (CORE + "Proposals/Proposer.cs", "return !isFinal && !isCaughtUp ?",
          "_ = $BUG && error == EtcdError.TooManyRequests ? Propose(id, entry, kind) : default;\n"
