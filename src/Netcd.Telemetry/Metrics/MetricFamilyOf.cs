@@ -24,7 +24,10 @@ public sealed class MetricFamilyOf<T> : MetricFamily
             throw new ArgumentException($"metric {Name} has {LabelNames.Count} labels, got {labelValues.Length}", nameof(labelValues));
         }
 
-        return _series.GetOrAdd(labelValues, static (_, create) => create(), _create);
+        // The key is a copy, because the caller may reuse its array.
+        return _series.TryGetValue(labelValues, out T? series)
+            ? series
+            : _series.GetOrAdd([.. labelValues], static (_, create) => create(), _create);
     }
 
     /// <summary>Drops a series, for example of a removed peer.</summary>

@@ -31,4 +31,16 @@ public sealed class MetricRegistryTests
         Assert.Equal(2, family.With("x").Value);
         Assert.Throws<ArgumentException>(() => family.With("x", "y"));
     }
+
+    [Fact]
+    public void Series_is_kept_when_the_caller_reuses_the_array_of_label_values()
+    {
+        var family = new MetricRegistry().Counters("a_total", "A.", "peer");
+        string[] labels = ["x"];
+        family.With(labels).Add(2);
+
+        labels[0] = "y";
+
+        Assert.Equal(2, family.With("x").Value);
+    }
 }
