@@ -151,7 +151,11 @@ public sealed partial class BackendStore
 
         // A job may fail on damage, but a commit inside it may not, because the next one would drop the frozen writes.
         _commitFailure?.Throw();
-        if (!_jobWrites.IsEmpty)
+        if (_jobWrites.IsFull)
+        {
+            RequestCommit();
+        }
+        else if (!_jobWrites.IsEmpty)
         {
             ArmCommitTimer();
         }

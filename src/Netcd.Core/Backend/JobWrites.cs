@@ -3,6 +3,8 @@ namespace Netcd.Core.Backend;
 /// <summary>Writes of the backend loop's own jobs since the last commit.</summary>
 internal sealed class JobWrites
 {
+    private const int MaxDeletions = 20_000;
+
     private List<Action>? _completions;
 
     /// <summary>Records of the <c>key</c> bucket to remove.</summary>
@@ -12,6 +14,9 @@ internal sealed class JobWrites
     public List<(byte[] Key, byte[] Value)> Meta { get; } = [];
 
     public bool IsEmpty => Deletions.Count == 0 && Meta.Count == 0;
+
+    /// <summary>Whether a commit is due, because a larger one would need more memory and delay others longer.</summary>
+    public bool IsFull => Deletions.Count >= MaxDeletions;
 
     /// <summary>Registers an action to run on the backend loop once these writes are durable.</summary>
     public void WhenDurable(Action action) => (_completions ??= []).Add(action);
