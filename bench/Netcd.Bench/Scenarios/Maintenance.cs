@@ -24,6 +24,7 @@ internal static class Maintenance
         trial.Record(row, Metric.CpuTime, (server.Cost.Cpu - cpu).TotalMilliseconds);
         trial.Record(row, Metric.ReadStall, read.Percentile(1));
         trial.Record(row, Metric.WriteStall, write.Percentile(1));
+        await Task.Delay(trial.Sizes.Settling);
         trial.Record(row, Metric.Resident, server.Cost.ResidentMegabytes);
     }
 }
