@@ -19,7 +19,12 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
 {
     private const ulong Interval = 1000;
 
+    // Entries that are dropped this early are still young, so the garbage collector does not have to copy them.
+    private const long IntervalBytes = 4 << 20;
+    private const long LargeCutBytes = 256 << 20;
+
     private ulong _lastIndex;
+    private long _bytesSinceLastIndex;
     private long _bytesSinceCut;
     private long _bytesSinceCheck;
 
@@ -31,6 +36,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     {
         Interlocked.Add(ref _bytesSinceCut, bytes);
         _bytesSinceCheck += bytes;
+        _bytesSinceLastIndex += bytes;
         if (_bytesSinceCheck > world.ShareOfMemory(16))
         {
             // Saving a snapshot takes a while, and large writes would fill the heap meanwhile.
@@ -38,9 +44,9 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
             raft.Run(node => CutAlone(node, index, confState));
             CutWithoutSnapshot(index, confState);
         }
-        else if (index - _lastIndex >= Interval)
+        else if (index - _lastIndex >= Interval || _bytesSinceLastIndex >= IntervalBytes)
         {
-            _lastIndex = index;
+            (_lastIndex, _bytesSinceLastIndex) = (index, 0);
             raft.Run(node => CutAlone(node, index, confState));
         }
     }
@@ -90,9 +96,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
         for (ulong kept = 0; kept < catchUpEntries && index >= raftLog.FirstIndex + kept; kept++)
         {
             ulong at = index - kept;
-            if (at <= raftLog.LastIndex
-                && raftLog.Entries(at, at + 1, ulong.MaxValue, out ReadOnlyMemory<Entry> entry) == RaftError.None
-                && (room -= entry.Span[0].Data.Length) < 0)
+            if (at <= raftLog.LastIndex && (room -= SizeOf(at)) < 0)
             {
                 return kept;
             }
@@ -100,6 +104,11 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
 
         return catchUpEntries;
     }
+
+    private int SizeOf(ulong index) =>
+        raftLog.Entries(index, index + 1, ulong.MaxValue, out ReadOnlyMemory<Entry> entry) == RaftError.None
+            ? entry.Span[0].Data.Length
+            : 0;
 
     /// <summary>
     /// Offers the state at an index to members that lag and drops the entries that lie further back than that. Raft learns a little later what
@@ -111,6 +120,25 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
         raftLog.CreateSnapshot(index, confState, default, out _);
         Volatile.Write(ref _bytesSinceCut, 0);
         ulong cutAt = Math.Min(index > kept ? index - kept : 0, Math.Min(node.BasicStatus.Applied, node.StableIndex));
-        return cutAt > 0 && raftLog.Compact(cutAt) == RaftError.None ? cutAt : null;
+
+        // Only catch-up entries live long enough to be worth reporting.
+        long bytes = 0;
+        for (ulong at = raftLog.FirstIndex; kept > 0 && at <= cutAt; at++)
+        {
+            bytes += SizeOf(at);
+        }
+
+        if (cutAt == 0 || raftLog.Compact(cutAt) != RaftError.None)
+        {
+            return null;
+        }
+
+        // New entries soon take the place of a smaller cut.
+        if (bytes >= world.ShareOfMemory(16, LargeCutBytes))
+        {
+            world.OnMemoryReleased(bytes);
+        }
+
+        return cutAt;
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Core.Backend;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives;
@@ -32,6 +33,7 @@ internal sealed class CompactionJob : IBackendJob
     private HistoryHasher? _hasher;
     private SupersededRevisions? _superseded;
     private byte[]? _indexPosition = [];
+    private long _prunedChanges;
     private Revision _next;
     private bool _started;
     private bool _recordsDone;
@@ -128,10 +130,16 @@ internal sealed class CompactionJob : IBackendJob
         long start = _store.Clock.GetTimestamp();
         lock (_store.Backend.Gate)
         {
+            long before = _store.Index.HistoryCount;
             _store.Index.PruneSlice(ref _indexPosition);
+            _prunedChanges += before - _store.Index.HistoryCount;
         }
 
         _store.Metrics.IndexPause.Observe(_store.Clock.GetElapsedTime(start).TotalMilliseconds);
+        if (_indexPosition is null)
+        {
+            _store.World.OnMemoryReleased(_prunedChanges * Unsafe.SizeOf<HistoryNode>());
+        }
     }
 
     private void RemoveRecords()

@@ -65,6 +65,8 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
 
     internal MvccOptions Options => _options;
 
+    internal IWorld World => _world;
+
     internal TimeProvider Clock => _world.Clock;
 
     internal MemoryBudget Budget => new(_world.AvailableMemory);

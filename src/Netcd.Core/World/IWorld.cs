@@ -30,6 +30,11 @@ public interface IWorld
     /// <summary>The number of threads that can compute at the same time.</summary>
     int ProcessorCount => 1;
 
+    /// <summary>Reports that long-lived buffers of this total size have become garbage. Thread-safe.</summary>
+    void OnMemoryReleased(long bytes)
+    {
+    }
+
     /// <summary>Fills a buffer with bytes that nobody can guess, for tokens and salts. Thread-safe.</summary>
     void FillSecret(Span<byte> buffer);
 

@@ -12,6 +12,7 @@ public sealed class RealWorld : IWorld, IDisposable
     private const int WaitingThreads = 6;
 
     private readonly LoopThreads? _threads;
+    private readonly HeapShrinker _heap = new(TimeProvider.System);
 
     /// <summary>Creates the world over a disk.</summary>
     public RealWorld(IDisk disk)
@@ -58,6 +59,9 @@ public sealed class RealWorld : IWorld, IDisposable
     public int ProcessorCount => Environment.ProcessorCount;
 
     /// <inheritdoc/>
+    public void OnMemoryReleased(long bytes) => _heap.TryStart(bytes);
+
+    /// <inheritdoc/>
     public void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
 
     /// <inheritdoc/>
@@ -78,5 +82,9 @@ public sealed class RealWorld : IWorld, IDisposable
     public void PauseBackground(TimeSpan time) => Thread.Sleep(time);
 
     /// <summary>Ends the threads. After the member has stopped.</summary>
-    public void Dispose() => _threads?.Dispose();
+    public void Dispose()
+    {
+        _heap.Dispose();
+        _threads?.Dispose();
+    }
 }

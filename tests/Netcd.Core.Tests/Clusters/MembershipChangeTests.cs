@@ -39,15 +39,19 @@ public sealed class MembershipChangeTests
         Assert.Equal("59", cluster.Do(() => joining.GetAsync("k")));
     }
 
-    [Fact]
-    public void A_member_that_joins_a_lone_one_whose_log_is_kept_short_begins_with_a_snapshot()
+    [Theory]
+    [InlineData(100, 0)]
+    [InlineData(1, 500_000)]
+    public void A_member_that_joins_a_lone_one_whose_log_is_kept_short_begins_with_a_snapshot(int puts, int size)
     {
         TestCluster cluster = new TestCluster(19, 1, o => o with { SnapshotCatchUpEntries = 5 }).Start();
         TestMember only = cluster.Members[0];
         for (int i = 0; i < 11; i++)
         {
-            int round = i;
-            Assert.All(cluster.Do(() => Task.WhenAll(Enumerable.Range(0, 100).Select(j => only.PutAsync("k", $"{round} {j}")))), error => Assert.Equal(EtcdError.None, error));
+            string[] values = [.. Enumerable.Range(0, puts).Select(j => $"{i} {j}".PadRight(size))];
+            Assert.All(
+                cluster.Do(() => Task.WhenAll(values.Select(value => only.PutAsync("k", value)))),
+                error => Assert.Equal(EtcdError.None, error));
         }
 
         cluster.RunFor(PeerConnections.HealthyAfter);
@@ -56,7 +60,7 @@ public sealed class MembershipChangeTests
         joining.Start();
         cluster.Run(() => joining.IsAnnounced);
         cluster.Agree();
-        Assert.Equal("10 99", joining.Local("k"));
+        Assert.Equal($"10 {puts - 1}".PadRight(size), joining.Local("k"));
         Assert.True(cluster.Network.Snapshots > 0);
         Assert.Equal(EtcdError.None, cluster.Do(() => joining.PutAsync("k", "of both")));
         cluster.Agree();

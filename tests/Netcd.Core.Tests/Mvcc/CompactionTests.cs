@@ -28,6 +28,26 @@ public class CompactionTests
     }
 
     [Fact]
+    public void Large_compaction_commits_before_its_timer_and_reports_the_memory_of_the_history()
+    {
+        var options = new MvccOptions { CompactionBatchLimit = 21_000, CompactionPause = TimeSpan.FromHours(1) };
+        using var fixture = new StoreFixture(options: options);
+        for (int i = 0; i < 22_000; i++)
+        {
+            fixture.Put("a", "1");
+        }
+
+        fixture.Commit();
+        fixture.Compact(fixture.Revision);
+        fixture.World.Settle();
+        Assert.Equal(1000, Records(fixture).Count);
+
+        fixture.World.ManualClock.Advance(TimeSpan.FromHours(1));
+        fixture.World.Settle();
+        Assert.InRange(fixture.World.ReleasedBytes, 21_999 * 16, 21_999 * 64);
+    }
+
+    [Fact]
     public void It_may_go_to_the_current_revision_and_to_zero_but_not_back_and_not_beyond()
     {
         using var fixture = new StoreFixture();

@@ -29,5 +29,6 @@ public sealed class MemoryShareTests
         }
 
         Assert.Equal(isCut, trace.ToString().Contains("compacted Raft logs"));
+        Assert.Equal(isCut, machine.Process.ReleasedBytes >= 5000);
     }
 }

@@ -23,6 +23,12 @@ public sealed class StepWorld : IWorld
     /// <inheritdoc/>
     public long AvailableMemory { get; set; } = long.MaxValue;
 
+    /// <summary>The sum of what <see cref="OnMemoryReleased"/> was told.</summary>
+    public long ReleasedBytes { get; private set; }
+
+    /// <inheritdoc/>
+    public void OnMemoryReleased(long bytes) => ReleasedBytes += bytes;
+
     public void FillSecret(Span<byte> buffer) => Random.NextBytes(buffer);
 
     public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never)

@@ -41,6 +41,12 @@ public sealed class SimWorld : IWorld
     /// <inheritdoc/>
     public long AvailableMemory { get; set; } = long.MaxValue;
 
+    /// <summary>The sum of what <see cref="OnMemoryReleased"/> was told.</summary>
+    public long ReleasedBytes { get; private set; }
+
+    /// <inheritdoc/>
+    public void OnMemoryReleased(long bytes) => ReleasedBytes += bytes;
+
     /// <summary>Whether the process of this world was killed: nothing of it runs any more.</summary>
     public bool IsKilled { get; private set; }
 
