@@ -24,11 +24,11 @@ internal sealed class Elections(IReadOnlyList<InMemoryMember> members)
     /// <summary>The first election, as soon as all members know who may vote.</summary>
     public async Task FoundAsync(CancellationToken cancellation)
     {
-        await Task.WhenAll(members.Select(member =>
+        await Task.WhenAll(members.Select(static each => each.StartingMember).Select(member =>
         {
             var applied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            member.Member!.AppliedIndex.WhenReached((ulong)members.Count, applied.SetResult);
-            return Task.WhenAny(applied.Task, member.Member.Faulted);
+            member.AppliedIndex.WhenReached((ulong)members.Count, applied.SetResult);
+            return Task.WhenAny(applied.Task, member.Faulted);
         })).WaitAsync(cancellation);
         await RunAsync();
     }

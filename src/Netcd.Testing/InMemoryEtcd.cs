@@ -168,8 +168,7 @@ public sealed class InMemoryEtcd : IAsyncDisposable
             // This uses no client, whose timeouts would fail the start on a busy machine.
             foreach (InMemoryMember each in Members)
             {
-                EtcdMember member = each.Member
-                    ?? throw new MemberStartException($"member {each.Name} has stopped: {each.Failure?.Message}");
+                EtcdMember member = each.StartingMember;
 
                 // After the first member, this only waits until the others have applied its changes.
                 await member.Kv.ReadBarrierAsync();

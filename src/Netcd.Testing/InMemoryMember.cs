@@ -63,6 +63,11 @@ public sealed class InMemoryMember
     /// <summary>The member itself, while it runs.</summary>
     internal EtcdMember? Member => _run is { Failure: null } run ? run.Server.Member : null;
 
+    /// <summary>The member itself, for the steps that start its cluster.</summary>
+    /// <exception cref="MemberStartException">It has stopped. The inner exception is the cause.</exception>
+    internal EtcdMember StartingMember =>
+        Member ?? throw new MemberStartException($"member {Name} has stopped: {Failure?.Message}", Failure);
+
     /// <summary>Creates a client that uses only this member, so its calls fail while the member is down.</summary>
     /// <param name="options">The client's options, as for <see cref="InMemoryEtcd.CreateClient"/>.</param>
     public EtcdClient CreateClient(EtcdClientOptions? options = null) => _cluster.ClientOf(options, [this]);
