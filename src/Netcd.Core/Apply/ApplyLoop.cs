@@ -41,6 +41,7 @@ internal sealed class ApplyLoop : IApplier
     private ulong _term;
     private long _bytes;
     private bool _isHalted;
+    private volatile bool _isStarted;
 
     public ApplyLoop(
         EntryApplier applier,
@@ -132,11 +133,20 @@ internal sealed class ApplyLoop : IApplier
         return true;
     }
 
+    /// <summary>Lets the loop run. Call it after all properties are set, and before the first entry arrives.</summary>
+    public void Start() => _isStarted = true;
+
     /// <summary>Stops the loop after the current turn.</summary>
     public void Stop() => _loop.Stop();
 
     private void Turn()
     {
+        // The database commits on its own thread, and can wake this loop while its properties are still being set.
+        if (!_isStarted)
+        {
+            return;
+        }
+
         bool single = _world.Buggify(BuggifyPoint.ApplyOneByOne);
         while (_confChanges.TryFinish() && !Outgoing.Holds(_index, _term, _confChanges.ConfState, _loop) && !_backend.IsBacklogged && TryNext(out Entry entry))
         {

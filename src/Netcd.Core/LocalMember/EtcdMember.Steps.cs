@@ -136,6 +136,7 @@ public sealed partial class EtcdMember
         var memoryLog = new MemoryLogTrimmer(Raft, files.Log, _outgoing, options.SnapshotCatchUpEntries, world, log);
         _snapshots = NewSnapshotTaker(memoryLog);
         _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, shared.RaftMetrics);
+        _applyLoop.Start();
         _purger = new FilePurger(options, files, _snapshots, world, log);
         return applier;
     }

@@ -5,6 +5,7 @@ using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Core.Requests;
 using Netcd.Core.Tests.World;
+using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -43,6 +44,9 @@ internal sealed class SimMember
 
     public EtcdMember Member { get; private set; } = null!;
 
+    /// <summary>Replaces the world that the member sees.</summary>
+    public Func<IWorld, IWorld> Wrap { get; init; } = world => world;
+
     public SimSchedule Schedule => _schedule;
 
     public MemoryDisk Disk => _disk;
@@ -58,7 +62,7 @@ internal sealed class SimMember
     {
         _world = new SimWorld(_schedule, _disk);
         var alone = new NoPeers();
-        Member = EtcdMember.OpenAsync(_options, _world, alone, alone, new MetricRegistry(), NullLog.Instance).GetAwaiter().GetResult();
+        Member = EtcdMember.OpenAsync(_options, Wrap(_world), alone, alone, new MetricRegistry(), NullLog.Instance).GetAwaiter().GetResult();
         Task? announced = null;
         _schedule.Add(TimeSpan.Zero, () =>
         {
