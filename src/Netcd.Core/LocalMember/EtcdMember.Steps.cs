@@ -67,7 +67,9 @@ public sealed partial class EtcdMember
         var databaseRules = new DatabaseRules(Store, Membership, Quota.HasRoomFor);
         Proposer = new Proposer(Raft, AppliedIndex, _pending, shared.Ids, options.MaxRequestBytes)
         {
-            MaxApplyLag = world.Buggify(BuggifyPoint.SmallApplyLag) ? 2 : Proposer.UsualApplyLag,
+            MaxApplyLag = world.Buggify(BuggifyPoint.SmallApplyLag) ? 2
+                : options.FairScheduling ? Proposer.FairApplyLag
+                : Proposer.UsualApplyLag,
             PrefersRevocations = options.PriorityRequest,
             Rules = new ProposalRules(_auth, Lessor, Alarms) { Database = databaseRules },
         };

@@ -19,6 +19,12 @@ public sealed class Proposer
     /// <summary>The usual <see cref="MaxApplyLag"/>.</summary>
     public const ulong UsualApplyLag = 5000;
 
+    /// <summary>
+    /// The <see cref="MaxApplyLag"/> with fair scheduling. A follower can fall behind because of a flood at another
+    /// member. Refusing its own clients would not slow that flood, and the write window already bounds them.
+    /// </summary>
+    internal const ulong FairApplyLag = 100_000;
+
     private readonly RaftLoop _raft;
     private readonly AppliedIndex _applied;
     private readonly PendingRequests _pending;

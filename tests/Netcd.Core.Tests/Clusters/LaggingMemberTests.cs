@@ -39,6 +39,16 @@ public sealed class LaggingMemberTests
         Assert.Equal(gate ? null : EtcdError.TooManyRequests, Now(revocation)?.Error);
     }
 
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, EtcdError.TooManyRequests)]
+    public void Backlog_of_other_clients_refuses_a_write_only_without_fair_scheduling(bool isFair, EtcdError? error)
+    {
+        TestMember member = Start(new TestCluster(1, 1, o => o with { FairScheduling = isFair }), writes: 6000);
+
+        Assert.Equal(error, Now(member.PutAsync("k", "v")));
+    }
+
     /// <summary>The result, if it is there.</summary>
     private static T? Now<T>(Task<T> work)
         where T : struct => work.IsCompleted ? work.GetAwaiter().GetResult() : null;
