@@ -105,7 +105,7 @@ internal sealed class FairQueue<T>
 
         // A charge does not reorder the heap, so a child may have to be put back with its current rank.
         Node? child;
-        while (node.Order.TryPeek(out child, out (long, long) rank) && rank != child.Rank)
+        while (node.Order.TryPeek(out child, out (long, bool, long) rank) && rank != child.Rank)
         {
             node.Order.DequeueEnqueue(child, child.Rank);
         }
@@ -113,6 +113,7 @@ internal sealed class FairQueue<T>
         node.Time = Math.Max(node.Time, child!.Tag);
         (T item, long cost) = Dequeue(child, level + 1);
         child.Tag += cost;
+        child.WasServed = true;
         if (child.Count == 0)
         {
             node.Order.Dequeue();
@@ -136,11 +137,14 @@ internal sealed class FairQueue<T>
         /// <summary>The tag at which a new child starts.</summary>
         public long Time { get; set; }
 
-        public (long, long) Rank => (Tag, Arrival);
+        public bool WasServed { get; set; }
+
+        /// <summary>A new child wins a tie, because it would otherwise wait for one item of every other.</summary>
+        public (long, bool, long) Rank => (Tag, WasServed, Arrival);
 
         public Dictionary<string, Node> Children => field ??= new(StringComparer.Ordinal);
 
-        public PriorityQueue<Node, (long, long)> Order => field ??= new();
+        public PriorityQueue<Node, (long, bool, long)> Order => field ??= new();
 
         public LinkedList<(T Item, long Cost)> Items => field ??= new();
 

@@ -35,6 +35,20 @@ public sealed class FairQueueTests
     }
 
     [Fact]
+    public void New_connection_does_not_wait_for_a_turn_of_every_other_one()
+    {
+        for (int i = 0; i < 10; i++)
+        {
+            Add(new("user", $"{i}", ""), "old", 10);
+        }
+
+        Take(11);
+        Add(new("user", "new", ""), "new", 1);
+
+        Assert.Equal("new", _queue.Dequeue());
+    }
+
+    [Fact]
     public void Flows_share_by_measured_cost()
     {
         Add(new("slow", "", ""), "slow", 200, cost: 0);
