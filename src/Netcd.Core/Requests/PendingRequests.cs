@@ -107,6 +107,7 @@ public sealed class PendingRequests(IWorld world)
         }
         else
         {
+            Window?.OnRemoteWrite();
             result.Discard();
         }
     }

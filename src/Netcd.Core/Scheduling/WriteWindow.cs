@@ -6,7 +6,8 @@ namespace Netcd.Core.Scheduling;
 /// </summary>
 /// <remarks>
 /// Every proposal counts, but only the writes of clients wait. The window grows with the time that a write takes on an
-/// idle member, so that slow disks and distant members do not limit the throughput of a client that is alone.
+/// idle member, so that slow disks and distant members do not limit the throughput of a client that is alone. It
+/// shrinks while a flood delays other clients, because each of their writes waits for a whole window.
 /// </remarks>
 /// <param name="context">The settings of the gate.</param>
 /// <param name="maxBytes">The largest window.</param>
@@ -18,16 +19,20 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private const long MinBytes = 3_000_000;
     private const double BytesPerSecond = 600e6;
     private const int Samples = 8;
+    private const int FloodDivisor = 3;
 
     private readonly long[] _recentTicks = [.. Enumerable.Repeat(long.MaxValue, Samples)];
+    private readonly FloodDetector _floods = new(context.Clock);
+    private volatile bool _isFlooded;
     private uint _samples;
     private long _size = context.IsFair ? Math.Min(MinBytes, maxBytes) : maxBytes;
+    private long _floodSize = Math.Min(MinBytes / FloodDivisor, maxBytes);
     private long _used;
 
     /// <summary>The cost of the proposals in flight.</summary>
     public long Used => Volatile.Read(ref _used);
 
-    protected override bool HasRoom => Used < Volatile.Read(ref _size);
+    protected override bool HasRoom => Used < Volatile.Read(ref _isFlooded ? ref _floodSize : ref _size);
 
     /// <summary>Returns the cost of a write of some size.</summary>
     public static int CostOf(int bytes) => Math.Max(EntryCost, bytes);
@@ -42,15 +47,32 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
         Wake();
     }
 
+    /// <summary>Notes that a write of another member was applied.</summary>
+    public void OnRemoteWrite()
+    {
+        if (Waiting > 0)
+        {
+            _floods.OnRemoteWrite();
+        }
+    }
+
     /// <summary>Adapts the window to the duration of a write that did not queue behind others.</summary>
     public void OnIdleWrite(TimeSpan took)
     {
-        if (Context.IsFair)
+        // In a flood, the small window often drains although the member is far from idle.
+        if (Context.IsFair && !(_isFlooded && Waiting > 0))
         {
             // A write can also be slow because it is large or unlucky, so the fastest recent one counts.
             _recentTicks[Interlocked.Increment(ref _samples) % Samples] = took.Ticks;
             long wanted = Math.Max(MinBytes, (long)(new TimeSpan(_recentTicks.Min()).TotalSeconds * BytesPerSecond));
             Volatile.Write(ref _size, Math.Min(Math.Min(wanted, 2 * _size), maxBytes));
+            Volatile.Write(ref _floodSize, Math.Min(wanted / FloodDivisor, _size));
         }
+    }
+
+    protected override void Run(Ticket ticket)
+    {
+        _isFlooded = Context.IsFair && _floods.OnAdmitted(ticket.Flow.Client, ticket.Cost);
+        base.Run(ticket);
     }
 }

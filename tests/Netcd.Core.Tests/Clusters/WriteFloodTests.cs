@@ -1,0 +1,68 @@
+using System.Buffers;
+using Google.Protobuf;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
+
+namespace Netcd.Core.Tests.Clusters;
+
+public sealed class WriteFloodTests
+{
+    [Theory]
+    [InlineData("nobody", 1, false)]
+    [InlineData("leader", 1, true)]
+    [InlineData("follower", 1, true)]
+    [InlineData("follower", 300, false)]
+    public void Flood_gets_a_smaller_window_only_while_others_write_little(string other, int writers, bool isSmaller)
+    {
+        TestCluster cluster = new TestCluster(1, 3).Start();
+        TestMember leader = cluster.Leader!;
+        TestMember home = other == "leader" ? leader : cluster.Members.First(member => member != leader);
+        cluster.Do(() => leader.PutAsync("k", "v"));
+        (int left, long peak) = (400, 0);
+
+        cluster.Do(async () =>
+        {
+            await Task.WhenAll([
+                .. Enumerable.Range(0, 100).Select(_ => FloodAsync()),
+                .. Enumerable.Range(0, other == "nobody" ? 0 : writers).Select(_ => WriteLittleAsync())]);
+            return true;
+        });
+
+        Assert.True(isSmaller == peak < 2_000_000, $"{peak} bytes were in flight");
+
+        async Task FloodAsync()
+        {
+            while (left-- > 0)
+            {
+                await PutAsync(leader, "greedy", 50_000);
+            }
+        }
+
+        async Task WriteLittleAsync()
+        {
+            while (left > 0)
+            {
+                await PutAsync(home, "modest", 1);
+            }
+        }
+
+        async Task PutAsync(TestMember member, string client, int bytes)
+        {
+            var put = new PutRequest { Key = ByteString.CopyFrom(1), Value = ByteString.CopyFrom(new byte[bytes]) };
+            var request = new ReadOnlySequence<byte>(put.ToByteArray());
+            var result = member.Member!.Kv.PutAsync(default, request, new RequestOrigin(new NamedCalls(), client));
+            peak = Math.Max(peak, left < 100 ? leader.Member!.Scheduler.Writes.Used : 0);
+            Assert.Equal(EtcdError.None, (await result).Error);
+        }
+    }
+
+    private sealed class NamedCalls : ICallInspector
+    {
+        public Flow FlowOf(object call) => new((string)call, "", "");
+
+        public bool IsGone(object call) => false;
+
+        public Task? WaitForReader(object call) => null;
+    }
+}
