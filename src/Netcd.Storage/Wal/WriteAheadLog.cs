@@ -25,6 +25,7 @@ public sealed partial class WriteAheadLog : IDisposable
     private const int SpillBytes = 4 << 20;
 
     private const int LargeBatchBytes = 128 << 10;
+    private const int ZeroPauseBatches = 16;
 
     private static readonly TimeSpan SlowSync = TimeSpan.FromSeconds(1);
 
@@ -39,6 +40,7 @@ public sealed partial class WriteAheadLog : IDisposable
     private readonly byte[] _zeros;
     private long _offset;
     private long _zeroedTo;
+    private int _batchesUntilZeros;
     private bool _unsynced;
     private Exception? _failure;
 
@@ -231,8 +233,10 @@ public sealed partial class WriteAheadLog : IDisposable
         _options.Metrics?.WrittenBytes.Add(pending.Length);
         _encoder.Clear();
 
-        // For a large batch, writing every byte twice costs more than the flush that it saves.
-        if (_offset > _zeroedTo && pending.Length < LargeBatchBytes)
+        // For a large batch, writing every byte twice costs more than the flush that it saves. More large batches
+        // are likely to follow it, so the small ones in between do not write zeros either.
+        _batchesUntilZeros = pending.Length >= LargeBatchBytes ? ZeroPauseBatches : Math.Max(0, _batchesUntilZeros - 1);
+        if (_offset > _zeroedTo && _batchesUntilZeros == 0)
         {
             WriteZerosAhead();
         }
