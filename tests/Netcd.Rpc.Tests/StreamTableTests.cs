@@ -65,6 +65,21 @@ public sealed class StreamTableTests
         Assert.False(_streams.HasTooManyOrphans || _streams.HasHandlers);
     }
 
+    [Theory]
+    [InlineData(400, 400)]
+    [InlineData(1000, 128)]
+    public void Many_ended_streams_are_kept_only_while_many_are_open(int ended, int kept)
+    {
+        Http2Stream[] streams = [.. Enumerable.Range(0, 1000).Select(i => Open((2 * i) + 1))];
+        foreach (Http2Stream stream in streams[..ended])
+        {
+            _streams.HandlerEnded(stream, isReusable: true);
+            _streams.Remove(stream, isReset: false);
+        }
+
+        Assert.Equal(kept, streams.Count(_ => _streams.TakeFree() is not null));
+    }
+
     private Http2Stream Open(int id)
     {
         var stream = new Http2Stream(null!);

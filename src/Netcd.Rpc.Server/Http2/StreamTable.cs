@@ -93,9 +93,17 @@ internal sealed class StreamTable
     public void Recycle(Http2Stream stream)
     {
         stream.Output.Release();
-        if (stream.IsReusable && _free.Count < MaxFree)
+
+        // A connection with thousands of calls ends them in bursts, and new objects would lengthen garbage collections.
+        int limit = Math.Max(MaxFree, _open.Count);
+        if (stream.IsReusable)
         {
             _free.Push(stream);
+        }
+
+        while (_free.Count > limit)
+        {
+            _free.Pop();
         }
     }
 }
