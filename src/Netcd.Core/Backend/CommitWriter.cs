@@ -18,7 +18,15 @@ internal static class CommitWriter
         {
             ref readonly RevisionEntry entry = ref frozen.Revisions[i];
             int length = RevisionKey.Write(key, entry.Revision, entry.IsTombstone);
-            bucket.Put(key[..length], frozen.Revisions.Value(i));
+            if (frozen.Revisions.OwnArrayOf(entry) is { } record)
+            {
+                key[..length].CopyTo(record);
+                bucket.PutWithoutCopy(record, length);
+            }
+            else
+            {
+                bucket.Put(key[..length], frozen.Revisions.Value(i));
+            }
         }
 
         foreach ((Revision revision, bool isTombstone) in jobWrites.Deletions)

@@ -34,8 +34,8 @@ internal sealed class RevisionBuffer
         Bytes += size;
         if (size > ChunkSize / 4)
         {
-            _allocatedIn = AddChunk(size);
-            return _chunks[_allocatedIn];
+            _allocatedIn = AddChunk(RevisionKey.Length + size);
+            return _chunks[_allocatedIn].AsMemory(RevisionKey.Length);
         }
 
         if (_open < 0 || size > ChunkSize - _openUsed)
@@ -74,6 +74,13 @@ internal sealed class RevisionBuffer
         ref readonly var entry = ref this[index];
         return Volatile.Read(ref _chunks)[entry.Chunk].AsSpan(entry.Offset, entry.Length);
     }
+
+    /// <summary>
+    /// Returns the array of a large put, which consists of room for its revision key and its value, or else null.
+    /// </summary>
+    public byte[]? OwnArrayOf(in RevisionEntry entry) =>
+        entry is { IsTombstone: false, Length: > ChunkSize } && _chunks[entry.Chunk] is var chunk
+        && entry.Offset == RevisionKey.Length && entry.Offset + entry.Length == chunk.Length ? chunk : null;
 
     public bool TryGet(Revision revision, out ReadOnlySpan<byte> value)
     {
@@ -137,7 +144,7 @@ internal sealed class RevisionBuffer
             Volatile.Write(ref _chunks, larger);
         }
 
-        _chunks[_chunkCount] = GC.AllocateUninitializedArray<byte>(size);
+        _chunks[_chunkCount] = RetainedBytes.Allocate(size);
         return _chunkCount++;
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.ComponentModel;
+using Netcd.Primitives;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
@@ -40,7 +41,7 @@ public static class InternalRequestWriter
         ReadOnlySpan<byte> username = default,
         ulong authRevision = 0)
     {
-        byte[] entry = GC.AllocateUninitializedArray<byte>(SizeOf(kind, body.Length, id, username, authRevision));
+        byte[] entry = RetainedBytes.Allocate(SizeOf(kind, body.Length, id, username, authRevision));
         Write(entry, kind, body, id, username, authRevision);
         return entry;
     }

@@ -89,6 +89,15 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
         _length += bytes;
     }
 
+    // The base class would grow the buffer in steps, and copy its content in each.
+    public override ValueTask<FlushResult> WriteAsync(
+        ReadOnlyMemory<byte> source, CancellationToken cancellationToken = default)
+    {
+        source.CopyTo(GetMemory(source.Length));
+        Advance(source.Length);
+        return FlushAsync(cancellationToken);
+    }
+
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         EndChunk();

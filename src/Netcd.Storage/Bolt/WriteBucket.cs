@@ -70,7 +70,16 @@ public sealed partial class WriteBucket
     /// <param name="value">Up to about 2 GiB.</param>
     /// <exception cref="ArgumentException">A length is out of range.</exception>
     /// <exception cref="InvalidOperationException">The key names a nested bucket, or this is the root bucket.</exception>
-    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Put(key, value, record: null);
+
+    /// <summary>Sets a value from an array, which must not change until the transaction ends.</summary>
+    /// <param name="record">The key, followed by the value.</param>
+    /// <param name="keyLength">1 to 32768.</param>
+    /// <inheritdoc cref="Put(ReadOnlySpan{byte}, ReadOnlySpan{byte})" path="/exception"/>
+    public void PutWithoutCopy(byte[] record, int keyLength) =>
+        Put(record.AsSpan(0, keyLength), record.AsSpan(keyLength), record);
+
+    private void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, byte[]? record)
     {
         CheckUsable();
         CheckHoldsKeys();
@@ -80,7 +89,7 @@ public sealed partial class WriteBucket
             throw new ArgumentException($"value of {value.Length} bytes is too large, the limit is {PageLayout.MaxValueSize}", nameof(value));
         }
 
-        Set(key, value, 0);
+        Set(key, value, 0, record);
     }
 
     /// <summary>Deletes a key. Returns false if it does not exist.</summary>
@@ -157,7 +166,7 @@ public sealed partial class WriteBucket
         return exact;
     }
 
-    private void Set(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, uint flags)
+    private void Set(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, uint flags, byte[]? record = null)
     {
         Node? leaf = _lastLeaf;
         int index;
@@ -177,7 +186,7 @@ public sealed partial class WriteBucket
             throw new InvalidOperationException("the key refers to a bucket");
         }
 
-        Entry entry = DirtyPages.Store(key, value, flags);
+        Entry entry = record is null ? DirtyPages.Store(key, value, flags) : DirtyPages.Borrow(record, key.Length);
         if (exact)
         {
             leaf.Replace(index, entry);

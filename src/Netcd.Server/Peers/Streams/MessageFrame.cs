@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Netcd.Primitives;
 using Netcd.Raft;
 
 namespace Netcd.Server.Peers.Streams;
@@ -45,7 +46,7 @@ internal static class MessageFrame
         }
 
         // A copy, because raft keeps the entries long after the connection's buffer is used again.
-        byte[] bytes = input.Slice(HeaderSize, size).ToArray();
+        byte[] bytes = RetainedBytes.CopyOf(input.Slice(HeaderSize, size));
         if (!RaftCodec.TryDecodeMessage(bytes, out message))
         {
             // What Go's decoder says of nearly everything that is no message.

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Netcd.Primitives;
 using Netcd.Raft;
 
 namespace Netcd.Server.Peers.Streams;
@@ -69,7 +70,7 @@ internal sealed class MsgAppDecoder(ulong from, ulong to) : IMessageDecoder
         }
 
         // One copy for all entries; raft keeps them.
-        byte[] frame = input.Slice(0, size).ToArray();
+        byte[] frame = RetainedBytes.CopyOf(input.Slice(0, size));
         Entry[] entries = ReadEntries(frame, out ulong commit);
         message = new Message
         {

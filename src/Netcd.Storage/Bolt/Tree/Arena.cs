@@ -11,10 +11,10 @@ internal sealed class Arena
     private const int MostChunksKept = 64;
 
     private readonly List<byte[]> _chunks = [];
+    private readonly List<byte[]> _reusable = [];
     private readonly List<byte[]> _spare = [];
     private int _current = -1;
     private int _used;
-    private int _smallChunks;
 
     /// <summary>Reserves room for a key and the value that follows it.</summary>
     /// <param name="size">Bytes of both.</param>
@@ -25,8 +25,7 @@ internal sealed class Arena
         {
             // A large value gets its own chunk, which is dropped after the transaction. The current chunk continues to
             // be filled.
-            _chunks.Add(GC.AllocateUninitializedArray<byte>(size));
-            at = Position(_chunks.Count - 1, 0);
+            at = Borrow(GC.AllocateUninitializedArray<byte>(size));
             return _chunks[^1];
         }
 
@@ -41,6 +40,13 @@ internal sealed class Arena
         return room;
     }
 
+    /// <summary>Gives an array a position until <see cref="Reset"/>. The arena never reuses it.</summary>
+    public long Borrow(byte[] bytes)
+    {
+        _chunks.Add(bytes);
+        return Position(_chunks.Count - 1, 0);
+    }
+
     public ReadOnlySpan<byte> Bytes(long at, int length) => _chunks[(int)((at & long.MaxValue) >> 32)].AsSpan((int)(uint)at, length);
 
     /// <summary>
@@ -48,22 +54,15 @@ internal sealed class Arena
     /// </summary>
     public void Reset()
     {
-        int keep = Math.Min(MostChunksKept, _smallChunks + (_spare.Count / 2));
-        foreach (byte[] chunk in _chunks)
-        {
-            if (chunk.Length == ChunkSize)
-            {
-                _spare.Add(chunk);
-            }
-        }
-
+        int keep = Math.Min(MostChunksKept, _reusable.Count + (_spare.Count / 2));
+        _spare.AddRange(_reusable);
         if (_spare.Count > keep)
         {
             _spare.RemoveRange(keep, _spare.Count - keep);
         }
 
         _chunks.Clear();
-        _smallChunks = 0;
+        _reusable.Clear();
         _current = -1;
         _used = 0;
     }
@@ -80,11 +79,11 @@ internal sealed class Arena
         else
         {
             // The chunks that are kept for reuse would otherwise be copied from generation to generation.
-            _chunks.Add(GC.AllocateUninitializedArray<byte>(ChunkSize, pinned: _smallChunks < MostChunksKept));
+            _chunks.Add(GC.AllocateUninitializedArray<byte>(ChunkSize, pinned: _reusable.Count < MostChunksKept));
         }
 
         _current = _chunks.Count - 1;
-        _smallChunks++;
+        _reusable.Add(_chunks[_current]);
         _used = 0;
     }
 }
