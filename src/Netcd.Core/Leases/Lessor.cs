@@ -98,7 +98,7 @@ public sealed partial class Lessor
         }
 
         sortedKeys = lease.Keys();
-        Array.Sort(sortedKeys, static (x, y) => x.Span.SequenceCompareTo(y.Span));
+        KeySorter.Sort(sortedKeys);
         return EtcdError.None;
     }
 

@@ -104,10 +104,9 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
     /// <returns>The store revision after the deletion.</returns>
     public long DeleteKeys(ReadOnlySpan<ReadOnlyMemory<byte>> sortedKeys)
     {
-        var unused = default(RevisionList);
         foreach (var key in sortedKeys)
         {
-            store.Delete(new KeyRange(key.Span, default), ref unused, wantPrevious: false);
+            store.Delete(key.Span);
         }
 
         store.Metrics.CountTxn(ranges: 0, sortedKeys.Length);

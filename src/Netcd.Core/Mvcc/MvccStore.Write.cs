@@ -73,18 +73,34 @@ public sealed partial class MvccStore
     /// </summary>
     internal long Delete(KeyRange range, ref RevisionList previous, bool wantPrevious)
     {
-        // Growing the list step by step would need three times the memory.
+        bool isSkipped = false;
         if (_observers.Length > 0 && _index.Estimate(range) > MaxKeptChanges)
         {
             long keys = _index.Collect(range, NextRevision, limit: 0, ref previous);
-            _changes.EnsureCapacity(_changes.Count + (int)keys + MaxKeptChanges);
+            isSkipped = keys > MaxKeptChanges
+                && _observers is [ISelectiveObserver observer] && observer.TrySkip(NextRevision, range);
+
+            // Growing the list step by step would need three times the memory.
+            _changes.EnsureCapacity(isSkipped ? 0 : _changes.Count + (int)keys + MaxKeptChanges);
         }
 
         int first = _sub;
-        var tombstones = new TombstoneWriter(this, ref previous, wantPrevious);
+        var tombstones = new TombstoneWriter(this, ref previous, wantPrevious) { IsSkipped = isSkipped };
         _index.DeleteRange(range, NextRevision, ref _sub, ref tombstones);
         _metrics.Delete.Add();
         return _sub - first;
+    }
+
+    /// <summary>Deletes one key if it exists. This is fastest for keys in ascending order.</summary>
+    internal void Delete(ReadOnlySpan<byte> key)
+    {
+        if (_index.Delete(key, new Revision(NextRevision, _sub), out KeyState old))
+        {
+            WriteTombstone(key, old.Revision, isSkipped: false);
+            _sub++;
+        }
+
+        _metrics.Delete.Add();
     }
 
     /// <summary>Ends the transaction.</summary>
@@ -122,7 +138,7 @@ public sealed partial class MvccStore
         }
     }
 
-    private void WriteTombstone(ReadOnlySpan<byte> key, Revision previous)
+    private void WriteTombstone(ReadOnlySpan<byte> key, Revision previous, bool isSkipped)
     {
         // The stored tombstone (only the key) is a prefix of the event's pair (key and revision), so both share one
         // buffer.
@@ -138,7 +154,8 @@ public sealed partial class MvccStore
             _leases.Detach(lease, key);
         }
 
-        if (_observers.Length > 0)
+        // The first change is never skipped, because it announces the revision.
+        if (_observers.Length > 0 && (!isSkipped || _sub == 0))
         {
             _changes.Add(new KeyChange(revision, IsDelete: true, IsCreate: false, KeyOf(encoded, key.Length), encoded)
             {
@@ -160,6 +177,8 @@ public sealed partial class MvccStore
             _wantPrevious = wantPrevious;
         }
 
+        public bool IsSkipped { get; init; }
+
         public void Visit(ReadOnlySpan<byte> key, in KeyState state)
         {
             Invariant.That(state.Modified <= _store.NextRevision, "a key is newer than the transaction that deletes it");
@@ -168,7 +187,7 @@ public sealed partial class MvccStore
                 _previous.Add(state.Revision);
             }
 
-            _store.WriteTombstone(key, state.Revision);
+            _store.WriteTombstone(key, state.Revision, IsSkipped);
         }
     }
 }

@@ -11,6 +11,19 @@ internal sealed class RevisionDelivery(WatcherTable table)
     private readonly BatchBuilder _batch = new();
     private readonly List<WatcherSet> _found = [];
     private readonly List<Watcher> _refused = [];
+    private readonly Queue<(long Revision, WatchRange Range)> _skipped = new();
+
+    /// <summary>Agrees to a revision without its changes in a range, unless a synced watcher needs them.</summary>
+    public bool TrySkip(long revision, WatchRange range)
+    {
+        if (SyncedWatchersOf(range, revision).Count > 0)
+        {
+            return false;
+        }
+
+        _skipped.Enqueue((revision, range));
+        return true;
+    }
 
     /// <summary>Delivers a revision to the synced watchers.</summary>
     /// <returns>True if watchers fell behind, in which case the caller must wake the watch loop.</returns>
@@ -18,14 +31,26 @@ internal sealed class RevisionDelivery(WatcherTable table)
     {
         Invariant.That(revision == table.Revision + 1, "the watch hub missed a revision or received one twice");
         table.Revision = revision;
+        bool isComplete = true;
         bool parked = false;
+        while (_skipped.Count > 0 && _skipped.Peek().Revision == revision)
+        {
+            // These watchers were created or have caught up during the deletion. They read it from the history.
+            isComplete = false;
+            foreach (Watcher watcher in SyncedWatchersOf(_skipped.Dequeue().Range, revision))
+            {
+                table.Park(watcher, revision);
+                parked = true;
+            }
+        }
+
         if (table.Synced.Count > 0)
         {
             Match(changes);
-            parked = Offer(revision);
+            parked |= Offer(revision);
         }
 
-        if (table.Lagging > 0)
+        if (table.Lagging > 0 && isComplete)
         {
             table.Recent.Add(revision, changes);
         }
@@ -58,6 +83,22 @@ internal sealed class RevisionDelivery(WatcherTable table)
                 }
             }
         }
+    }
+
+    private List<Watcher> SyncedWatchersOf(WatchRange range, long revision)
+    {
+        var found = new List<Watcher>();
+        foreach (WatchStream stream in table.Streams)
+        {
+            lock (stream.Lock)
+            {
+                found.AddRange(stream.Watchers.Values.Where(watcher =>
+                    watcher.State == WatcherState.Synced && watcher.Next <= revision
+                    && (watcher.Range.Contains(range.Key.Span) || range.Contains(watcher.Range.Key.Span))));
+            }
+        }
+
+        return found;
     }
 
     private void Match(ReadOnlySpan<KeyChange> changes)

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Mvcc.Index;
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Protocol.Rpc;
@@ -14,7 +15,7 @@ namespace Netcd.Core.Watch;
 /// loop. Lagging watchers are served from the store's history by a separate watch loop. README.md describes the locks.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WatchHub : IRevisionObserver, IDisposable
+public sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposable
 {
     // Limits the work done each time the table's lock is held while a closed stream is removed.
     private const int RemovalsPerHold = 256;
@@ -108,6 +109,15 @@ public sealed class WatchHub : IRevisionObserver, IDisposable
         if (parked)
         {
             _loop.Wake();
+        }
+    }
+
+    /// <inheritdoc/>
+    bool ISelectiveObserver.TrySkip(long revision, KeyRange range)
+    {
+        lock (_table.Lock)
+        {
+            return _delivery.TrySkip(revision, new WatchRange(range.Key.ToArray(), range.End.ToArray()));
         }
     }
 

@@ -18,10 +18,13 @@ internal sealed class StoreFixture : IDisposable
 
     private readonly BackendOptions _backendOptions;
     private readonly MvccOptions _options;
+    private readonly bool _isRecorded;
     private ulong _index;
 
-    public StoreFixture(MemoryDisk? disk = null, MvccOptions? options = null, int batchLimit = 10_000, long backlogBytes = 256 << 20, long returnedSpace = 64 << 20, int sliceBytes = 1 << 20)
+    public StoreFixture(MemoryDisk? disk = null, MvccOptions? options = null, int batchLimit = 10_000, long backlogBytes = 256 << 20, long returnedSpace = 64 << 20, int sliceBytes = 1 << 20,
+        bool isRecorded = true)
     {
+        _isRecorded = isRecorded;
         Disk = disk ?? new MemoryDisk();
         Disk.CreateDirectory("/data/member/snap");
         foreach (string directory in new[] { "/", "/data", "/data/member" })
@@ -149,7 +152,11 @@ internal sealed class StoreFixture : IDisposable
         Backend = BackendStore.Open(World, _backendOptions, Metrics, NullLog.Instance, Faults.Add);
         Leases.Attached.Clear();
         Store = MvccStore.Open(World, Backend, _options, Leases, Metrics, Log);
-        Store.Observe(Observer);
+        if (_isRecorded)
+        {
+            Store.Observe(Observer);
+        }
+
         Executor = new KvExecutor(Store, Leases);
         _index = Backend.ConsistentIndex;
     }

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Netcd.Core.Mvcc.Index;
 
 /// <summary>
@@ -150,7 +152,13 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
 
         int start = _page.Starts[position];
         _page.Body[(start + length)..End].CopyTo(_page.Body[(start + newLength)..]);
-        foreach (ref int later in _page.Starts[(position + 1)..(Count + 1)])
+        Span<int> starts = _page.Starts[(position + 1)..(Count + 1)];
+        for (; starts.Length >= Vector<int>.Count; starts = starts[Vector<int>.Count..])
+        {
+            (new Vector<int>(starts) + new Vector<int>(growth)).CopyTo(starts);
+        }
+
+        foreach (ref int later in starts)
         {
             later += growth;
         }

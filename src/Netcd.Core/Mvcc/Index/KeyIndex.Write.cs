@@ -76,10 +76,14 @@ internal sealed partial class KeyIndex
     }
 
     /// <summary>Records the deletion of a key. Returns false if the key does not exist.</summary>
-    public bool Delete(ReadOnlySpan<byte> key, Revision revision)
+    public bool Delete(ReadOnlySpan<byte> key, Revision revision) => Delete(key, revision, out _);
+
+    /// <inheritdoc cref="Delete(ReadOnlySpan{byte}, Revision)"/>
+    public bool Delete(ReadOnlySpan<byte> key, Revision revision, out KeyState old)
     {
         IndexLeaf leaf = Locate(key, out int position, out bool found);
-        if (!found || leaf[position] is not { IsLive: true } old)
+        old = found ? leaf[position] : default;
+        if (!old.IsLive)
         {
             return false;
         }
