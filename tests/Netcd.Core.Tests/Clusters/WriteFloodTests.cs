@@ -12,30 +12,30 @@ public sealed class WriteFloodTests
     [InlineData("nobody", 1, false)]
     [InlineData("leader", 1, true)]
     [InlineData("follower", 1, true)]
-    [InlineData("follower", 300, false)]
+    [InlineData("follower", 500, false)]
     public void Flood_gets_a_smaller_window_only_while_others_write_little(string other, int writers, bool isSmaller)
     {
         TestCluster cluster = new TestCluster(1, 3).Start();
         TestMember leader = cluster.Leader!;
         TestMember home = other == "leader" ? leader : cluster.Members.First(member => member != leader);
         cluster.Do(() => leader.PutAsync("k", "v"));
-        (int left, long peak) = (400, 0);
+        (int left, long peak) = (10_000, 0);
 
         cluster.Do(async () =>
         {
             await Task.WhenAll([
-                .. Enumerable.Range(0, 100).Select(_ => FloodAsync()),
+                .. Enumerable.Range(0, 3000).Select(_ => FloodAsync()),
                 .. Enumerable.Range(0, other == "nobody" ? 0 : writers).Select(_ => WriteLittleAsync())]);
             return true;
         });
 
-        Assert.True(isSmaller == peak < 2_000_000, $"{peak} bytes were in flight");
+        Assert.True(isSmaller == peak < 2_000_000, $"{peak} of the window was used");
 
         async Task FloodAsync()
         {
             while (left-- > 0)
             {
-                await PutAsync(leader, "greedy", 50_000);
+                await PutAsync(leader, "greedy");
             }
         }
 
@@ -43,16 +43,16 @@ public sealed class WriteFloodTests
         {
             while (left > 0)
             {
-                await PutAsync(home, "modest", 1);
+                await PutAsync(home, "modest");
             }
         }
 
-        async Task PutAsync(TestMember member, string client, int bytes)
+        async Task PutAsync(TestMember member, string client)
         {
-            var put = new PutRequest { Key = ByteString.CopyFrom(1), Value = ByteString.CopyFrom(new byte[bytes]) };
+            var put = new PutRequest { Key = ByteString.CopyFrom(1) };
             var request = new ReadOnlySequence<byte>(put.ToByteArray());
             var result = member.Member!.Kv.PutAsync(default, request, new RequestOrigin(new NamedCalls(), client));
-            peak = Math.Max(peak, left < 100 ? leader.Member!.Scheduler.Writes.Used : 0);
+            peak = Math.Max(peak, left < 2000 ? leader.Member!.Scheduler.Writes.Used : 0);
             Assert.Equal(EtcdError.None, (await result).Error);
         }
     }

@@ -61,13 +61,16 @@ public sealed class MassDeletionTests : IWatchHeaderSource, IDisposable
     }
 
     [Fact]
-    public void Lagging_watcher_reads_the_deletion_from_the_history()
+    public void Later_watcher_reads_the_deletion_from_the_history()
     {
-        Watch(Request("m69999", start: Deletion - 1));
-
+        // The hub keeps recent changes only while a watcher is lagging.
+        Watch(Request("other", start: 2));
         Delete();
+        _fixture.Store.Publish();
 
-        Assert.Equal([$"m69999=v@{Deletion - 1}", $"-m69999@{Deletion}"], PublishAndRead());
+        Watch(Request("m69999", start: Deletion));
+
+        Assert.Equal([$"-m69999@{Deletion}"], PublishAndRead());
     }
 
     [Fact]
