@@ -6,19 +6,17 @@ namespace Netcd.Primitives;
 /// <summary>Allocates arrays that outlive garbage collections, such as Raft entries. Thread-safe.</summary>
 /// <remarks>
 /// The server keeps requests out of the large object heap, so collections would copy them while all threads wait. Large
-/// arrays are therefore pinned. A small heap is the exception, because free regions of the pinned heap count against
-/// its limit.
+/// arrays are therefore pinned. A heap near its limit is the exception, because free regions of the pinned heap count
+/// against that limit.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RetainedBytes
 {
     private const int MinPinnedLength = 128 << 10;
-    private const long MinHeapBytes = 640 << 20;
-
-    private static readonly bool HasRoom = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >= MinHeapBytes;
+    private const long MinFreeBytes = 384 << 20;
 
     /// <summary>Returns a new array whose content is undefined.</summary>
-    public static byte[] Allocate(int length) => length >= MinPinnedLength && HasRoom
+    public static byte[] Allocate(int length) => length >= MinPinnedLength && HasRoom(GC.GetGCMemoryInfo())
         ? GC.AllocateUninitializedArray<byte>(length, pinned: true)
         : GC.AllocateUninitializedArray<byte>(length);
 
@@ -29,4 +27,7 @@ public static class RetainedBytes
         bytes.CopyTo(copy);
         return copy;
     }
+
+    private static bool HasRoom(GCMemoryInfo heap) =>
+        heap.TotalAvailableMemoryBytes - heap.TotalCommittedBytes > MinFreeBytes;
 }
