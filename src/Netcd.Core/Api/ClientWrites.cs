@@ -1,9 +1,9 @@
-using System.Buffers;
 using Netcd.Core.Auth;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
+using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
@@ -18,6 +18,8 @@ internal sealed class ClientWrites(Proposer proposer, RequestScheduler? schedule
     private const int BytesPerListedKey = 16;
 
     private const int MaxWeight = 1 << 30;
+
+    private readonly ObjectPool<QueuedWrite> _idle = new(bound: 4096);
 
     /// <summary>Proposes a validated request, and completes when it is applied or has failed.</summary>
     /// <returns>
@@ -38,38 +40,34 @@ internal sealed class ClientWrites(Proposer proposer, RequestScheduler? schedule
             return proposer.ProposeDeferredAsync(kind, request, caller, WeightOf(cost));
         }
 
-        var copy = new PooledBuffer(request.Length);
-        copy.Write(request);
-        return WaitAndProposeAsync(kind, copy, caller, cost, origin, reader ?? Task.CompletedTask);
+        var write = new ClientWrite(kind, origin.Keep(request), caller, WeightOf(cost));
+        return reader is null && !cost.IsHeavy
+            ? ProposeInTurnAsync(write, origin)
+            : ReserveAndProposeAsync(write, cost, origin, reader ?? Task.CompletedTask);
     }
 
     private static int WeightOf(RequestCost cost) => (int)Math.Min(cost.Work * BytesPerListedKey, MaxWeight);
 
-    private async ValueTask<ApplyResult> WaitAndProposeAsync(
-        InternalRequestKind kind, PooledBuffer request, AuthCaller caller, RequestCost cost, RequestOrigin origin,
-        Task reader)
+    private ValueTask<ApplyResult> ProposeInTurnAsync(in ClientWrite write, in RequestOrigin origin) =>
+        scheduler!.Writes.IsOpen
+            ? proposer.ProposeDeferredAsync(write.Kind, write.Request.Span, write.Caller, write.Weight)
+            : (_idle.TryRent() ?? new QueuedWrite(proposer, _idle)).RunAsync(scheduler.Writes, write, origin);
+
+    private async ValueTask<ApplyResult> ReserveAndProposeAsync(
+        ClientWrite write, RequestCost cost, RequestOrigin origin, Task reader)
     {
-        ResourcePool.Reservation? memory = null;
+        await reader;
+        ResourcePool.Reservation? memory = cost.IsHeavy
+            ? await scheduler!.Responses.ReserveAsync(origin, write.FlowOf(origin), cost.Memory, write.Request.Length)
+            : null;
         try
         {
-            await reader;
-            (int size, int weight) = (request.Length, WeightOf(cost));
-            Flow flow = origin.FlowOf(RequestCost.FirstKey(request.Written, kind == InternalRequestKind.Txn));
-            memory = cost.IsHeavy ? await scheduler!.Responses.ReserveAsync(origin, flow, cost.Memory, size) : null;
-            EtcdError error = memory?.Error ?? EtcdError.None;
-            if (error == EtcdError.None && !scheduler!.Writes.IsOpen)
+            if (memory is { Error: not EtcdError.None })
             {
-                error = await scheduler.Writes.WaitAsync(origin, flow, WriteWindow.CostOf(size + weight), size);
+                return ApplyResult.Failed(memory.Error);
             }
 
-            if (error != EtcdError.None)
-            {
-                return ApplyResult.Failed(error);
-            }
-
-            ValueTask<ApplyResult> applying = proposer.ProposeDeferredAsync(kind, request.Written, caller, weight);
-            request.Dispose();
-            ApplyResult result = await applying;
+            ApplyResult result = await ProposeInTurnAsync(write, origin);
             if (result.Response is RangeRest rest)
             {
                 (rest.Memory, memory) = (memory, null);
@@ -79,7 +77,6 @@ internal sealed class ClientWrites(Proposer proposer, RequestScheduler? schedule
         }
         finally
         {
-            request.Dispose();
             memory?.Dispose();
         }
     }

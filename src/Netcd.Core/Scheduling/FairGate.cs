@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Scheduling;
@@ -19,14 +18,8 @@ namespace Netcd.Core.Scheduling;
 /// </remarks>
 internal abstract class FairGate(GateContext context)
 {
-    /// <summary>The approximate memory of a call, apart from its request.</summary>
-    private const int CallBytes = 4 << 10;
-
-    /// <summary>The rest of a larger request is covered by the budget for uploads.</summary>
-    private const int MaxRequestBytes = 64 << 10;
-
     private readonly Lock _lock = new();
-    private readonly FairQueue<Ticket> _queue = new();
+    private readonly FairQueue<Waiter> _queue = new();
     private long _waitingBytes;
     private int _waiting;
     private int _workers;
@@ -52,7 +45,7 @@ internal abstract class FairGate(GateContext context)
     /// <param name="cost">The part of the resource that it needs.</param>
     /// <param name="requestBytes">The size of the request, which stays in memory meanwhile.</param>
     public Ticket WaitAsync(in RequestOrigin origin, in Flow flow, long cost = 1, int requestBytes = 0) =>
-        new(this, origin, flow, cost, CallBytes + Math.Min(requestBytes, MaxRequestBytes));
+        new(this) { Origin = origin, Flow = flow, Cost = cost, RequestBytes = requestBytes };
 
     /// <summary>Resumes waiting requests. Call it after an interlocked operation that may have made room.</summary>
     protected void Wake()
@@ -64,7 +57,7 @@ internal abstract class FairGate(GateContext context)
     }
 
     /// <summary>Resumes an admitted request.</summary>
-    protected virtual void Run(Ticket ticket) => ticket.Resume(EtcdError.None);
+    protected virtual void Run(Waiter waiter) => waiter.Resume(EtcdError.None);
 
     protected void Charge(in Flow flow, long cost)
     {
@@ -74,14 +67,16 @@ internal abstract class FairGate(GateContext context)
         }
     }
 
-    private void Enqueue(Ticket ticket)
+    /// <summary>Queues a request. It may be resumed, and its object reused, before this method returns.</summary>
+    public void Enqueue(Waiter waiter)
     {
-        List<Ticket>? refused = null;
+        waiter.QueuedAt = context.Clock.GetTimestamp();
+        List<Waiter>? refused = null;
         bool isNewFlow;
         lock (_lock)
         {
-            isNewFlow = _queue.Enqueue(context.QueueOf(ticket.Flow), ticket, ticket.Cost) == 1;
-            _waitingBytes += ticket.Bytes;
+            isNewFlow = _queue.Enqueue(context.QueueOf(waiter.Flow), waiter, waiter.Cost) == 1;
+            _waitingBytes += waiter.Bytes;
             while (_waitingBytes > context.MaxWaitingBytes && _queue.Count > 1)
             {
                 (refused ??= []).Add(_queue.DropFromLongest());
@@ -96,10 +91,10 @@ internal abstract class FairGate(GateContext context)
         refused?.ForEach(Refuse);
     }
 
-    private void Refuse(Ticket ticket)
+    private void Refuse(Waiter waiter)
     {
-        context.OnRefused(ticket.Flow);
-        ticket.Resume(EtcdError.TooManyRequests);
+        context.OnRefused(waiter.Flow);
+        waiter.Resume(EtcdError.TooManyRequests);
     }
 
     private void StartWorker(bool isNewFlow)
@@ -122,16 +117,16 @@ internal abstract class FairGate(GateContext context)
         await Task.Yield();
         try
         {
-            for (bool isFirst = true; TryTake(isFirst) is { } ticket; isFirst = false)
+            for (bool isFirst = true; TryTake(isFirst) is { } waiter; isFirst = false)
             {
-                context.OnWaited(ticket.Flow, ticket.QueuedAt);
-                if (ticket.Origin.IsGone)
+                context.OnWaited(waiter.Flow, waiter.QueuedAt);
+                if (waiter.Origin.IsGone)
                 {
-                    ticket.Resume(EtcdError.RequestCanceled);
+                    waiter.Resume(EtcdError.RequestCanceled);
                 }
                 else
                 {
-                    Run(ticket);
+                    Run(waiter);
                 }
             }
         }
@@ -141,7 +136,7 @@ internal abstract class FairGate(GateContext context)
         }
     }
 
-    private Ticket? TryTake(bool isFirst)
+    private Waiter? TryTake(bool isFirst)
     {
         lock (_lock)
         {
@@ -151,51 +146,10 @@ internal abstract class FairGate(GateContext context)
                 return null;
             }
 
-            Ticket ticket = _queue.Dequeue();
-            _waitingBytes -= ticket.Bytes;
+            Waiter waiter = _queue.Dequeue();
+            _waitingBytes -= waiter.Bytes;
             Volatile.Write(ref _waiting, _queue.Count);
-            return ticket;
-        }
-    }
-
-    /// <summary>
-    /// A request's place in the queue. Awaiting it yields an error if the request was refused or its caller has left.
-    /// It is queued only once its continuation is known, so an admitted request always continues on a worker.
-    /// </summary>
-    internal sealed class Ticket(FairGate gate, RequestOrigin origin, Flow flow, long cost, int bytes)
-        : ICriticalNotifyCompletion
-    {
-        private Action? _continuation;
-        private EtcdError _result;
-
-        public RequestOrigin Origin => origin;
-
-        public Flow Flow => flow;
-
-        public long Cost => cost;
-
-        public int Bytes => bytes;
-
-        public long QueuedAt { get; } = gate.Context.Clock.GetTimestamp();
-
-        public bool IsCompleted => false;
-
-        public Ticket GetAwaiter() => this;
-
-        public EtcdError GetResult() => _result;
-
-        public void OnCompleted(Action continuation) => UnsafeOnCompleted(continuation);
-
-        public void UnsafeOnCompleted(Action continuation)
-        {
-            _continuation = continuation;
-            gate.Enqueue(this);
-        }
-
-        public void Resume(EtcdError result)
-        {
-            _result = result;
-            _continuation!();
+            return waiter;
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class FairQueue<T>
             node.Count++;
         }
 
-        node.Items.AddLast((item, cost));
+        node.Items.Add((item, cost));
         return node.Count;
     }
 
@@ -68,9 +68,7 @@ internal sealed class FairQueue<T>
             node = child;
         }
 
-        T item = node.Items.Last!.Value.Item;
-        node.Items.RemoveLast();
-        return item;
+        return node.Items.TakeLast().Item;
     }
 
     /// <summary>Charges a flow for a cost that became known after its item was taken.</summary>
@@ -98,9 +96,7 @@ internal sealed class FairQueue<T>
         node.Count--;
         if (level == Levels)
         {
-            (T, long) first = node.Items.First!.Value;
-            node.Items.RemoveFirst();
-            return first;
+            return node.Items.TakeFirst();
         }
 
         // A charge does not reorder the heap, so a child may have to be put back with its current rank.
@@ -146,7 +142,7 @@ internal sealed class FairQueue<T>
 
         public PriorityQueue<Node, (long, bool, long)> Order => field ??= new();
 
-        public LinkedList<(T Item, long Cost)> Items => field ??= new();
+        public Deque<(T Item, long Cost)> Items => field ??= new();
 
         /// <summary>Advances the time, because a stream of new children would otherwise starve the old ones.</summary>
         public void ChargeDeparted(long cost) => Time += 1 + (cost / (Children.Count + 1));

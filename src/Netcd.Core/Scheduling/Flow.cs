@@ -11,6 +11,8 @@ internal readonly record struct Flow(string Client, string Connection, string Pr
     private const int MaxPrefixBytes = 64;
     private const int PrefixSegments = 2;
 
+    private static readonly string?[] RecentNames = new string?[256];
+
     /// <summary>
     /// Returns the first two directories of a key, which name the resource in Kubernetes: <c>/registry/pods/</c>.
     /// </summary>
@@ -25,6 +27,14 @@ internal readonly record struct Flow(string Client, string Connection, string Pr
             }
         }
 
-        return Encoding.UTF8.GetString(key[..length]);
+        Span<char> text = stackalloc char[MaxPrefixBytes];
+        return NameOf(text[..Encoding.UTF8.GetChars(key[..length], text)]);
+    }
+
+    /// <summary>Returns a short text as a string, which the waiting requests of a flow usually share.</summary>
+    public static string NameOf(ReadOnlySpan<char> text)
+    {
+        ref string? slot = ref RecentNames[string.GetHashCode(text) & (RecentNames.Length - 1)];
+        return slot is { } known && text.SequenceEqual(known) ? known : slot = text.ToString();
     }
 }

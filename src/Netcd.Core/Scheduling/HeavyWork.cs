@@ -22,13 +22,14 @@ internal sealed class HeavyWork(GateContext context, int threads) : FairGate(con
     protected override bool HasSpareWorker(int workers) =>
         workers < threads + SpareThreads && Context.Clock.GetElapsedTime(Volatile.Read(ref _lastStart)) > LongSlice;
 
-    protected override void Run(Ticket ticket)
+    protected override void Run(Waiter waiter)
     {
+        Flow flow = waiter.Flow;
         long start = Context.Clock.GetTimestamp();
         Volatile.Write(ref _lastStart, start);
-        base.Run(ticket);
+        base.Run(waiter);
         TimeSpan took = Context.Clock.GetElapsedTime(start);
-        Charge(ticket.Flow, took.Ticks);
-        Context.Totals.Add(ticket.Flow, new FlowCost { Worked = took });
+        Charge(flow, took.Ticks);
+        Context.Totals.Add(flow, new FlowCost { Worked = took });
     }
 }

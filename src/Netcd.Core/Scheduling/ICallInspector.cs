@@ -13,4 +13,7 @@ internal interface ICallInspector
     /// Returns a task that completes when the caller has read enough of its earlier responses, or null if it has.
     /// </summary>
     Task? WaitForReader(object call);
+
+    /// <summary>Returns the bytes of the request if they stay valid until the call ends, or else nothing.</summary>
+    ReadOnlyMemory<byte> RequestOf(object call) => default;
 }

@@ -18,4 +18,8 @@ internal readonly struct RequestOrigin(ICallInspector? inspector, object call)
 
     /// <inheritdoc cref="ICallInspector.WaitForReader"/>
     public Task? WaitForReader() => inspector?.WaitForReader(call);
+
+    /// <summary>Returns a request in memory that lasts as long as the call, and copies it only if necessary.</summary>
+    public ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> request) =>
+        inspector?.RequestOf(call) is { } received && received.Span == request ? received : request.ToArray();
 }

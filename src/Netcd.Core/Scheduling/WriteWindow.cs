@@ -70,9 +70,9 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
         }
     }
 
-    protected override void Run(Ticket ticket)
+    protected override void Run(Waiter waiter)
     {
-        _isFlooded = Context.IsFair && _floods.OnAdmitted(ticket.Flow.Client, ticket.Cost);
-        base.Run(ticket);
+        _isFlooded = Context.IsFair && _floods.OnAdmitted(waiter.Flow.Client, waiter.Cost);
+        base.Run(waiter);
     }
 }

@@ -11,7 +11,10 @@ public sealed partial class RpcCall
 {
     private static readonly RpcStatus ClientGone = new(RpcStatusCode.Canceled, "context canceled");
 
-    /// <summary>Serves one call.</summary>
+    private ValueTask _handling;
+    private Action? _onHandled;
+
+    /// <summary>Starts serving one call, which may outlast the returned task.</summary>
     internal Task Run(RpcMethod? method, RpcServiceTable table)
     {
         try
@@ -48,7 +51,9 @@ public sealed partial class RpcCall
 
                     if (!handled.IsCompletedSuccessfully)
                     {
-                        return Await(handled);
+                        _handling = handled;
+                        _handling.GetAwaiter().UnsafeOnCompleted(_onHandled ??= OnHandled);
+                        return Task.CompletedTask;
                     }
 
                     handled.GetAwaiter().GetResult();
@@ -156,10 +161,14 @@ public sealed partial class RpcCall
         End();
     }
 
-    private async Task Await(ValueTask handled)
+    private void OnHandled() => _ = EndHandledAsync();
+
+    // This never waits, so it allocates nothing. Its task keeps an exception away from the thread of the handler.
+    private async Task EndHandledAsync()
     {
         try
         {
+            (ValueTask handled, _handling) = (_handling, default);
             await handled;
         }
         catch (Exception e)

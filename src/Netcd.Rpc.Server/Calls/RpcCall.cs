@@ -62,6 +62,9 @@ public sealed partial class RpcCall : IStreamHandler
     /// <summary>Free for interceptors and handlers, for example the authenticated user.</summary>
     public object? State { get; set; }
 
+    /// <summary>An object that a handler keeps for later calls. Unlike <see cref="State"/>, it is not reset.</summary>
+    public object? Reusable { get; set; }
+
     /// <summary>Timestamp of the server's clock at which the call began.</summary>
     public long StartTimestamp { get; private set; }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Netcd.Core.Scheduling;
 using Netcd.Rpc.Calls;
 
 namespace Netcd.Server.Grpc;
@@ -13,6 +14,7 @@ internal static class ClientAddress
     public static string Of(RpcCall call) => (call.RemoteAddress is null ? call.GetMetadata(Metadata) : null) ?? call.Peer;
 
     /// <summary>Returns the IP address in a result of <see cref="Of"/>.</summary>
-    public static string HostOf(string connection) =>
-        connection.LastIndexOf(':') is >= 0 and var port ? connection[..port].Trim('[', ']') : connection;
+    public static string HostOf(string connection) => connection.LastIndexOf(':') is >= 0 and var port
+        ? Flow.NameOf(connection.AsSpan(0, port).Trim("[]"))
+        : connection;
 }

@@ -37,6 +37,9 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     public Task? WaitForReader(object call) => ((RpcCall)call).WaitForConnection();
 
     /// <inheritdoc/>
+    public ReadOnlyMemory<byte> RequestOf(object call) => ((RpcCall)call).ReceivedMessage.First;
+
+    /// <inheritdoc/>
     public async ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes)
     {
         ResourcePool.Reservation memory =

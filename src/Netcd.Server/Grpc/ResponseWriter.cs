@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Netcd.Core.Api;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Quotas;
@@ -19,8 +18,9 @@ namespace Netcd.Server.Grpc;
 internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, LargeResponseSender large)
 {
     /// <summary>Writes a result that is encoded but for its header, as soon as it is there.</summary>
-    public ValueTask WriteAsync(RpcCall call, ValueTask<ApplyResult> result) =>
-        result.IsCompletedSuccessfully ? new(Write(call, result.Result)) : WriteLaterAsync(call, result);
+    public ValueTask WriteAsync(RpcCall call, ValueTask<ApplyResult> result) => result.IsCompletedSuccessfully
+        ? new(Write(call, result.Result))
+        : ((PendingResponse)(call.Reusable ??= new PendingResponse(this, call))).WriteAsync(result);
 
     /// <summary>Gives a response message its header, as soon as it is there.</summary>
     /// <param name="call">The call; fails when the request has.</param>
@@ -75,11 +75,8 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Lar
     /// <summary>Ends a call with an error of the API.</summary>
     public void Fail(RpcCall call, EtcdError error) => errors.Fail(call, error);
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask WriteLaterAsync(RpcCall call, ValueTask<ApplyResult> result) => await Write(call, await result);
-
-    // A task, not a ValueTask: what waits for it is half as large, and it is there for each request that waited.
-    private Task Write(RpcCall call, in ApplyResult result)
+    /// <summary>Writes a result. The task is complete unless the response is sent piece by piece.</summary>
+    public Task Write(RpcCall call, in ApplyResult result)
     {
         if (result.Response is QuotaRefusal refusal)
         {

@@ -1,0 +1,18 @@
+using Netcd.Core.Auth;
+using Netcd.Core.Mvcc;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Codec;
+
+namespace Netcd.Core.Api;
+
+/// <summary>A validated write that has to wait before it is proposed.</summary>
+/// <param name="Kind">The type of the request.</param>
+/// <param name="Request">The encoded request, which stays valid until the write has its result.</param>
+/// <param name="Caller">The authenticated user.</param>
+/// <param name="Weight">The cost of applying it, which counts against the write window in addition to its size.</param>
+internal readonly record struct ClientWrite(
+    InternalRequestKind Kind, ReadOnlyMemory<byte> Request, AuthCaller Caller, int Weight)
+{
+    public Flow FlowOf(in RequestOrigin origin) =>
+        origin.FlowOf(RequestCost.FirstKey(Request.Span, Kind == InternalRequestKind.Txn));
+}

@@ -1,0 +1,32 @@
+using Netcd.Protocol.Errors;
+
+namespace Netcd.Core.Scheduling;
+
+/// <summary>A request in the queue of a <see cref="FairGate"/>. Its properties must not change while it waits.</summary>
+internal abstract class Waiter
+{
+    /// <summary>The approximate memory of a call, apart from its request.</summary>
+    private const int CallBytes = 4 << 10;
+
+    /// <summary>The rest of a larger request is covered by the budget for uploads.</summary>
+    private const int MaxRequestBytes = 64 << 10;
+
+    /// <summary>The call, which is dropped if its caller leaves.</summary>
+    public RequestOrigin Origin { get; set; }
+
+    public Flow Flow { get; set; }
+
+    /// <summary>The part of the resource that the request needs.</summary>
+    public long Cost { get; set; }
+
+    public int RequestBytes { get; set; }
+
+    public long QueuedAt { get; set; }
+
+    /// <summary>The memory that counts against the bound of the queue.</summary>
+    public int Bytes => CallBytes + Math.Min(RequestBytes, MaxRequestBytes);
+
+    /// <summary>Runs the request until its next wait. The object may serve another request afterwards.</summary>
+    /// <param name="result">An error if the request was refused or its caller has left.</param>
+    public abstract void Resume(EtcdError result);
+}
