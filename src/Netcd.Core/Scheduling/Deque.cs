@@ -2,7 +2,7 @@ using Netcd.Primitives;
 
 namespace Netcd.Core.Scheduling;
 
-/// <summary>A queue whose items can be taken from both ends, and that needs no object per item. Not thread-safe.</summary>
+/// <summary>A ring buffer that grows, and whose items can be taken from both ends. Not thread-safe.</summary>
 internal sealed class Deque<T>
 {
     private T[] _ring = new T[1];

@@ -2,7 +2,7 @@ using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Scheduling;
 
-/// <summary>A request in the queue of a <see cref="FairGate"/>. Its properties must not change while it waits.</summary>
+/// <summary>A request in the queue of a <see cref="FairGate"/>. It must not change while it waits.</summary>
 internal abstract class Waiter
 {
     /// <summary>The approximate memory of a call, apart from its request.</summary>
