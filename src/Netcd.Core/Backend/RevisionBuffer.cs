@@ -21,7 +21,8 @@ internal sealed class RevisionBuffer
     private int _chunkCount;
     private int _open = -1;
     private int _openUsed;
-    private int _allocatedIn;
+    private (int Chunk, int Offset, int Length) _allocated;
+    private Revision _last;
 
     public int Count => Volatile.Read(ref _count);
 
@@ -34,8 +35,8 @@ internal sealed class RevisionBuffer
         Bytes += size;
         if (size > ChunkSize / 4)
         {
-            _allocatedIn = AddChunk(RevisionKey.Length + size);
-            return _chunks[_allocatedIn].AsMemory(RevisionKey.Length);
+            _allocated = (AddChunk(RevisionKey.Length + size), RevisionKey.Length, size);
+            return _chunks[_allocated.Chunk].AsMemory(RevisionKey.Length);
         }
 
         if (_open < 0 || size > ChunkSize - _openUsed)
@@ -45,23 +46,22 @@ internal sealed class RevisionBuffer
         }
 
         var space = _chunks[_open].AsMemory(_openUsed, size);
+        _allocated = (_open, _openUsed, size);
         _openUsed += size;
-        _allocatedIn = _open;
         return space;
     }
 
     /// <summary>Appends a record, whose revision must be greater than all earlier ones.</summary>
     /// <param name="revision">Key of the record.</param>
     /// <param name="isTombstone">Whether it is a deletion.</param>
-    /// <param name="value">A slice of the most recent allocation.</param>
-    public void Append(Revision revision, bool isTombstone, ReadOnlyMemory<byte> value)
+    /// <param name="length">The length of the value, which is the start of the most recent allocation.</param>
+    public void Append(Revision revision, bool isTombstone, int length)
     {
-        bool isArray = System.Runtime.InteropServices.MemoryMarshal.TryGetArray(value, out var segment);
-        Invariant.That(isArray && segment.Array == _chunks[_allocatedIn],
-            "a buffered value is not the most recent allocation");
+        Invariant.That(length <= _allocated.Length, "a buffered value is longer than its allocation");
         int count = _count;
-        Invariant.That(count == 0 || this[count - 1].Revision < revision, "revisions must increase");
-        BlockFor(count)[count % BlockSize] = new RevisionEntry(revision, isTombstone, _allocatedIn, segment.Offset, segment.Count);
+        Invariant.That(count == 0 || _last < revision, "revisions must increase");
+        _last = revision;
+        BlockFor(count)[count % BlockSize] = new(revision, isTombstone, _allocated.Chunk, _allocated.Offset, length);
         Volatile.Write(ref _count, count + 1);
     }
 

@@ -45,10 +45,19 @@ public sealed partial class Lessor : ILeaseAttachments
     /// <inheritdoc/>
     public void Detach(long leaseId, ReadOnlySpan<byte> key)
     {
-        if (Find(key) is { } leased && leased.Lease.Id == leaseId)
+        // The lease almost always matches, so removing the key first saves a lookup for each key of a revocation.
+        if (!_attached.GetAlternateLookup<ReadOnlySpan<byte>>().Remove(key, out _, out LeasedKey? leased))
+        {
+            return;
+        }
+
+        if (leased.Lease.Id == leaseId)
         {
             leased.Lease.Detach(leased);
-            _attached.Remove(leased.Key);
+        }
+        else
+        {
+            _attached.Add(leased.Key, leased);
         }
     }
 

@@ -104,11 +104,7 @@ public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases
     /// <returns>The store revision after the deletion.</returns>
     public long DeleteKeys(ReadOnlySpan<ReadOnlyMemory<byte>> sortedKeys)
     {
-        foreach (var key in sortedKeys)
-        {
-            store.Delete(key.Span);
-        }
-
+        store.Delete(sortedKeys);
         store.Metrics.CountTxn(ranges: 0, sortedKeys.Length);
         return store.EndTxn();
     }

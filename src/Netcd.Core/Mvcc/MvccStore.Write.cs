@@ -50,7 +50,7 @@ public sealed partial class MvccStore
         var buffer = _backend.Revisions;
         var encoded = buffer.Allocate(pair.EncodedSize);
         pair.WriteTo(encoded.Span);
-        buffer.Append(revision, isTombstone: false, encoded);
+        buffer.Append(revision, isTombstone: false, encoded.Length);
         if (lease != 0 || old.Lease != 0)
         {
             MoveLease(key, lease);
@@ -73,17 +73,8 @@ public sealed partial class MvccStore
     /// </summary>
     internal long Delete(KeyRange range, ref RevisionList previous, bool wantPrevious)
     {
-        bool isSkipped = false;
-        if (_observers.Length > 0 && _index.Estimate(range) > MaxKeptChanges)
-        {
-            long keys = _index.Collect(range, NextRevision, limit: 0, ref previous);
-            isSkipped = keys > MaxKeptChanges
-                && _observers is [ISelectiveObserver observer] && observer.TrySkip(NextRevision, range);
-
-            // Growing the list step by step would need three times the memory.
-            _changes.EnsureCapacity(isSkipped ? 0 : _changes.Count + (int)keys + MaxKeptChanges);
-        }
-
+        bool isSkipped = _observers.Length > 0 && _index.Estimate(range) > MaxKeptChanges
+            && SkipOrReserveChanges(range, _index.Collect(range, NextRevision, limit: 0, ref previous));
         int first = _sub;
         var tombstones = new TombstoneWriter(this, ref previous, wantPrevious) { IsSkipped = isSkipped };
         _index.DeleteRange(range, NextRevision, ref _sub, ref tombstones);
@@ -91,16 +82,21 @@ public sealed partial class MvccStore
         return _sub - first;
     }
 
-    /// <summary>Deletes one key if it exists. This is fastest for keys in ascending order.</summary>
-    internal void Delete(ReadOnlySpan<byte> key)
+    /// <summary>Deletes the keys of a sorted list that exist.</summary>
+    internal void Delete(ReadOnlySpan<ReadOnlyMemory<byte>> keys)
     {
-        if (_index.Delete(key, new Revision(NextRevision, _sub), out KeyState old))
+        bool isSkipped = keys.Length > MaxKeptChanges
+            && SkipOrReserveChanges(new KeyRange(keys[0].Span, [.. keys[^1].Span, 0]), keys.Length);
+        foreach (ReadOnlyMemory<byte> key in keys)
         {
-            WriteTombstone(key, old.Revision, isSkipped: false);
-            _sub++;
+            if (_index.Delete(key.Span, new Revision(NextRevision, _sub), out KeyState old))
+            {
+                WriteTombstone(key.Span, old, isSkipped);
+                _sub++;
+            }
         }
 
-        _metrics.Delete.Add();
+        _metrics.Delete.Add(keys.Length);
     }
 
     /// <summary>Ends the transaction.</summary>
@@ -118,6 +114,17 @@ public sealed partial class MvccStore
 
     private static ReadOnlyMemory<byte> KeyOf(ReadOnlyMemory<byte> encoded, int length) =>
         length == 0 ? default : encoded.Slice(1 + ProtoSize.Varint((ulong)length), length);
+
+    /// <summary>Prepares a mass deletion, and returns true if no observer needs its changes.</summary>
+    private bool SkipOrReserveChanges(KeyRange range, long keys)
+    {
+        bool isSkipped = _observers is [] || (keys > MaxKeptChanges
+            && _observers is [ISelectiveObserver observer] && observer.TrySkip(NextRevision, range));
+
+        // Growing the list step by step would need three times the memory.
+        _changes.EnsureCapacity(isSkipped ? 0 : _changes.Count + (int)keys + MaxKeptChanges);
+        return isSkipped;
+    }
 
     private void MoveLease(ReadOnlySpan<byte> key, long lease)
     {
@@ -138,28 +145,32 @@ public sealed partial class MvccStore
         }
     }
 
-    private void WriteTombstone(ReadOnlySpan<byte> key, Revision previous, bool isSkipped)
+    private void WriteTombstone(ReadOnlySpan<byte> key, in KeyState old, bool isSkipped)
     {
+        // The first change is never skipped, because it announces the revision.
+        bool isObserved = _observers.Length > 0 && (!isSkipped || _sub == 0);
+        ulong eventRevision = isObserved ? (ulong)NextRevision : 0;
+
         // The stored tombstone (only the key) is a prefix of the event's pair (key and revision), so both share one
         // buffer.
         var revision = new Revision(NextRevision, _sub);
         int stored = ProtoSize.BytesField(1, key.Length);
         var buffer = _backend.Revisions;
-        var encoded = buffer.Allocate(stored + ProtoSize.VarintField(3, (ulong)revision.Main));
-        new KeyValueView { Key = key, ModRevision = revision.Main }.WriteTo(encoded.Span);
-        buffer.Append(revision, isTombstone: true, encoded[..stored]);
-        long lease = _leases.LeaseOf(key);
-        if (lease != 0)
+        var encoded = buffer.Allocate(stored + ProtoSize.VarintField(3, eventRevision));
+        var writer = new ProtoWriter(encoded.Span);
+        writer.BytesField(1, key);
+        writer.VarintField(3, eventRevision);
+        buffer.Append(revision, isTombstone: true, stored);
+        if (old.Lease != 0)
         {
-            _leases.Detach(lease, key);
+            _leases.Detach(old.Lease, key);
         }
 
-        // The first change is never skipped, because it announces the revision.
-        if (_observers.Length > 0 && (!isSkipped || _sub == 0))
+        if (isObserved)
         {
             _changes.Add(new KeyChange(revision, IsDelete: true, IsCreate: false, KeyOf(encoded, key.Length), encoded)
             {
-                Previous = previous,
+                Previous = old.Revision,
             });
         }
     }
@@ -187,7 +198,7 @@ public sealed partial class MvccStore
                 _previous.Add(state.Revision);
             }
 
-            _store.WriteTombstone(key, state.Revision, IsSkipped);
+            _store.WriteTombstone(key, state, IsSkipped);
         }
     }
 }

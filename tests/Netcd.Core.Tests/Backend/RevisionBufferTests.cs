@@ -16,7 +16,7 @@ public class RevisionBufferTests
             random.NextBytes(value);
             var space = buffer.Allocate(value.Length);
             value.CopyTo(space);
-            buffer.Append(new Revision(i + 2, 0), isTombstone: false, space);
+            buffer.Append(new Revision(i + 2, 0), isTombstone: false, space.Length);
             values.Add(value);
         }
 

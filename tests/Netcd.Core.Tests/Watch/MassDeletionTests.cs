@@ -60,6 +60,21 @@ public sealed class MassDeletionTests : IWatchHeaderSource, IDisposable
         Assert.All(seen, text => Assert.Matches($"^-m[0-9]+@{Deletion}$", text));
     }
 
+    [Theory]
+    [InlineData("m00000", false)]
+    [InlineData("m69999", false)]
+    [InlineData("m69999", true)]
+    public void Watcher_gets_the_deletion_of_a_revoked_key(string key, bool startsDuringDeletion)
+    {
+        ReadOnlyMemory<byte>[] keys = [.. Enumerable.Range(0, Keys).Select(i => Bytes($"m{i:d5}").Memory)];
+        Watch(Request(startsDuringDeletion ? "other" : key));
+
+        _fixture.ApplyUnpublished(kv => new(EtcdError.None, kv.DeleteKeys(keys))).Dispose();
+        Watch(Request(startsDuringDeletion ? key : "other"));
+
+        Assert.Equal([$"-{key}@{Deletion}"], PublishAndRead());
+    }
+
     [Fact]
     public void Later_watcher_reads_the_deletion_from_the_history()
     {

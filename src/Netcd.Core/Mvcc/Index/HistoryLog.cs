@@ -24,6 +24,17 @@ internal sealed class HistoryLog(long firstPlace = 1)
     /// <summary>The first place that is held and the next place to be used.</summary>
     public (long First, long End) Places => (_front, _next);
 
+    /// <summary>Appends the newest change of a key, which a revision supersedes.</summary>
+    /// <returns>Its place.</returns>
+    public long Append(in KeyState state, long supersededBy) => Append(new HistoryNode
+    {
+        Main = state.Modified,
+        Sub = state.Sub,
+        IsTombstone = !state.IsLive,
+        SupersededBy = supersededBy,
+        Previous = state.History,
+    });
+
     /// <summary>Appends a change.</summary>
     /// <returns>Its place.</returns>
     public long Append(in HistoryNode node)

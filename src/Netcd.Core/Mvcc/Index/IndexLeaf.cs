@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Numerics;
 
 namespace Netcd.Core.Mvcc.Index;
@@ -57,6 +58,32 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
         Resize(position, StateCodec.SizeOf(old), encoded.Length);
         encoded.CopyTo(EntryAt(position));
         AddToTotals(state);
+    }
+
+    /// <summary>Writer: replaces the states of consecutive keys, and moves the later entries only once.</summary>
+    public void Replace(int first, ReadOnlySpan<KeyState> states)
+    {
+        Span<int> starts = _page.Starts.Slice(first, states.Length + 1);
+        Span<int> ends = stackalloc int[states.Length];
+        ReadOnlySpan<byte> body = _page.Body;
+        (int start, int oldLength, int length) = (starts[0], starts[^1] - starts[0], 0);
+        byte[] entries = ArrayPool<byte>.Shared.Rent(oldLength + (states.Length * StateCodec.MaxSize));
+        for (int i = 0; i < states.Length; i++)
+        {
+            ReadOnlySpan<byte> old = body[starts[i]..starts[i + 1]];
+            ReadOnlySpan<byte> tail = old[StateCodec.SizeOf(old)..];
+            length += StateCodec.Write(states[i], entries.AsSpan(length)).Length;
+            tail.CopyTo(entries.AsSpan(length));
+            length += tail.Length;
+            ends[i] = start + length;
+            LiveCount -= StateCodec.IsLive(old) ? 1 : 0;
+            AddToTotals(states[i]);
+        }
+
+        Resize(first, oldLength, length);
+        entries.AsSpan(0, length).CopyTo(EntryAt(first));
+        ends.CopyTo(_page.Starts[(first + 1)..]);
+        ArrayPool<byte>.Shared.Return(entries);
     }
 
     /// <summary>Writer: inserts a new key. <paramref name="keys"/> is scratch space.</summary>

@@ -39,15 +39,12 @@ internal static class KeyHead
     /// <summary>Returns whether keys with this head have a tail.</summary>
     public static bool HasTail(long head) => (head & 0xFF) > Length;
 
-    /// <summary>Writes the bytes of the key that are in the head.</summary>
-    /// <returns>The number of bytes written, at most <see cref="Length"/>.</returns>
+    /// <summary>Writes the bytes of the key that are in the head. It overwrites eight bytes in any case.</summary>
+    /// <returns>The number of bytes that belong to the key, at most <see cref="Length"/>.</returns>
     public static int Write(long head, Span<byte> target)
     {
-        Span<byte> bytes = stackalloc byte[sizeof(long)];
-        BinaryPrimitives.WriteUInt64BigEndian(bytes, (ulong)head ^ SignBit);
-        int length = Math.Min(bytes[Length], (byte)Length);
-        bytes[..length].CopyTo(target);
-        return length;
+        BinaryPrimitives.WriteUInt64BigEndian(target, (ulong)head ^ SignBit);
+        return Math.Min((int)(head & 0xFF), Length);
     }
 
     /// <summary>

@@ -15,6 +15,7 @@ internal sealed partial class KeyIndex
 
     private readonly (IndexBranch Branch, int Position)[] _path = new (IndexBranch, int)[MaxDepth];
     private readonly KeyList _keys = new();
+    private readonly KeyState[] _states = new KeyState[IndexLeaf.MaxEntries];
     private int _depth;
 
     // The leaf of the writer's last lookup. Only pruning removes leaves from the tree, and it clears this field.
@@ -97,7 +98,7 @@ internal sealed partial class KeyIndex
     /// <param name="range">Which keys.</param>
     /// <param name="main">Main revision of the deletions.</param>
     /// <param name="sub">The sub revision of the first deletion. On return, it is the next unused one.</param>
-    /// <param name="visitor">Called for each key just before it is deleted.</param>
+    /// <param name="visitor">Called for each key before it is deleted. It must not use the index.</param>
     public void DeleteRange<TVisitor>(KeyRange range, long main, ref int sub, ref TVisitor visitor)
         where TVisitor : IKeyVisitor, allows ref struct
     {
@@ -115,14 +116,26 @@ internal sealed partial class KeyIndex
             int end = range.IsSingle ? first + (found ? 1 : 0) : range.IsOpen ? view.Count : view.LowerBound(range.End, out _);
             _keys.Clear();
             view.CopyKeys(first, end, _keys);
-            for (int i = first; i < end; i++)
+            Span<KeyState> states = _states.AsSpan(0, end - first);
+            int firstSub = sub;
+            for (int i = 0; i < states.Length; i++)
             {
-                if (leaf[i] is { IsLive: true } old)
+                ref KeyState state = ref states[i];
+                state = view[first + i];
+                if (state.IsLive)
                 {
-                    visitor.Visit(_keys[i - first], old);
-                    var state = new KeyState { Modified = main, Sub = sub++ };
-                    Supersede(leaf, i, old, ref state);
+                    visitor.Visit(_keys[i], state);
+                    state = new KeyState { Modified = main, Sub = sub++, History = _history.Append(state, main) };
                 }
+            }
+
+            if (sub > firstSub)
+            {
+                Changes += sub - firstSub;
+                leaf.Version.Begin();
+                leaf.Replace(first, states);
+                leaf.Version.End();
+                Volatile.Write(ref _liveKeys, _liveKeys - (sub - firstSub));
             }
 
             if (range.IsSingle || upper is null || !range.IsBeforeEnd(upper))
@@ -167,14 +180,7 @@ internal sealed partial class KeyIndex
     private void Supersede(IndexLeaf leaf, int position, in KeyState state, ref KeyState next)
     {
         Changes++;
-        next.History = _history.Append(new HistoryNode
-        {
-            Main = state.Modified,
-            Sub = state.Sub,
-            IsTombstone = !state.IsLive,
-            SupersededBy = next.Modified,
-            Previous = state.History,
-        });
+        next.History = _history.Append(state, next.Modified);
         int lives = (next.IsLive ? 1 : 0) - (state.IsLive ? 1 : 0);
         leaf.Version.Begin();
         leaf.Replace(position, next);
@@ -249,7 +255,7 @@ internal sealed partial class KeyIndex
     {
         _keys.Clear();
         leaf.View.CopyKeys(0, leaf.Count, _keys);
-        byte[] separator = Separator(_keys[at - 1], at < leaf.Count ? _keys[at] : key);
+        byte[] separator = SeparatorList.Between(_keys[at - 1], at < leaf.Count ? _keys[at] : key);
         IndexLeaf right = NewLeaf();
         BeginParent();
         leaf.Version.Begin();
@@ -292,8 +298,4 @@ internal sealed partial class KeyIndex
             parent.InsertAfter(position, separator, right);
         }
     }
-
-    // The shortest key that is greater than left and not greater than right.
-    private static byte[] Separator(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
-        right[..(left.CommonPrefixLength(right) + 1)].ToArray();
 }

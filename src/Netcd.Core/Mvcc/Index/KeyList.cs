@@ -29,7 +29,7 @@ internal sealed class KeyList
     public void Add(ReadOnlySpan<byte> prefix, long head, ReadOnlySpan<byte> tail)
     {
         int start = StartOf(Count);
-        int needed = start + prefix.Length + KeyHead.Length + tail.Length;
+        int needed = start + prefix.Length + sizeof(long) + tail.Length;
         if (needed > _bytes.Length)
         {
             Array.Resize(ref _bytes, Math.Max(needed, 2 * _bytes.Length));

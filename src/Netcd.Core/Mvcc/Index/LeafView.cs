@@ -38,7 +38,7 @@ internal readonly ref struct LeafView
     {
         for (int i = from; i < to; i++)
         {
-            keys.Add(_prefix, _heads[i], Tail(i));
+            keys.Add(_prefix, _heads[i], KeyHead.HasTail(_heads[i]) ? Tail(i) : default);
         }
     }
 

@@ -19,6 +19,10 @@ internal struct SeparatorList
 
     public readonly byte[]? this[int position] => _keys[position];
 
+    /// <summary>Returns the shortest key that is greater than the left one and not greater than the right.</summary>
+    public static byte[] Between(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
+        right[..(left.CommonPrefixLength(right) + 1)].ToArray();
+
     /// <summary>Counts the separators that are less than or equal to a key.</summary>
     /// <param name="key">The key.</param>
     /// <param name="count">Separators in the list.</param>

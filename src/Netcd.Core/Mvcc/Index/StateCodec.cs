@@ -29,17 +29,12 @@ internal static class StateCodec
     /// <returns>The part of the buffer that holds it.</returns>
     public static ReadOnlySpan<byte> Write(scoped in KeyState state, Span<byte> buffer)
     {
-        ReadOnlySpan<long> numbers = [state.Modified, state.Sub, state.Version, state.History, state.Modified - state.Created];
-        int codes = 0;
         int size = sizeof(ushort);
-        for (int i = 0; i < Numbers; i++)
-        {
-            int code = Math.Min(sizeof(long) - (BitOperations.LeadingZeroCount((ulong)numbers[i]) / 8), WidestCode);
-            BinaryPrimitives.WriteInt64LittleEndian(buffer[size..], numbers[i]);
-            codes |= code << (i * CodeBits);
-            size += Width(code);
-        }
-
+        int codes = Append(buffer, ref size, state.Modified)
+            | (Append(buffer, ref size, state.Sub) << CodeBits)
+            | (Append(buffer, ref size, state.Version) << (2 * CodeBits))
+            | (Append(buffer, ref size, state.History) << (3 * CodeBits))
+            | (Append(buffer, ref size, state.Modified - state.Created) << (4 * CodeBits));
         if (state.Lease != 0)
         {
             BinaryPrimitives.WriteInt64LittleEndian(buffer[size..], state.Lease);
@@ -74,14 +69,23 @@ internal static class StateCodec
     public static int SizeOf(ReadOnlySpan<byte> bytes)
     {
         int codes = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
-        int size = sizeof(ushort) + ((codes & HasLease) == 0 ? 0 : sizeof(long));
-        for (int i = 0; i < Numbers; i++, codes >>= CodeBits)
-        {
-            size += Width(codes & WidestCode);
-        }
-
-        return size;
+        return sizeof(ushort) + ((codes & HasLease) == 0 ? 0 : sizeof(long))
+            + WidthAt(codes, 0) + WidthAt(codes, 1) + WidthAt(codes, 2) + WidthAt(codes, 3) + WidthAt(codes, 4);
     }
+
+    // Writes a number and returns the code of its width.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int Append(Span<byte> buffer, ref int at, long number)
+    {
+        int width = number == 0 ? 0 : (BitOperations.Log2((ulong)number) >> 3) + 1;
+        int code = Math.Min(width, WidestCode);
+        BinaryPrimitives.WriteInt64LittleEndian(buffer.Slice(at, sizeof(long)), number);
+        at += Width(code);
+        return code;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int WidthAt(int codes, int number) => Width((codes >> (number * CodeBits)) & WidestCode);
 
     private static int Width(int code) => code + ((code + 1) >> CodeBits);
 

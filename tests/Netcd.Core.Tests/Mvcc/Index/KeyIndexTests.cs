@@ -199,6 +199,45 @@ public class KeyIndexTests
         Assert.Equal(999, Count(index, 2000));
     }
 
+    [Theory]
+    [InlineData(1, 10)]
+    [InlineData(2, 40)]
+    [InlineData(3, 2000)]
+    public void Range_deletion_leaves_the_same_states_as_single_deletions(int seed, int maxLength)
+    {
+        var random = new Random(seed);
+        (KeyIndex ranged, KeyIndex single) = (new(), new());
+        byte[][] keys = [.. Enumerable.Range(0, 700)
+            .Select(i => (byte[])[.. Ordered(i), .. random.GetItems("ab\0"u8, random.Next(maxLength))])];
+
+        // The revisions grow quickly, so that states become longer and outgrow their pages.
+        for (long revision = 2; revision < 1L << 60; revision *= 3)
+        {
+            int sub = 0;
+            foreach (byte[] key in random.GetItems(keys, 400))
+            {
+                long lease = random.Next(2) * revision;
+                ranged.Put(key, new Revision(revision, sub), lease, out _);
+                single.Put(key, new Revision(revision, sub++), lease, out _);
+            }
+
+            int first = random.Next(keys.Length - 1);
+            int end = random.Next(first + 1, keys.Length);
+            var visited = new Recorder();
+            sub = 0;
+            ranged.DeleteRange(new KeyRange(keys[first], keys[end]), revision + 1, ref sub, ref visited);
+            byte[][] live = [.. keys[first..end].Where(key => single.FindNewest(key).Exists)];
+            Assert.All(live, (key, i) => Assert.True(single.Delete(key, new Revision(revision + 1, i))));
+
+            Assert.Equal(live.Select(key => Encoding.ASCII.GetString(key)), visited.Keys);
+            Assert.Equal((single.LiveKeys, single.LiveKeys), (ranged.LiveKeys, Count(ranged, revision + 1)));
+            Assert.Equal(Count(single, revision), Count(ranged, revision));
+            Assert.All(keys, key => Assert.True(StateOf(single, key).Equals(StateOf(ranged, key))));
+        }
+
+        static KeyState StateOf(KeyIndex index, byte[] key) => index.TryGetNewest(key, out var state) ? state : default;
+    }
+
     private static void CompareRange(KeyIndex index, IndexModel model, Random random, int keys, long revision)
     {
         byte[] start = Key(random.Next(keys));
