@@ -22,6 +22,9 @@ public sealed record BackendOptions
     /// </summary>
     public long BacklogBytes { get; init; } = 64L << 20;
 
+    /// <summary>The buffered bytes at which a commit starts before its interval has passed.</summary>
+    internal long CommitBytes => BacklogBytes / 4;
+
     /// <summary>
     /// The number of bytes that a long job writes and syncs in one slice. A WAL sync may have to wait for this much
     /// I/O.

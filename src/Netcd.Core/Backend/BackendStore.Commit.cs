@@ -69,7 +69,7 @@ public sealed partial class BackendStore
             return;
         }
 
-        if (operations >= _options.BatchLimit || bytes >= _options.BacklogBytes / 4)
+        if (operations >= _options.BatchLimit || bytes >= _options.CommitBytes)
         {
             if (!Volatile.Read(ref _commitDue))
             {
@@ -214,7 +214,7 @@ public sealed partial class BackendStore
         {
             Failpoint.Reach("afterStartDBTxn");
             _space.Take(write);
-            CommitWriter.WriteRevisions(write, frozen, jobWrites);
+            CommitWriter.WriteRevisions(write, frozen, jobWrites, Pace is { IsOn: true } ? _options.CommitBytes : 0);
             CommitWriter.WriteSmallBuckets(write, frozen);
             Failpoint.Reach("commitBeforePreCommitHook");
             CommitWriter.WriteMeta(write, jobWrites, index, term);

@@ -6,11 +6,20 @@ namespace Netcd.Core.Backend;
 /// <summary>Writes a frozen buffer into a database transaction, each bucket in key order.</summary>
 internal static class CommitWriter
 {
+    private const long LargeValueBytes = 16 << 10;
+
     /// <summary>
     /// Writes the new records of the <c>key</c> bucket and deletes those that a compaction has removed.
     /// </summary>
-    public static void WriteRevisions(WriteTransaction write, WriteBuffer frozen, JobWrites jobWrites)
+    /// <remarks>
+    /// Large values are synced in slices, because WAL syncs would wait for all of them. A backend that falls behind
+    /// reaches <paramref name="maxSlicedBytes"/>, and then commits at full speed.
+    /// </remarks>
+    public static void WriteRevisions(
+        WriteTransaction write, WriteBuffer frozen, JobWrites jobWrites, long maxSlicedBytes)
     {
+        long bytes = frozen.Revisions.Bytes;
+        write.SyncsInSlices = bytes > frozen.Revisions.Count * LargeValueBytes && bytes < maxSlicedBytes;
         WriteBucket bucket = write.GetOrCreateBucket(BucketNames.Of(BucketId.Key));
         bucket.FillPercent = 0.9;
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];

@@ -94,6 +94,7 @@ public sealed partial class BoltDatabase
         ulong highWater = _space.CutEnd(plan.HighWater, (ulong)(Options.GrowthStep / PageSize));
         Grow((long)highWater * PageSize);
 
+        _pageWriter.Begin(writer.SyncsInSlices && !Options.NoSync);
         plan.Write(_pageWriter);
         if (freelist.Length > 0)
         {

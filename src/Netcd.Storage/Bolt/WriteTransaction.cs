@@ -28,6 +28,12 @@ public sealed class WriteTransaction : BoltTransaction
     /// <summary>The bucket that holds the top-level buckets. It cannot contain keys.</summary>
     public WriteBucket Root { get; }
 
+    /// <summary>
+    /// Whether the commit syncs its pages in slices. It then takes longer, but delays the syncs of other files on the
+    /// same disk less. It is atomic either way.
+    /// </summary>
+    public bool SyncsInSlices { get; set; }
+
     internal DirtyPages DirtyPages { get; }
 
     internal double DefaultFillPercent => _database.Options.FillPercent;

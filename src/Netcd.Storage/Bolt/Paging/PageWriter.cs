@@ -10,11 +10,17 @@ namespace Netcd.Storage.Bolt.Paging;
 internal sealed class PageWriter(IDiskFile file, int pageSize, Action<ulong, uint>? onPage)
 {
     private const int BufferSize = 256 << 10;
+    private const int SliceBytes = 512 << 10;
 
     private byte[] _buffer = [];
     private long _start;
     private int _used;
     private uint _crc;
+    private long _unsynced;
+    private bool _syncsInSlices;
+
+    /// <summary>Starts the pages of a commit. The caller must sync the last slice.</summary>
+    public void Begin(bool syncsInSlices) => (_syncsInSlices, _unsynced) = (syncsInSlices, 0);
 
     /// <summary>Continues writing at another offset.</summary>
     public void Seek(long offset)
@@ -80,6 +86,12 @@ internal sealed class PageWriter(IDiskFile file, int pageSize, Action<ulong, uin
     private void Write(ReadOnlySpan<byte> data)
     {
         file.Write(data, _start);
+        if (_syncsInSlices && (_unsynced += data.Length) >= SliceBytes)
+        {
+            _unsynced = 0;
+            file.SyncData();
+        }
+
         while (onPage is not null && !data.IsEmpty)
         {
             int length = Math.Min(data.Length, pageSize - (int)(_start % pageSize));
