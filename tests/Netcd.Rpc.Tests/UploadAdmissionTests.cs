@@ -65,7 +65,7 @@ public sealed class UploadAdmissionTests : IServerResources
         return new(grant.Task);
     }
 
-    Task IServerResources.ScheduleHandshakeAsync(IPAddress? client) => Task.CompletedTask;
+    Task IServerResources.ScheduleHandshakeAsync(IPAddress? client, bool isFirstStep) => Task.CompletedTask;
 
     private static async Task EchoAsync(RpcClientStream stream)
     {

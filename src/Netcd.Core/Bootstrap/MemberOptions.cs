@@ -267,7 +267,7 @@ public sealed record MemberOptions
     /// <summary><c>--bcrypt-cost</c>, from <see cref="Bcrypt.MinCost"/> to <see cref="Bcrypt.MaxCost"/>.</summary>
     public int BcryptCost { get; init; } = 10;
 
-    /// <summary>The number of passwords that may be hashed or checked concurrently.</summary>
+    /// <summary>The number of passwords that are hashed or checked concurrently, apart from one spare.</summary>
     public int PasswordParallelism { get; init; } = 1;
 
     /// <summary><c>--experimental-warning-apply-duration</c>.</summary>

@@ -6,6 +6,9 @@ namespace Netcd.Core.Scheduling;
 /// <summary>The queues in which requests wait for a member's resources. Thread-safe.</summary>
 internal sealed class RequestScheduler
 {
+    /// <summary>A password check cannot be interrupted, so a connection's only login may use a spare thread.</summary>
+    public const int SpareLoginThreads = 1;
+
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
     /// <param name="isFair">False to keep only the bounds on memory.</param>
@@ -32,7 +35,12 @@ internal sealed class RequestScheduler
 
         Writes = new WriteWindow(ContextOf("writes"), Budget.Proposals);
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
-        Logins = new ResourcePool(ContextOf("logins"), passwordThreads * 4 / 3);
+        Handshakes = new HandshakeQueue(Work, world.Clock, isFair);
+        Reconnects = new ReconnectPacer(ContextOf("reconnects"), Handshakes.WaitOf);
+        Logins = new ResourcePool(ContextOf("logins"), passwordThreads + SpareLoginThreads)
+        {
+            SharedCapacity = passwordThreads,
+        };
         Uploads = new ResourcePool(ContextOf("uploads"), Budget.Uploads);
         Bodies = new ResourcePool(ContextOf("bodies"), Budget.Bodies);
         Responses = new ResourcePool(ContextOf("responses"), Budget.Responses);
@@ -40,6 +48,7 @@ internal sealed class RequestScheduler
         [
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
+            new(["reconnects"], Reconnects.Waiting),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
@@ -59,6 +68,10 @@ internal sealed class RequestScheduler
 
     /// <summary>Runs scans, sorts and TLS handshakes.</summary>
     public HeavyWork Work { get; }
+
+    public HandshakeQueue Handshakes { get; }
+
+    public ReconnectPacer Reconnects { get; }
 
     /// <summary>The threads that check passwords.</summary>
     public ResourcePool Logins { get; }

@@ -14,6 +14,7 @@ namespace Netcd.Core.Scheduling;
 internal sealed class ResourcePool(GateContext context, long capacity) : FairGate(context)
 {
     private readonly Lock _lock = new();
+    private readonly long _capacity = capacity;
 
     // The number of reservations that each flow holds or waits for.
     private readonly Dictionary<Flow, int> _flows = [];
@@ -23,7 +24,7 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
     public long Used => Volatile.Read(ref _used);
 
     /// <summary>The capacity without the part that is kept for flows that hold nothing.</summary>
-    public long SharedCapacity => capacity - (capacity / 4);
+    public long SharedCapacity { get; init; } = capacity - (capacity / 4);
 
     protected override bool HasRoom => Used < SharedCapacity;
 
@@ -34,7 +35,7 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
         {
             int others = _flows.GetValueOrDefault(flow);
             _flows[flow] = others + 1;
-            if (IsOpen || (others == 0 && !HasRoom && Used + amount <= capacity))
+            if (IsOpen || (others == 0 && !HasRoom && Used + amount <= _capacity))
             {
                 Interlocked.Add(ref _used, amount);
                 return new Reservation(this, flow, amount, EtcdError.None);

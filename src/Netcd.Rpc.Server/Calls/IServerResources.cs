@@ -17,5 +17,5 @@ public interface IServerResources
 
     /// <summary>Completes on a thread on which the next step of a client's TLS handshake may be computed.</summary>
     /// <exception cref="IOException">The connection is refused.</exception>
-    Task ScheduleHandshakeAsync(IPAddress? client);
+    Task ScheduleHandshakeAsync(IPAddress? client, bool isFirstStep);
 }

@@ -89,6 +89,9 @@ public sealed partial class RpcCall : IStreamHandler
     /// <summary>Whether the client has left, the deadline has passed or the call was aborted.</summary>
     public bool IsOver => _lifetime.IsOver || _stream.IsOver;
 
+    /// <summary>Whether the call uses the first stream of its connection.</summary>
+    public bool IsFirstOfConnection => _stream.Id == 1;
+
     /// <summary>Whether the connection uses TLS.</summary>
     public bool IsTls => _connection.IsTls;
 

@@ -19,8 +19,9 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
     {
         // Members must be able to reconnect to each other however many clients do.
         IPAddress? client = (DualStack.Unmap(socket.RemoteEndPoint) as IPEndPoint)?.Address;
+        int steps = 0;
         return options.Resources is { } resources && listener.Purpose != "peer"
-            ? () => resources.ScheduleHandshakeAsync(client)
+            ? () => resources.ScheduleHandshakeAsync(client, isFirstStep: steps++ == 0)
             : null;
     }
 

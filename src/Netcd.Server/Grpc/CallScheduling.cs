@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Net;
+using Netcd.Core.Mvcc;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
@@ -11,6 +13,8 @@ namespace Netcd.Server.Grpc;
 internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthenticator callers)
     : ICallInspector, IServerResources
 {
+    private const int MaxPacedBytes = 60 << 10;
+
     /// <inheritdoc/>
     public long MaxOutputBytes => scheduler.Budget.Output;
 
@@ -57,12 +61,38 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     }
 
     /// <inheritdoc/>
-    public async Task ScheduleHandshakeAsync(IPAddress? client)
+    public async Task ScheduleHandshakeAsync(IPAddress? client, bool isFirstStep)
     {
-        // All handshakes of an address are one flow, so that reconnecting does not buy a larger share.
-        if (await Work.WaitAsync(default, new Flow(client?.ToString() ?? "@", "", "")) != EtcdError.None)
+        string address = NameOf(client);
+        if (isFirstStep)
+        {
+            scheduler.Reconnects.OnHandshake(address);
+        }
+
+        if (await scheduler.Handshakes.WaitAsync(address, isFirstStep) != EtcdError.None)
         {
             throw new IOException("too many TLS handshakes are waiting");
         }
+    }
+
+    /// <summary>Wraps a key-value handler, so that a call waits if its client causes a reconnect storm.</summary>
+    public Func<RpcCall, ReadOnlySequence<byte>, ValueTask> PaceReconnects(
+        Func<RpcCall, ReadOnlySequence<byte>, ValueTask> handler) => (call, request) =>
+        call.IsFirstOfConnection && call.IsTls ? PaceAsync(call, request, handler) : handler(call, request);
+
+    private static string NameOf(IPAddress? client) => client?.ToString() ?? "@";
+
+    private async ValueTask PaceAsync(
+        RpcCall call, ReadOnlySequence<byte> request, Func<RpcCall, ReadOnlySequence<byte>, ValueTask> handler)
+    {
+        // etcdctl reads the key "health" for its health check, and a large request would keep memory from others.
+        ReadOnlySpan<byte> key = RequestCost.FirstKey(request.FirstSpan, call.Method.Name == "Txn");
+        if (!key.SequenceEqual("health"u8) && request.Length <= MaxPacedBytes)
+        {
+            await scheduler.Reconnects.WaitAsync(
+                NameOf(call.RemoteAddress), OriginOf(call).FlowOf(key), call.HasDeadline ? call.TimeRemaining : null);
+        }
+
+        await (call.IsOver ? throw new OperationCanceledException() : handler(call, request));
     }
 }

@@ -69,6 +69,17 @@ public sealed class RequestSchedulerTests
     }
 
     [Fact]
+    public async Task Login_of_another_connection_does_not_wait_for_a_running_password_check()
+    {
+        ResourcePool logins = Create().Logins;
+        using var running = await logins.ReserveAsync(default, Greedy, 1);
+
+        Flow[] flows = [Greedy, Modest, Modest with { Connection = "3" }];
+
+        Assert.Equal([false, true, false], flows.Select(f => logins.ReserveAsync(default, f, 1).AsTask().IsCompleted));
+    }
+
+    [Fact]
     public async Task Concurrent_reservations_all_finish()
     {
         ResourcePool pool = Create().Responses;

@@ -24,6 +24,9 @@ internal sealed class RunningServer : IAsyncDisposable
         Http = new HttpClient { BaseAddress = new Uri($"http://{port}") };
     }
 
+    /// <summary>The queues of the member.</summary>
+    public Core.Scheduling.RequestScheduler Scheduler => _server.Member.Scheduler;
+
     /// <summary>What it counts.</summary>
     public MetricRegistry Metrics { get; }
 

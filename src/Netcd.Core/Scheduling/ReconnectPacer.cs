@@ -1,0 +1,92 @@
+namespace Netcd.Core.Scheduling;
+
+/// <summary>Slows down the clients that cause a storm of TLS handshakes at their address. Thread-safe.</summary>
+/// <remarks>
+/// Before their handshakes, all clients of an address look alike. The first call of a connection reveals its user and
+/// key prefix, and a client that connects for each call cannot reconnect before it has its response. Delaying that call
+/// therefore moves the storm's wait out of the queue that it shares with its neighbors. The calls are released as fast
+/// as that queue stays short, so the rate of handshakes hardly falls. Each connection has at most one waiting call.
+/// </remarks>
+/// <param name="context">Provides the clock, and receives the waits.</param>
+/// <param name="handshakeWait">Returns how long the oldest handshake of an address has waited.</param>
+internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan> handshakeWait)
+{
+    /// <summary>The longest delay of a call.</summary>
+    public static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, ReconnectStorm> _storms = new(StringComparer.Ordinal);
+
+    /// <summary>The number of waiting calls.</summary>
+    public int Waiting
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _storms.Values.Sum(static storm => storm.Waiting);
+            }
+        }
+    }
+
+    /// <summary>Counts a new handshake, whether or not it will lead to a call.</summary>
+    public void OnHandshake(string address)
+    {
+        lock (_lock)
+        {
+            _storms.GetValueOrDefault(address)?.OnHandshake();
+        }
+    }
+
+    /// <summary>Completes when the first call of a TLS connection may run, which is usually immediately.</summary>
+    /// <param name="address">The IP address of the client.</param>
+    /// <param name="flow">The flow of the call.</param>
+    /// <param name="timeout">The time until the call's deadline, if any. The call waits for at most half of it.</param>
+    public async Task WaitAsync(string address, Flow flow, TimeSpan? timeout)
+    {
+        long start = context.Clock.GetTimestamp();
+        flow = flow with { Connection = address + ":" };
+        TimeSpan limit = timeout / 2 is { } half && half < MaxDelay ? half : MaxDelay;
+        if (TryHold(address, flow, limit) is { } released)
+        {
+            await released;
+            context.OnWaited(flow, start);
+        }
+    }
+
+    private Task? TryHold(string address, in Flow flow, TimeSpan limit)
+    {
+        lock (_lock)
+        {
+            if (!_storms.ContainsKey(address) && handshakeWait(address) >= HandshakeQueue.StormWait)
+            {
+                _storms[address] = new ReconnectStorm(context.Clock);
+                _ = ReleaseAsync(address);
+            }
+
+            return _storms.GetValueOrDefault(address)?.TryHold(flow, limit);
+        }
+    }
+
+    private async Task ReleaseAsync(string address)
+    {
+        try
+        {
+            bool isOver = false;
+            while (!isOver)
+            {
+                await Task.Delay(Interval, context.Clock);
+                lock (_lock)
+                {
+                    isOver = !_storms[address].Release(handshakeWait(address)) && _storms.Remove(address);
+                }
+            }
+        }
+        catch (Exception e)
+        {
+            context.OnFault(e);
+        }
+    }
+}

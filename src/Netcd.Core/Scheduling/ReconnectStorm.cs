@@ -1,0 +1,64 @@
+namespace Netcd.Core.Scheduling;
+
+/// <summary>
+/// The recent connections and the waiting calls of one address, for <see cref="ReconnectPacer"/>. Not thread-safe.
+/// </summary>
+internal sealed class ReconnectStorm(TimeProvider clock)
+{
+    /// <summary>The counts are halved every second, so ten connections per second never exceed this.</summary>
+    private const int FreeConnections = 20;
+
+    /// <summary>Delaying a flow is pointless unless it causes at least one of this many handshakes.</summary>
+    private const int MinShare = 4;
+
+    private static readonly TimeSpan HalfLife = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(20);
+
+    private readonly long _began = clock.GetTimestamp();
+    private readonly PriorityQueue<TaskCompletionSource, TimeSpan> _calls = new();
+    private Dictionary<Flow, int> _connections = [];
+    private TimeSpan _halvedAt;
+    private int _handshakes;
+    private int _batch;
+
+    public int Waiting => _calls.Count;
+
+    private TimeSpan Now => clock.GetElapsedTime(_began);
+
+    public void OnHandshake() => _handshakes++;
+
+    /// <summary>Counts a connection, and returns the wait of its first call, or null if it need not wait.</summary>
+    public Task? TryHold(in Flow flow, TimeSpan limit)
+    {
+        int count = _connections[flow] = _connections.GetValueOrDefault(flow) + 1;
+        if (count <= FreeConnections || count * MinShare < _handshakes)
+        {
+            return null;
+        }
+
+        var call = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _calls.Enqueue(call, Now + limit);
+        return call.Task;
+    }
+
+    /// <summary>Releases the calls that are due, and a growing number of others while handshakes hardly wait.</summary>
+    /// <returns>False if the storm is over.</returns>
+    public bool Release(TimeSpan handshakeWait)
+    {
+        TimeSpan now = Now;
+        _batch = handshakeWait < ShortWait ? _batch + 1 : 0;
+        for (int i = 0; _calls.TryPeek(out _, out TimeSpan due) && (i < _batch || due <= now); i++)
+        {
+            _calls.Dequeue().SetResult();
+        }
+
+        if (now - _halvedAt >= HalfLife)
+        {
+            (_halvedAt, _handshakes) = (now, _handshakes / 2);
+            _connections = _connections.Where(static flow => flow.Value > 1)
+                .ToDictionary(static flow => flow.Key, static flow => flow.Value / 2);
+        }
+
+        return _calls.Count > 0 || _batch == 0;
+    }
+}
