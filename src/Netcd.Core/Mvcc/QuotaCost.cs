@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Mvcc;
@@ -45,6 +46,15 @@ public static class QuotaCost
             default:
                 return 0;
         }
+    }
+
+    /// <summary>Returns whether a transaction has a put. It is parsed only if it does not begin with one.</summary>
+    internal static bool HasPut(ReadOnlySpan<byte> txn)
+    {
+        const int SuccessField = 2;
+        var operation = new ProtoReader(RevisionReads.Field(txn, SuccessField));
+        return (operation.Next() && operation.Field == (int)RequestOpKind.Put)
+            || Of(InternalRequestKind.Txn, txn, isDeep: true) > 0;
     }
 
     private static long Txn(in TxnRequestView request, bool isDeep) => Math.Max(Branch(request.Success, isDeep), Branch(request.Failure, isDeep));

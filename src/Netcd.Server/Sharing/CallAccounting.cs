@@ -1,7 +1,6 @@
 using Netcd.Core.Api;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Scheduling;
-using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -90,8 +89,7 @@ internal sealed class CallAccounting(
         string method = call.Method.Name;
         bool hasKey = method is "Range" or "Put" or "DeleteRange" or "Txn";
         using RequestBytes request = RequestBytes.Of(hasKey ? call.ReceivedMessage : default);
-        isWrite = method is "Put" or "DeleteRange"
-            || (method == "Txn" && QuotaCost.Of(InternalRequestKind.Txn, request.Span, isDeep: true) > 0);
+        isWrite = method is "Put" or "DeleteRange" || (method == "Txn" && QuotaCost.HasPut(request.Span));
         Flow flow = scheduling.OriginOf(call).FlowOf(RequestCost.FirstKey(request.Span, method == "Txn"));
 
         // A client that connects for each request would otherwise be spread over many cheap flows.
