@@ -41,6 +41,26 @@ public sealed class InterceptorTests
     }
 
     [Fact]
+    public async Task Exception_at_the_end_of_a_call_is_reported_and_later_interceptors_still_run()
+    {
+        var failing = new CountingInterceptor { AtEnd = _ => throw new InvalidOperationException("broken") };
+        var last = new CountingInterceptor();
+        List<Exception> crashes = [];
+        await using TestServer server = await TestServer.StartAsync(
+            t => t.Unary(Path, async (call, _) =>
+            {
+                await Task.Yield();
+                await call.WriteAsync([7]);
+            }),
+            new RpcServerOptions { Interceptors = { failing, last }, OnHandlerCrash = crashes.Add });
+
+        Assert.Equal([7], await Soon.In(server.Channel.UnaryAsync(Path, default)));
+
+        await Soon.In(last.WaitForAsync(1));
+        Assert.Equal("broken", Assert.Single(crashes).Message);
+    }
+
+    [Fact]
     public async Task A_gate_answers_instead_of_the_handler_and_of_later_interceptors()
     {
         bool ran = false;

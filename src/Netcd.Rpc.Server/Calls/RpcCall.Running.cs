@@ -201,7 +201,16 @@ public sealed partial class RpcCall
         bool isReusable = _lifetime.StopDeadline();
         for (int i = 0; i < _interceptorsStarted; i++)
         {
-            _interceptors[i].OnCompleted(this);
+            try
+            {
+                _interceptors[i].OnCompleted(this);
+            }
+            catch (Exception e)
+            {
+                // The outcome has been sent, but the other interceptors and the stream must still release the call.
+                _settings.Log.Error("gRPC interceptor failed", [("method", Path), ("error", e)]);
+                _settings.ReportCrash(e);
+            }
         }
 
         _request.Release();
