@@ -19,6 +19,7 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
     private const int ChunkHead = 10;
 
     private byte[] _bytes = [];
+    private byte[]? _small;
     private int _length;
     private int _chunk;
     private long _written;
@@ -143,6 +144,7 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
             ArrayPool<byte>.Shared.Return(_bytes);
         }
 
+        _small = _isSending ? null : _small;
         _bytes = [];
         _length = 0;
     }
@@ -250,7 +252,9 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
             return;
         }
 
-        byte[] larger = needed <= Kept ? new byte[Kept] : ArrayPool<byte>.Shared.Rent(Math.Max(needed, 2 * _bytes.Length));
+        byte[] larger = needed <= Kept
+            ? _small ??= new byte[Kept]
+            : ArrayPool<byte>.Shared.Rent(Math.Max(needed, 2 * _bytes.Length));
         _bytes.AsSpan(0, _length).CopyTo(larger);
         Release(keeping: _length, larger);
     }

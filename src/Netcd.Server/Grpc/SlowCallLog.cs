@@ -13,6 +13,8 @@ namespace Netcd.Server.Grpc;
 /// <param name="log">Where to.</param>
 internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls? recent, CallerAuthenticator callers, TimeProvider clock, ILog log) : RpcInterceptor
 {
+    private const string Message = "request stats";
+
     /// <inheritdoc/>
     public override void OnMessageSent(RpcCall call) => LogIfSlow(call, call.SentMessage, call.SentMessageSize);
 
@@ -35,7 +37,13 @@ internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls
         TimeSpan taken = clock.GetElapsedTime(call.StartTimestamp);
         recent?.OnAnswered(call, taken);
         LogLevel level = log.IsEnabled(LogLevel.Debug) ? LogLevel.Debug : LogLevel.Warn;
-        if (level == LogLevel.Debug || IsSlow(taken))
+        if (IsSlow(taken))
+        {
+            stages.Count(call.StartTimestamp, call.AdmittedTimestamp);
+        }
+
+        // In a flood every call is slow, and formatting lines that sampling drops would slow the member further.
+        if ((level == LogLevel.Debug || IsSlow(taken)) && !log.TrySkip(level, Message))
         {
             Write(call, level, taken, CallStats.Of(call, response, responseSize));
         }
@@ -46,11 +54,6 @@ internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls
     private void Write(RpcCall call, LogLevel level, TimeSpan taken, in CallStats stats)
     {
         var parts = stages.Of(call);
-        if (IsSlow(taken))
-        {
-            stages.Count(parts);
-        }
-
         LogField[] fields =
         [
             ("start time", clock.GetUtcNow() - taken), ("time spent", taken), ("remote", ClientAddress.Of(call)), ("response type", call.Path),
@@ -61,11 +64,11 @@ internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls
         ];
         if (level == LogLevel.Debug)
         {
-            log.Debug("request stats", fields);
+            log.Debug(Message, fields);
         }
         else
         {
-            log.Warn("request stats", fields);
+            log.Warn(Message, fields);
         }
     }
 }

@@ -15,16 +15,27 @@ internal sealed class SlowStages
     private const int MaxStalls = 200;
     private const double StallSeconds = 0.02;
 
-    private static readonly Stage Admission = new("admission", "rate limits");
-    private static readonly Stage Election = new("election", "waiting for a leader");
-    private static readonly Stage LogSync = new("wal-sync", "syncing the WAL to this member's disk");
-    private static readonly Stage Apply = new("apply", "applying large requests");
-    private static readonly Stage Other = new("other", "other members, the network or large responses");
+    // These are positions in Stages.
+    private const int Admission = 0;
+    private const int Election = 1;
+    private const int LogSync = 2;
+    private const int Apply = 3;
+    private const int Other = 4;
+
+    private static readonly Stage[] Stages =
+    [
+        new("admission", "rate limits"),
+        new("election", "waiting for a leader"),
+        new("wal-sync", "syncing the WAL to this member's disk"),
+        new("apply", "applying large requests"),
+        new("other", "other members, the network or large responses"),
+    ];
 
     private readonly Lock _gate = new();
-    private readonly Queue<(Stage Stage, long Start, long End)> _stalls = [];
+    private readonly Queue<(int Stage, long Start, long End)> _stalls = [];
     private readonly TimeProvider _clock;
     private readonly MetricFamilyOf<Histogram> _seconds;
+    private readonly Histogram?[] _series = new Histogram?[Stages.Length];
     private long? _leaderlessSince;
 
     /// <summary>Begins to note stalls, at a member that has no leader yet.</summary>
@@ -62,29 +73,59 @@ internal sealed class SlowStages
     /// <summary>The same by the time stamps of arrival and admission. No moment counts twice.</summary>
     public List<(Stage Stage, TimeSpan Time)> Of(long started, long admitted)
     {
-        long now = _clock.GetTimestamp();
-        List<(Stage Stage, long Start, long End)> stalls;
-        lock (_gate)
-        {
-            stalls = [.. _stalls.Where(stall => stall.End > admitted), (Election, _leaderlessSince ?? now, now)];
-        }
-
-        var ticks = new OrderedDictionary<Stage, long> { [Admission] = admitted - started, [Election] = 0, [LogSync] = 0, [Apply] = 0 };
-        long counted = admitted;
-        foreach ((Stage stage, long start, long end) in stalls.OrderBy(static stall => stall.Start))
-        {
-            ticks[stage] += Math.Max(0, Math.Min(end, now) - Math.Max(start, counted));
-            counted = Math.Max(counted, end);
-        }
-
-        ticks[Other] = now - started - ticks.Values.Sum();
-        return [.. ticks.Where(static stage => stage.Value > 0).Select(stage => (stage.Key, _clock.GetElapsedTime(0, stage.Value)))];
+        long[] ticks = new long[Stages.Length];
+        Divide(started, admitted, ticks);
+        return [.. Stages.Zip(ticks).Where(static part => part.Second > 0)
+            .Select(part => (part.First, _clock.GetElapsedTime(0, part.Second)))];
     }
 
-    /// <summary>Adds the stages of a slow call to the metrics.</summary>
-    public void Count(List<(Stage Stage, TimeSpan Time)> stages) => stages.ForEach(part => _seconds.With(part.Stage.Name).Observe(part.Time.TotalSeconds));
+    /// <summary>Adds the stages of a slow call that ends now to the metrics, without allocating.</summary>
+    public void Count(long started, long admitted)
+    {
+        Span<long> ticks = stackalloc long[Stages.Length];
+        Divide(started, admitted, ticks);
+        for (int i = 0; i < ticks.Length; i++)
+        {
+            if (ticks[i] > 0)
+            {
+                Histogram series = _series[i] ??= _seconds.With(Stages[i].Name);
+                series.Observe(_clock.GetElapsedTime(0, ticks[i]).TotalSeconds);
+            }
+        }
+    }
 
-    private void Note(Stage stage, double seconds)
+    private void Divide(long started, long admitted, Span<long> ticks)
+    {
+        long now = _clock.GetTimestamp();
+        Span<(long Start, int Stage, long End)> stalls = stackalloc (long, int, long)[MaxStalls + 1];
+        int count = 0;
+        lock (_gate)
+        {
+            foreach ((int stage, long start, long end) in _stalls)
+            {
+                if (end > admitted)
+                {
+                    stalls[count++] = (start, stage, end);
+                }
+            }
+
+            stalls[count++] = (_leaderlessSince ?? now, Election, now);
+        }
+
+        stalls[..count].Sort();
+        ticks.Clear();
+        (ticks[Admission], ticks[Other]) = (admitted - started, now - admitted);
+        long counted = admitted;
+        foreach ((long start, int stage, long end) in stalls[..count])
+        {
+            long overlap = Math.Max(0, Math.Min(end, now) - Math.Max(start, counted));
+            ticks[stage] += overlap;
+            ticks[Other] -= overlap;
+            counted = Math.Max(counted, end);
+        }
+    }
+
+    private void Note(int stage, double seconds)
     {
         long now = _clock.GetTimestamp();
         lock (_gate)

@@ -9,6 +9,12 @@ public interface ILog
     /// <summary>Whether a line of this level would be written at all.</summary>
     bool IsEnabled(LogLevel level);
 
+    /// <summary>
+    /// Returns true if the next line with this message would be dropped, so that the caller need not compute its
+    /// fields. Sampling then counts the line, and the caller must not write it.
+    /// </summary>
+    bool TrySkip(LogLevel level, string message) => !IsEnabled(level);
+
     /// <summary>Writes one line.</summary>
     /// <param name="level">Severity.</param>
     /// <param name="message">Constant text; values belong into <paramref name="fields"/>, because tools wait for exact messages.</param>

@@ -23,10 +23,23 @@ internal sealed class LogSampler(TimeProvider clock)
             return true;
         }
 
-        int slot = ((int)level * CountersPerLevel) + (int)(Hash(message) % CountersPerLevel);
-        int count = Count(slot);
-        return count <= First || (count - First) % Thereafter == 0;
+        return IsSampled(Count(SlotOf(level, message)));
     }
+
+    /// <summary>Counts a line only if it would not pass, and returns whether it did.</summary>
+    public bool TrySkip(LogLevel level, string message)
+    {
+        int slot = SlotOf(level, message);
+        int count = Volatile.Read(ref _counts[slot]);
+        return !IsSampled(count + 1)
+            && Interlocked.Read(ref _resetAt[slot]) > clock.GetTimestamp()
+            && Interlocked.CompareExchange(ref _counts[slot], count + 1, count) == count;
+    }
+
+    private static bool IsSampled(int count) => count <= First || (count - First) % Thereafter == 0;
+
+    private static int SlotOf(LogLevel level, string message) =>
+        ((int)level * CountersPerLevel) + (int)(Hash(message) % CountersPerLevel);
 
     private int Count(int slot)
     {

@@ -46,6 +46,9 @@ public sealed class ZapJsonLog : ILog
     public bool IsEnabled(LogLevel level) => level >= _level.Level;
 
     /// <inheritdoc/>
+    public bool TrySkip(LogLevel level, string message) => !IsEnabled(level) || _sampler.TrySkip(level, message);
+
+    /// <inheritdoc/>
     public void Write(LogLevel level, string message, ReadOnlySpan<LogField> fields, string caller)
     {
         if (!IsEnabled(level) || !_sampler.Passes(level, message))

@@ -83,6 +83,20 @@ public sealed class ZapJsonLogTests
     }
 
     [Fact]
+    public void Caller_can_skip_exactly_the_lines_that_sampling_drops()
+    {
+        ZapJsonLog log = Log();
+        int formatted = 0;
+        foreach (int _ in new int[1000].Where(_ => !log.TrySkip(LogLevel.Warn, "flood")))
+        {
+            formatted++;
+            log.Write(LogLevel.Warn, "flood", [], "c");
+        }
+
+        Assert.Equal((109, 109), (formatted, Written.Split("\"flood\"").Length - 1));
+    }
+
+    [Fact]
     public void A_caller_is_folder_file_and_line()
     {
         Log().Info("m");
