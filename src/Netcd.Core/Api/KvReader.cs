@@ -72,7 +72,9 @@ internal sealed class KvReader(
             try
             {
                 error = memory is { Error: EtcdError.None } ? await scheduler!.Work.WaitAsync(origin, flow) : error;
-                ApplyResult result = Read(bytes.Span, credentials, error, started, origin, isTxn);
+                ApplyResult result = memory is not null && !isTxn && error == EtcdError.None
+                    ? await RangeInSlicesAsync(bytes, credentials, started, origin, flow)
+                    : Read(bytes.Span, credentials, error, started, origin, isTxn);
                 if (result.Response is RangeRest rest)
                 {
                     (rest.Memory, memory) = (memory, null);
@@ -92,20 +94,57 @@ internal sealed class KvReader(
     public ApplyResult Range(
         in RangeRequestView request, in Credentials credentials, EtcdError error, long started, long reading)
     {
-        AuthCaller caller = default;
-        ApplyResult result;
-        error = error == EtcdError.None ? auth.Identify(credentials, out caller) : error;
+        ApplyResult result = error == EtcdError.None
+            ? Range(request, credentials, defers: false)
+            : ApplyResult.Failed(error);
+        durations.OnRange(started, reading, result);
+        return result;
+    }
+
+    private async ValueTask<ApplyResult> RangeInSlicesAsync(
+        RequestBytes bytes, Credentials credentials, long started, RequestOrigin origin, Flow flow)
+    {
+        long reading = durations.Now;
+        RangeRequestView.TryParse(bytes.Span, out RangeRequestView range);
+        ApplyResult result = Range(range, credentials, defers: true);
+        result = result.Response is RangeRest rest ? await PrepareAsync(result, rest, origin, flow) : result;
+        durations.OnRange(started, reading, result);
+        return result;
+    }
+
+    private async ValueTask<ApplyResult> PrepareAsync(
+        ApplyResult begun, RangeRest rest, RequestOrigin origin, Flow flow)
+    {
+        ApplyResult result = default;
         try
         {
-            result = error == EtcdError.None ? Range(request, caller) : ApplyResult.Failed(error);
+            EtcdError error = await scheduler!.Work.RunInSlicesAsync(origin, flow, rest.ContinuePreparing);
+            if (error != EtcdError.None)
+            {
+                return ApplyResult.Failed(error);
+            }
+
+            rest.Prepare([], isTxn: false);
+            if (begun.Body!.Length + rest.Size > LargeBody)
+            {
+                return result = begun;
+            }
+
+            rest.WriteNext(begun.Body, int.MaxValue);
+            return result = begun with { Response = null };
         }
         catch (InvalidDatabaseException)
         {
-            result = ApplyResult.Failed(DatabaseRules.DamageError(membership));
+            return ApplyResult.Failed(DatabaseRules.DamageError(membership));
         }
-
-        durations.OnRange(started, reading, result);
-        return result;
+        finally
+        {
+            if (result.Body is null)
+            {
+                rest.Dispose();
+                begun.Body!.Dispose();
+            }
+        }
     }
 
     private ApplyResult Read(
@@ -133,7 +172,21 @@ internal sealed class KvReader(
         return result;
     }
 
-    private ApplyResult Range(in RangeRequestView request, in AuthCaller caller)
+    /// <remarks>With <c>defers</c>, a sorted or large result has a rest that the caller must prepare.</remarks>
+    private ApplyResult Range(in RangeRequestView request, in Credentials credentials, bool defers)
+    {
+        EtcdError error = auth.Identify(credentials, out AuthCaller caller);
+        try
+        {
+            return error == EtcdError.None ? Range(request, caller, defers) : ApplyResult.Failed(error);
+        }
+        catch (InvalidDatabaseException)
+        {
+            return ApplyResult.Failed(DatabaseRules.DamageError(membership));
+        }
+    }
+
+    private ApplyResult Range(in RangeRequestView request, in AuthCaller caller, bool defers)
     {
         EtcdError error = auth.PermitOf(caller).Read(request.Key, request.RangeEnd);
         if (error != EtcdError.None)
@@ -141,7 +194,8 @@ internal sealed class KvReader(
             return ApplyResult.Failed(error);
         }
 
-        using RangeRead read = store.Range(request);
+        bool arranges = !defers || RangeOrder.IsKeyOrder(request);
+        using RangeRead read = store.Range(request, arranges);
         error = auth.IsStale(caller) ? EtcdError.AuthOldRevision : read.Error;
         if (error != EtcdError.None)
         {
@@ -149,8 +203,10 @@ internal sealed class KvReader(
         }
 
         var body = new PooledBuffer(UsualBody);
-        bool isWhole = read.WriteNext(body, LargeBody);
-        return new(EtcdError.None, read.Revision, body, isWhole ? null : read.DetachRest());
+        RangeRest? rest = !arranges ? read.Defer(new RangeOrder(request))
+            : read.WriteNext(body, LargeBody) ? null
+            : defers ? read.Defer(default) : read.DetachRest();
+        return new(EtcdError.None, read.Revision, body, rest);
     }
 
     private ApplyResult Txn(ReadOnlySpan<byte> request, in Credentials credentials, int inlineBytes)

@@ -128,10 +128,12 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     }
 
     /// <summary>Starts a range read on the published state. The caller must dispose the result. Thread-safe.</summary>
-    public RangeRead Range(in RangeRequestView request)
+    public RangeRead Range(in RangeRequestView request) => Range(request, arranges: true);
+
+    internal RangeRead Range(in RangeRequestView request, bool arranges)
     {
         _metrics.CountTxn(ranges: 1, changes: 0);
-        return new RangeRead(this, request);
+        return new RangeRead(this, request, arranges: arranges);
     }
 
     /// <summary>

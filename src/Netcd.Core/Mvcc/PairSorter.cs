@@ -12,73 +12,92 @@ namespace Netcd.Core.Mvcc;
 /// </summary>
 internal static class PairSorter
 {
-    private const int ByKey = 0;
     private const int ByVersion = 1;
     private const int ByCreate = 2;
     private const int ByMod = 3;
 
-    /// <summary>Sorts revisions that are in key order.</summary>
+    /// <summary>Sorts revisions that are in key order, in steps of <see cref="RangeOrder.StepKeys"/>.</summary>
     /// <param name="state">The state that contains the pairs.</param>
     /// <param name="revisions">The revisions to sort in place.</param>
-    /// <param name="target">Sort target of the request, 0 to 4.</param>
+    /// <param name="target">Sort target of the request, 1 to 4.</param>
     /// <param name="isDescending">Whether to sort in descending order.</param>
     /// <param name="wanted">The number of leading revisions that must be right afterward.</param>
-    public static void Sort(in ReadState state, Span<Revision> revisions, int target, bool isDescending, int wanted)
+    /// <returns>The positions that each step has worked on. The sort advances as they are enumerated.</returns>
+    public static IEnumerable<Range> Sort(
+        ReadState state, Memory<Revision> revisions, int target, bool isDescending, int wanted)
     {
-        if (target == ByKey)
-        {
-            if (isDescending)
-            {
-                revisions.Reverse();
-            }
-
-            return;
-        }
-
         var order = new Order(state, target, isDescending);
-        Item[] rented = ArrayPool<Item>.Shared.Rent(wanted);
+        Item[] items = ArrayPool<Item>.Shared.Rent(wanted);
         try
         {
-            Span<Item> items = rented.AsSpan(0, wanted);
-            SelectFirst(revisions, items, order);
-            items.Sort(order.Compare);
-            for (int i = 0; i < wanted; i++)
+            foreach (Range step in RangeOrder.StepsOver(revisions.Length))
             {
-                revisions[i] = items[i].Revision;
+                SelectFirst(revisions.Span, step, items.AsSpan(0, wanted), order);
+                yield return step;
             }
+
+            // Short runs are sorted separately and then merged, which needs no second array.
+            var runs = new PriorityQueue<Range, Item>(order);
+            foreach (Range run in RangeOrder.StepsOver(wanted))
+            {
+                SortRun(items.AsSpan(run), order);
+                runs.Enqueue(run, items[run.Start]);
+                yield return run;
+            }
+
+            foreach (Range step in RangeOrder.StepsOver(wanted))
+            {
+                Merge(runs, items, revisions.Span[step]);
+                yield return step;
+            }
+        }
+        finally
+        {
+            ArrayPool<Item>.Shared.Return(items);
+        }
+    }
+
+    /// <summary>Collects the items that sort first. With a limit, the last of them is on top of a heap.</summary>
+    private static void SelectFirst(ReadOnlySpan<Revision> revisions, Range step, Span<Item> items, Order order)
+    {
+        for (int i = step.Start.Value; i < step.End.Value; i++)
+        {
+            Item item = order.ItemOf(revisions[i], i);
+            if (items.Length == revisions.Length)
+            {
+                items[i] = item;
+            }
+            else if (i < items.Length || order.Compare(item, items[0]) < 0)
+            {
+                // The heap is filled from its leaves, so the children of a new item are always in place.
+                int slot = Math.Max(0, items.Length - 1 - i);
+                items[slot] = item;
+                SiftDown(items, slot, order);
+            }
+        }
+    }
+
+    private static void SortRun(Span<Item> run, Order order)
+    {
+        try
+        {
+            run.Sort(order.Compare);
         }
         catch (InvalidOperationException e) when (e.InnerException is InvalidDatabaseException damage)
         {
             // The sort wraps the exceptions of its comparer.
             ExceptionDispatchInfo.Throw(damage);
         }
-        finally
-        {
-            ArrayPool<Item>.Shared.Return(rented);
-        }
     }
 
-    /// <summary>Fills a span with the items that sort first, by keeping the last of them on top of a heap.</summary>
-    private static void SelectFirst(ReadOnlySpan<Revision> revisions, Span<Item> items, Order order)
+    private static void Merge(PriorityQueue<Range, Item> runs, Item[] items, Span<Revision> output)
     {
-        for (int i = 0; i < items.Length; i++)
+        foreach (ref Revision revision in output)
         {
-            items[i] = order.ItemOf(revisions[i], i);
-        }
-
-        for (int i = items.Length / 2; i >= 0 && items.Length < revisions.Length; i--)
-        {
-            SiftDown(items, i, order);
-        }
-
-        for (int i = items.Length; i < revisions.Length; i++)
-        {
-            Item item = order.ItemOf(revisions[i], i);
-            if (order.Compare(item, items[0]) < 0)
-            {
-                items[0] = item;
-                SiftDown(items, 0, order);
-            }
+            Range run = runs.Peek();
+            revision = items[run.Start].Revision;
+            int next = run.Start.Value + 1;
+            _ = next < run.End.Value ? runs.DequeueEnqueue(next..run.End, items[next]) : runs.Dequeue();
         }
     }
 
@@ -99,7 +118,7 @@ internal static class PairSorter
     /// <summary>A pair to sort. For a value, the number is its first eight bytes.</summary>
     private readonly record struct Item(ulong Number, int Position, Revision Revision);
 
-    private sealed class Order(ReadState state, int target, bool isDescending)
+    private sealed class Order(ReadState state, int target, bool isDescending) : IComparer<Item>
     {
         public Item ItemOf(Revision revision, int position)
         {

@@ -7,6 +7,9 @@ namespace Netcd.Core.Mvcc;
 /// <summary>The filters, the sort order and the limit of a range request. The default value changes nothing.</summary>
 internal readonly struct RangeOrder(in RangeRequestView request)
 {
+    /// <summary>The number of keys that are handled in one step, which takes well under a millisecond.</summary>
+    public const int StepKeys = 256;
+
     private const int Descend = 2;
 
     private readonly (long Min, long Max) _modified = (request.MinModRevision, request.MaxModRevision);
@@ -14,6 +17,11 @@ internal readonly struct RangeOrder(in RangeRequestView request)
     private readonly long _limit = request.Limit;
     private readonly int _target = request.SortTarget;
     private readonly bool _isDescending = request.SortOrder == Descend;
+
+    /// <summary>Whether <see cref="Arrange"/> has anything to do.</summary>
+    public bool Rearranges => HasFilters || _target != 0 || _isDescending;
+
+    private bool HasFilters => _modified != default || _created != default;
 
     /// <summary>Returns whether a request returns its keys as they are in the index.</summary>
     public static bool IsKeyOrder(in RangeRequestView request) =>
@@ -26,22 +34,44 @@ internal readonly struct RangeOrder(in RangeRequestView request)
         : request.SortOrder != 0 && !IsKeyOrder(request) ? long.MaxValue
         : request.Limit + 1;
 
-    /// <summary>Filters, sorts and limits revisions that are in key order.</summary>
-    /// <returns>Whether the limit removed any.</returns>
-    public bool Apply(in ReadState state, ref RevisionList revisions)
+    /// <summary>Divides the positions of a list into steps.</summary>
+    public static IEnumerable<Range> StepsOver(int count)
     {
-        if (_modified != default || _created != default)
+        for (int start = 0; start < count; start += StepKeys)
         {
-            Filter(state, ref revisions);
+            yield return start..Math.Min(start + StepKeys, count);
+        }
+    }
+
+    /// <summary>Filters and sorts revisions that are in key order. The work advances as it is enumerated.</summary>
+    /// <returns>After each step, the number of revisions that have passed the filters so far.</returns>
+    public IEnumerable<int> Arrange(ReadState state, Memory<Revision> revisions)
+    {
+        int kept = HasFilters ? 0 : revisions.Length;
+        foreach (Range step in HasFilters ? StepsOver(revisions.Length) : [])
+        {
+            kept += Filter(state, revisions.Span[step], revisions.Span[kept..]);
+            yield return kept;
         }
 
-        bool hasMore = _limit > 0 && revisions.Count > _limit;
-        int wanted = hasMore ? (int)_limit : revisions.Count;
-        if (_target != 0 || _isDescending)
+        if (_target != 0)
         {
-            PairSorter.Sort(state, revisions.Items, _target, _isDescending, wanted);
+            foreach (Range _ in PairSorter.Sort(state, revisions[..kept], _target, _isDescending, WantedOf(kept)))
+            {
+                yield return kept;
+            }
         }
+        else if (_isDescending)
+        {
+            revisions.Span[..kept].Reverse();
+        }
+    }
 
+    /// <summary>Applies the limit to arranged revisions, and returns whether it removed any.</summary>
+    public bool Limit(ref RevisionList revisions)
+    {
+        int wanted = WantedOf(revisions.Count);
+        bool hasMore = wanted < revisions.Count;
         revisions.Truncate(wanted);
         return hasMore;
     }
@@ -49,19 +79,20 @@ internal readonly struct RangeOrder(in RangeRequestView request)
     private static bool IsWithin(long revision, (long Min, long Max) bounds) =>
         (bounds.Min == 0 || revision >= bounds.Min) && (bounds.Max == 0 || revision <= bounds.Max);
 
-    private void Filter(in ReadState state, ref RevisionList revisions)
+    private int WantedOf(int count) => _limit > 0 && count > _limit ? (int)_limit : count;
+
+    private int Filter(in ReadState state, ReadOnlySpan<Revision> input, Span<Revision> output)
     {
-        Span<Revision> items = revisions.Items;
         int kept = 0;
-        foreach (Revision revision in items)
+        foreach (Revision revision in input)
         {
             if (IsWithin(revision.Main, _modified)
                 && (_created == default || IsWithin(state.Decoded(revision).CreateRevision, _created)))
             {
-                items[kept++] = revision;
+                output[kept++] = revision;
             }
         }
 
-        revisions.Truncate(kept);
+        return kept;
     }
 }

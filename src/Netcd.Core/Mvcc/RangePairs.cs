@@ -21,7 +21,9 @@ internal struct RangePairs : IDisposable
     private const int PrefetchDistance = 16;
 
     private RevisionList _revisions;
+    private IEnumerator<int>? _arranging;
     private StoredValue[]? _stored;
+    private int _located;
     private int _next;
     private int _announced;
     private bool _keysOnly;
@@ -84,7 +86,25 @@ internal struct RangePairs : IDisposable
     }
 
     /// <summary>Filters, sorts and limits the list.</summary>
-    public void Arrange(in ReadState state, in RangeOrder order) => _more |= order.Apply(state, ref _revisions);
+    public void Arrange(in ReadState state, in RangeOrder order)
+    {
+        while (ContinueArranging(state, order))
+        {
+        }
+    }
+
+    /// <summary>Does one short step of <see cref="Arrange"/>, and returns false once the list is arranged.</summary>
+    public bool ContinueArranging(in ReadState state, in RangeOrder order)
+    {
+        if (order.Rearranges && (_arranging ??= order.Arrange(state, _revisions.Memory).GetEnumerator()).MoveNext())
+        {
+            _revisions.Truncate(_arranging.Current);
+            return true;
+        }
+
+        _more |= order.Limit(ref _revisions);
+        return false;
+    }
 
     /// <summary>Writes the fields kvs, more and count of <c>RangeResponse</c>.</summary>
     public void WriteTo(in ReadState state, IBufferWriter<byte> output)
@@ -194,21 +214,29 @@ internal struct RangePairs : IDisposable
     }
 
     /// <summary>
-    /// Locates the pairs that <see cref="WriteNext"/> has not written yet, so that it does not have to look them up
-    /// again.
+    /// Locates some of the pairs that <see cref="WriteNext"/> has not written yet, so that it does not have to look
+    /// them up again.
     /// </summary>
-    /// <returns>The exact size of the remaining output.</returns>
-    public long LocateRest(in ReadState state)
+    /// <param name="state">The state in which the keys were found.</param>
+    /// <param name="size">Grows by the exact size of the remaining output, over all calls.</param>
+    /// <returns>False once all are located. It must not be called again.</returns>
+    public bool ContinueLocating(in ReadState state, ref long size)
     {
-        LeafPosition position = default;
-        long size = (_more ? 2 : 0) + ProtoSize.VarintField(CountField, (ulong)_count);
-        if (_keys is not null)
+        if (_stored is null)
         {
-            return size + _keys.SizeOf(state, _revisions.Items[_next..]);
+            size += (_more ? 2 : 0) + ProtoSize.VarintField(CountField, (ulong)_count);
+            if (_keys is not null)
+            {
+                size += _keys.SizeOf(state, _revisions.Items[_next..]);
+                return false;
+            }
+
+            (_stored, _located) = (ArrayPool<StoredValue>.Shared.Rent(_revisions.Count), _next);
         }
 
-        _stored = ArrayPool<StoredValue>.Shared.Rent(_revisions.Count);
-        for (int i = _next; i < _revisions.Count; i++)
+        LeafPosition position = default;
+        int end = Math.Min(_located + RangeOrder.StepKeys, _revisions.Count);
+        for (int i = _located; i < end; i++)
         {
             Announce(state, i, ref position);
             bool found = state.Snapshot.TryLocate(_revisions.Items[i], ref position, out _stored[i], out var pair);
@@ -219,17 +247,19 @@ internal struct RangePairs : IDisposable
                 : FieldSize(isBuffered ? pair : state.Snapshot.ValueAt(_stored[i]));
         }
 
-        return size;
+        _located = end;
+        return end < _revisions.Count;
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
+        _arranging?.Dispose();
         _revisions.Dispose();
         ForgetLocations();
     }
 
-    /// <summary>Drops the results of <see cref="LocateRest"/>, which are valid in one state only.</summary>
+    /// <summary>Drops the results of <see cref="ContinueLocating"/>, which are valid in one state only.</summary>
     public void ForgetLocations()
     {
         if (_stored is not null)

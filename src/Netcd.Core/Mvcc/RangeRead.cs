@@ -16,7 +16,8 @@ public ref struct RangeRead : IDisposable
     private MvccView? _view;
     private RangePairs _pairs;
 
-    internal RangeRead(MvccStore store, scoped in RangeRequestView request, bool countsAll = true)
+    /// <remarks>Without <c>arranges</c>, the order of the request is left to <see cref="Defer"/>.</remarks>
+    internal RangeRead(MvccStore store, scoped in RangeRequestView request, bool countsAll = true, bool arranges = true)
     {
         _store = store;
         while (true)
@@ -26,7 +27,9 @@ public ref struct RangeRead : IDisposable
             Error = _view.State.Check(request.Revision);
             try
             {
-                if (Error != EtcdError.None || _pairs.TryFind(_view.State, request, countsAll))
+                if (Error != EtcdError.None || (arranges
+                    ? _pairs.TryFind(_view.State, request, countsAll)
+                    : _pairs.TryList(_view.State, request, countsAll)))
                 {
                     return;
                 }
@@ -72,11 +75,9 @@ public ref struct RangeRead : IDisposable
     /// </summary>
     public RangeRest DetachRest()
     {
-        var rest = new RangeRest(_store, _view!);
-        _view = null;
+        RangeRest rest = Defer(default);
         try
         {
-            rest.Add(ref _pairs, default);
             rest.Prepare([], isTxn: false);
             return rest;
         }
@@ -85,6 +86,16 @@ public ref struct RangeRead : IDisposable
             rest.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Does the same as <see cref="DetachRest"/>, but the caller must prepare the result.</summary>
+    /// <param name="order">The order that is still to be applied.</param>
+    internal RangeRest Defer(in RangeOrder order)
+    {
+        var rest = new RangeRest(_store, _view!);
+        rest.Add(ref _pairs, order);
+        _view = null;
+        return rest;
     }
 
     /// <summary>Releases the state.</summary>

@@ -20,6 +20,7 @@ public sealed class RangeRest : IDisposable
     private MvccView? _view;
     private byte[] _end = [];
     private long _listed;
+    private int _located;
     private int _next;
 
     /// <summary>Takes over an acquired state. Call <see cref="Add"/> and then <see cref="Prepare"/>.</summary>
@@ -107,6 +108,26 @@ public sealed class RangeRest : IDisposable
         return _parts.Count - 1;
     }
 
+    /// <summary>Does one short step of the work of <see cref="Prepare"/>, and returns false if none is left.</summary>
+    /// <exception cref="InvalidDatabaseException">A page is damaged.</exception>
+    internal bool ContinuePreparing()
+    {
+        if (IsTooLarge || _located == _parts.Count)
+        {
+            return false;
+        }
+
+        Part part = _parts[_located];
+        if (!part.Pairs.ContinueArranging(_view!.State, part.Order)
+            && !part.Pairs.ContinueLocating(_view.State, ref part.Size))
+        {
+            Size += part.Size;
+            _located++;
+        }
+
+        return _located < _parts.Count;
+    }
+
     /// <summary>Sorts and locates the pairs, which can take long, and computes <see cref="Size"/>.</summary>
     /// <param name="outline">The response with its placeholders, or nothing for the rest of a single range.</param>
     /// <param name="isTxn">Whether the outline is that of a transaction.</param>
@@ -120,10 +141,8 @@ public sealed class RangeRest : IDisposable
                 "the response has too many keys for the member's memory; read fewer keys in one transaction");
         }
 
-        foreach (Part part in _parts)
+        while (ContinuePreparing())
         {
-            part.Pairs.Arrange(_view!.State, part.Order);
-            Size += part.Size = part.Pairs.LocateRest(_view.State);
         }
 
         if (!outline.IsEmpty)
@@ -200,12 +219,11 @@ public sealed class RangeRest : IDisposable
     private sealed class Part
     {
         public RangePairs Pairs;
+        public long Size;
 
         public RangeOrder Order { get; init; }
 
         /// <summary>The bytes between the previous list and this one.</summary>
         public byte[] Before { get; set; } = [];
-
-        public long Size { get; set; }
     }
 }

@@ -2,7 +2,7 @@ using Netcd.Primitives;
 
 namespace Netcd.Core.Scheduling;
 
-/// <summary>A ring buffer that grows, and whose items can be taken from both ends. Not thread-safe.</summary>
+/// <summary>A ring buffer that grows, and whose items can be added and taken at both ends. Not thread-safe.</summary>
 internal sealed class Deque<T>
 {
     private T[] _ring = new T[1];
@@ -13,7 +13,7 @@ internal sealed class Deque<T>
     /// <summary>The oldest item. The queue must not be empty.</summary>
     public T First => _ring[_first];
 
-    public void Add(T item)
+    public void Add(T item, bool atFront = false)
     {
         if (Count == _ring.Length)
         {
@@ -23,7 +23,9 @@ internal sealed class Deque<T>
             (_ring, _first) = (larger, 0);
         }
 
-        _ring[SlotOf(Count++)] = item;
+        _first = atFront ? SlotOf(-1) : _first;
+        _ring[atFront ? _first : SlotOf(Count)] = item;
+        Count++;
     }
 
     public T TakeFirst()

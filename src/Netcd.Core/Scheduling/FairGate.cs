@@ -75,7 +75,7 @@ internal abstract class FairGate(GateContext context)
         bool isNewFlow;
         lock (_lock)
         {
-            isNewFlow = _queue.Enqueue(context.QueueOf(waiter.Flow), waiter, waiter.Cost) == 1;
+            isNewFlow = _queue.Enqueue(context.QueueOf(waiter.Flow), waiter, waiter.Cost, waiter.HasBegun) == 1;
             _waitingBytes += waiter.Bytes;
             while (_waitingBytes > context.MaxWaitingBytes && _queue.Count > 1)
             {

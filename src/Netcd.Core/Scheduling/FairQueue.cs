@@ -4,7 +4,7 @@ namespace Netcd.Core.Scheduling;
 
 /// <summary>
 /// A queue that shares service equally among clients, then among a client's connections, and then among a connection's
-/// key prefixes. Items of one flow stay in order. Not thread-safe.
+/// key prefixes. Items of one flow stay in order, unless one is added at the front. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// This is start-time fair queuing on each level of a tree. A node's tag is the cost that it has been served, and the
@@ -23,7 +23,7 @@ internal sealed class FairQueue<T>
 
     /// <summary>Adds an item, whose flow is charged <paramref name="cost"/> when the item is taken.</summary>
     /// <returns>The number of items that the flow now has.</returns>
-    public int Enqueue(in Flow flow, T item, long cost)
+    public int Enqueue(in Flow flow, T item, long cost, bool atFront = false)
     {
         Node node = _root;
         node.Count++;
@@ -40,7 +40,7 @@ internal sealed class FairQueue<T>
             node.Count++;
         }
 
-        node.Items.Add((item, cost));
+        node.Items.Add((item, cost), atFront);
         return node.Count;
     }
 

@@ -1,3 +1,5 @@
+using Netcd.Protocol.Errors;
+
 namespace Netcd.Core.Scheduling;
 
 /// <summary>
@@ -10,6 +12,10 @@ internal sealed class HeavyWork(GateContext context, int threads) : FairGate(con
 {
     private const int SpareThreads = 2;
 
+    // Simulated time stands still during a computation, so the steps are counted too.
+    private const int MaxStepsPerSlice = 256;
+
+    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan LongSlice = TimeSpan.FromMilliseconds(5);
 
     private long _lastStart;
@@ -18,7 +24,26 @@ internal sealed class HeavyWork(GateContext context, int threads) : FairGate(con
 
     protected override int MaxWorkers => Context.IsFair ? threads : int.MaxValue;
 
-    /// <remarks>A sort cannot be interrupted, and another flow should not have to wait for its end.</remarks>
+    /// <summary>
+    /// Runs the steps of an admitted request, and lets other flows take turns with it. The request stays ahead of the
+    /// others of its own flow, because taking turns with those would only make all of them end late.
+    /// </summary>
+    /// <param name="origin">The call, whose remaining steps are dropped if its caller leaves.</param>
+    /// <param name="flow">The flow that is charged.</param>
+    /// <param name="step">Does a short piece of the work, and returns false after the last one.</param>
+    /// <returns>An error if the work was not finished.</returns>
+    public async ValueTask<EtcdError> RunInSlicesAsync(RequestOrigin origin, Flow flow, Func<bool> step)
+    {
+        EtcdError error = EtcdError.None;
+        while (error == EtcdError.None && !TryFinish(step))
+        {
+            error = await new Ticket(this) { Origin = origin, Flow = flow, Cost = 1, HasBegun = true };
+        }
+
+        return error;
+    }
+
+    /// <remarks>A scan of the key index cannot be interrupted, and another flow should not wait for its end.</remarks>
     protected override bool HasSpareWorker(int workers) =>
         workers < threads + SpareThreads && Context.Clock.GetElapsedTime(Volatile.Read(ref _lastStart)) > LongSlice;
 
@@ -31,5 +56,19 @@ internal sealed class HeavyWork(GateContext context, int threads) : FairGate(con
         TimeSpan took = Context.Clock.GetElapsedTime(start);
         Charge(flow, took.Ticks);
         Context.Totals.Add(flow, new FlowCost { Worked = took });
+    }
+
+    private bool TryFinish(Func<bool> step)
+    {
+        long start = Context.Clock.GetTimestamp();
+        for (int steps = 1; step(); steps++)
+        {
+            if (steps == MaxStepsPerSlice || Context.Clock.GetElapsedTime(start) >= Slice)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 }

@@ -21,6 +21,9 @@ internal abstract class Waiter
 
     public int RequestBytes { get; set; }
 
+    /// <summary>Whether the request has had a turn, and therefore goes to the front of its flow.</summary>
+    public bool HasBegun { get; init; }
+
     public long QueuedAt { get; set; }
 
     /// <summary>The memory that counts against the bound of the queue.</summary>

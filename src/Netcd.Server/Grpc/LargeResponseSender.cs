@@ -69,7 +69,10 @@ internal sealed class LargeResponseSender(
         bool isTxn = call.Method.Name == "Txn";
         RequestOrigin origin = scheduling.OriginOf(call);
         Flow flow = origin.FlowOf(RequestCost.FirstKey(call.ReceivedMessage.FirstSpan, isTxn));
-        if (await scheduling.Work.WaitAsync(origin, flow) is not EtcdError.None and var error)
+        HeavyWork work = scheduling.Work;
+        EtcdError error = await work.WaitAsync(origin, flow);
+        error = error == EtcdError.None ? await work.RunInSlicesAsync(origin, flow, rest.ContinuePreparing) : error;
+        if (error != EtcdError.None)
         {
             throw new RpcException(StatusOf(error));
         }

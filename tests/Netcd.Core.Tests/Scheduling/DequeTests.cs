@@ -14,8 +14,9 @@ public sealed class DequeTests
         {
             if (list.Count == 0 || random.Next(100) < 55)
             {
-                deque.Add(i);
-                list.Add(i);
+                bool atFront = random.Next(4) == 0;
+                deque.Add(i, atFront);
+                list.Insert(atFront ? 0 : list.Count, i);
                 continue;
             }
 

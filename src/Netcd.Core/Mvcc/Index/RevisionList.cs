@@ -14,6 +14,9 @@ internal struct RevisionList : IDisposable
 
     public readonly Span<Revision> Items => _items.AsSpan(0, Count);
 
+    /// <summary>The same as <see cref="Items"/>, for work that outlives a stack frame.</summary>
+    public readonly Memory<Revision> Memory => _items.AsMemory(0, Count);
+
     public void Add(Revision revision)
     {
         if (Count == _items.Length)

@@ -1,0 +1,98 @@
+using Google.Protobuf;
+using Netcd.Core.LocalMember;
+using Netcd.Core.Mvcc;
+using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
+using static Netcd.Protocol.Rpc.RangeRequest.Types;
+
+namespace Netcd.Core.Tests.Clusters;
+
+/// <summary>Reads enough keys from a simulated member that sorting them takes several slices.</summary>
+public sealed class SlicedRangeTests
+{
+    private const int Keys = 20_000;
+
+    private readonly TestCluster _cluster = new TestCluster(1, 1).Start();
+    private readonly List<string> _finished = [];
+
+    public SlicedRangeTests()
+    {
+        foreach (int[] chunk in Enumerable.Range(0, Keys).Chunk(100))
+        {
+            var txn = new TxnRequest { Success = { chunk.Select(i => PutOf(i * 7919 % Keys, i % 777)) } };
+            _cluster.Do(() => Member.Kv.TxnAsync(default, new(txn.ToByteArray())).AsTask());
+        }
+    }
+
+    private static RangeRequest All => new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) };
+
+    private static RangeRequest ByValue => new(All) { SortTarget = SortTarget.Value, SortOrder = SortOrder.Ascend };
+
+    private EtcdMember Member => _cluster.Leader!.Member!;
+
+    [Fact]
+    public void Results_agree_with_a_stable_sort_for_limits_around_the_size_of_a_step()
+    {
+        var pairs = _cluster.Do(() => ReadAsync(All, "a"))!.Kvs;
+        Assert.Equal(Keys, pairs.Count);
+        (int, int)[] cases = [(1, 0), (255, 50), (256, 0), (257, 199), (Keys - 1, 0), (Keys, 100), (1, 999)];
+        foreach ((int limit, int minRevision) in cases)
+        {
+            var request = new RangeRequest(ByValue) { Limit = limit, MinModRevision = minRevision };
+            var expected = pairs.Where(kv => kv.ModRevision >= minRevision)
+                .OrderBy(kv => kv.Value.ToStringUtf8(), StringComparer.Ordinal).ToList();
+
+            RangeResponse response = _cluster.Do(() => ReadAsync(request, "a"))!;
+
+            Assert.True(expected.Take(limit).SequenceEqual(response.Kvs), $"wrong pairs with limit {limit}");
+            Assert.Equal((Keys, expected.Count > limit), (response.Count, response.More));
+        }
+
+        Assert.Equal(0, Member.Scheduler.Responses.Used);
+    }
+
+    [Fact]
+    public void Sort_yields_to_another_client_but_not_to_its_own_flow()
+    {
+        var page = new RangeRequest(All) { Limit = 1000 };
+
+        _cluster.Do(() => Task.WhenAll(ReadAsync(ByValue, "a"), ReadAsync(page, "a"), ReadAsync(page, "b")));
+
+        Assert.Equal(["b 1000 None", "a 0 None", "a 1000 None"], _finished);
+    }
+
+    [Fact]
+    public void Sort_stops_and_releases_its_memory_when_its_caller_leaves()
+    {
+        _cluster.Do(() => ReadAsync(ByValue, "a", turns: 1));
+
+        Assert.Equal(["a 0 RequestCanceled"], _finished);
+        Assert.Equal(0, Member.Scheduler.Responses.Used);
+    }
+
+    private static RequestOp PutOf(int key, int value) => new()
+    {
+        RequestPut = new() { Key = ByteString.CopyFromUtf8($"{key}"), Value = ByteString.CopyFromUtf8($"{value}") },
+    };
+
+    private async Task<RangeResponse?> ReadAsync(RangeRequest request, string client, int turns = int.MaxValue)
+    {
+        var origin = new RequestOrigin(new Caller(turns), client);
+        ApplyResult result = await Member.Kv.RangeAsync(default, new(request.ToByteArray()), null, origin);
+        _finished.Add($"{client} {request.Limit} {result.Error}");
+        using var rest = result.Response as RangeRest;
+        rest?.WriteNext(result.Body!, int.MaxValue);
+        return result.Error == EtcdError.None ? RangeResponse.Parser.ParseFrom(result.Body!.Written) : null;
+    }
+
+    private sealed class Caller(int turns) : ICallInspector
+    {
+        public Flow FlowOf(object call) => new((string)call, "", "");
+
+        public bool IsGone(object call) => turns-- <= 0;
+
+        public Task? WaitForReader(object call) => null;
+    }
+}
