@@ -12,7 +12,7 @@ namespace Netcd.Rpc.Http2;
 /// <param name="budget">The total of all connections. While it is exceeded, the limits are much lower.</param>
 internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoolWorkItem
 {
-    private const int PieceLimit = 1 << 20;
+    private const int PieceLimit = 128 << 10;
     private const int CallLimit = 8 << 20;
     private const int ScarceLimit = 32 << 10;
     private const int HandlersPerRun = 16;

@@ -50,6 +50,24 @@ public sealed class WatchMemoryTests : IDisposable
     }
 
     [Fact]
+    public void Reading_ahead_slows_down_but_closes_no_stream_while_memory_is_plentiful()
+    {
+        using var memory = new HistoryMemory(256 << 20, _watches.World.Clock, () => { });
+        using WatchStream slow = _watches.Hub.OpenStream(), other = _watches.Hub.OpenStream();
+        other.Connection = "other";
+        for (int second = 0; second < 40; second++)
+        {
+            while (memory.HasRoomFor(slow))
+            {
+                memory.Hold(slow, new HistorySlice(1 << 20));
+            }
+
+            Assert.Equal((4L + second, true, false), (memory.Bytes >> 20, memory.HasRoomFor(other), slow.IsClosed));
+            _watches.World.ManualClock.Advance(TimeSpan.FromSeconds(1));
+        }
+    }
+
+    [Fact]
     public void Large_revision_is_written_in_pieces_with_all_previous_values()
     {
         WatchStream stream = _watches.Open(new WatchCreateRequest(WatchFixture.Request("k", "l")) { PrevKv = true });
