@@ -66,18 +66,39 @@ public sealed class StreamTableTests
     }
 
     [Theory]
+    [InlineData(0, 128)]
     [InlineData(400, 400)]
-    [InlineData(1000, 128)]
-    public void Many_ended_streams_are_kept_only_while_many_are_open(int ended, int kept)
+    [InlineData(1000, 1000)]
+    public void Ended_streams_are_kept_while_requests_reuse_them(int reused, int kept)
     {
         Http2Stream[] streams = [.. Enumerable.Range(0, 1000).Select(i => Open((2 * i) + 1))];
-        foreach (Http2Stream stream in streams[..ended])
+        foreach (Http2Stream stream in streams)
         {
             _streams.HandlerEnded(stream, isReusable: true);
             _streams.Remove(stream, isReset: false);
         }
 
+        _streams.DropUnused();
+        new int[reused].Select(_ => _streams.TakeFree()!).ToList().ForEach(_streams.Recycle);
+        _streams.DropUnused();
+
         Assert.Equal(kept, streams.Count(_ => _streams.TakeFree() is not null));
+    }
+
+    [Fact]
+    public void Repeated_burst_counts_as_growth_only_after_a_quiet_period()
+    {
+        Assert.Equal((true, false), (Burst(), Burst()));
+        _streams.DropUnused();
+        Assert.True(Burst());
+
+        bool Burst()
+        {
+            List<Http2Stream> streams = [.. Enumerable.Range(0, 100).Select(Open)];
+            bool hasGrown = _streams.TryRaisePeak();
+            streams.ForEach(stream => _streams.Remove(stream, isReset: false));
+            return hasGrown;
+        }
     }
 
     private Http2Stream Open(int id)

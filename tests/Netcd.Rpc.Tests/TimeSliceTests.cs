@@ -1,3 +1,5 @@
+using System.Net;
+using Netcd.Rpc.Calls;
 using Netcd.Rpc.Server;
 using static Netcd.Rpc.Tests.RawHttp2Client;
 
@@ -31,14 +33,16 @@ public sealed class TimeSliceTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Interrupted_batch_starts_every_stream_with_its_own_request(bool endsRequests)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Interrupted_batch_starts_every_stream_with_its_own_request(bool endsRequests, bool isFlooded)
     {
+        var clock = new HastyClock();
         await using TestServer server = await TestServer.StartAsync(
             table => table.BidiStream(
                 Method, async call => await call.WriteAsync((await call.ReadAsync()).Payload.FirstSpan)),
-            new RpcServerOptions { Clock = new HastyClock() });
+            new RpcServerOptions { Clock = clock, Resources = new Resources(isFlooded) });
         using RawHttp2Client client = await OpenAsync(server);
         HashSet<int> unanswered = [.. Enumerable.Range(0, 1000).Select(i => (2 * i) + 1)];
 
@@ -54,6 +58,17 @@ public sealed class TimeSliceTests
                 Assert.True(unanswered.Remove(frame.StreamId));
             }
         }
+
+        Assert.Equal(isFlooded, clock.HasPaused);
+    }
+
+    private sealed record Resources(bool IsFlooded) : IServerResources
+    {
+        public long MaxOutputBytes => long.MaxValue;
+
+        public ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes) => new(Stream.Null);
+
+        public Task ScheduleHandshakeAsync(IPAddress? client, bool isFirstStep) => Task.CompletedTask;
     }
 
     /// <summary>Advances by more than a slice whenever it is read.</summary>
@@ -62,6 +77,18 @@ public sealed class TimeSliceTests
         private long _milliseconds;
 
         public override long TimestampFrequency => 1000;
+
+        public bool HasPaused { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime.TotalMilliseconds is > 0 and < 100)
+            {
+                HasPaused = true;
+            }
+
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
 
         public override long GetTimestamp() => Interlocked.Add(ref _milliseconds, 4);
     }

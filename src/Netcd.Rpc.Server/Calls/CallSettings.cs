@@ -32,6 +32,8 @@ internal sealed class CallSettings(HttpServerOptions options, int maxReceiveMess
 
     public OutputBudget Output { get; } = new();
 
+    public BurstLane Bursts { get; } = new(Math.Max(1, Environment.ProcessorCount / 2));
+
     /// <summary>Completes the settings, before the first call.</summary>
     public void Open(RpcInterceptor[] interceptors, Func<RpcCall, ValueTask>? admission, IServerResources? resources = null)
     {

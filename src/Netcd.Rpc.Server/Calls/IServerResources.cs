@@ -10,6 +10,9 @@ public interface IServerResources
     /// <summary>The response bytes that may wait in all connections before each is limited to a few.</summary>
     long MaxOutputBytes { get; }
 
+    /// <summary>Whether a flood of requests is waiting and delays other clients. Bursts are then read slowly.</summary>
+    bool IsFlooded => false;
+
     /// <summary>Reserves memory for a large request. Its upload is held back until the task completes.</summary>
     /// <returns>The reservation, which is disposed when the call ends.</returns>
     /// <exception cref="RpcException">The request is refused.</exception>

@@ -16,6 +16,9 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
 {
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
+    // More calls of a flood would only wait in a queue, and allocating their memory all at once delays other clients.
+    private static readonly TimeSpan FloodPause = TimeSpan.FromMilliseconds(20);
+
     // A client that sends without pause yields the thread to other connections from time to time.
     private const int MaxReadsInARow = 32;
 
@@ -146,6 +149,11 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
             return;
         }
 
+        lock (_lock)
+        {
+            _streams.DropUnused();
+        }
+
         switch (_keepAlive.Check(now))
         {
             case KeepAliveAction.Ping:
@@ -221,7 +229,12 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
 
             while (!RunBatch(slice))
             {
-                await Task.Yield();
+                if (Dispatcher.IsFlooded && TryRaisePeak())
+                {
+                    await Task.Delay(FloodPause, _options.Clock);
+                }
+
+                await Dispatcher.Bursts.Yield();
                 slice.Restart();
             }
 
@@ -233,7 +246,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
             if (inARow == MaxReadsInARow)
             {
                 inARow = 0;
-                await Task.Yield();
+                await Dispatcher.Bursts.Yield();
             }
         }
     }
@@ -311,6 +324,14 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         }
 
         RequestFlush();
+    }
+
+    private bool TryRaisePeak()
+    {
+        lock (_lock)
+        {
+            return _streams.TryRaisePeak();
+        }
     }
 
     private bool IsIdle()

@@ -6,6 +6,12 @@ internal interface IStreamDispatcher
     /// <summary>The budget that the connection shares with the others of its server.</summary>
     OutputBudget Output => new();
 
+    /// <summary>The lane in which the connections of the server continue when they have used up a time slice.</summary>
+    BurstLane Bursts => new(threads: 1);
+
+    /// <summary>Whether a connection should pause while a burst raises its number of open requests.</summary>
+    bool IsFlooded => false;
+
     /// <summary>Ends when all requests are answered. Until then the connection sends nothing, so that its client does not take it for usable.</summary>
     Task Opened { get; }
 

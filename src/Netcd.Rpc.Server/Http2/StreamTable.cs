@@ -9,6 +9,7 @@ namespace Netcd.Rpc.Http2;
 internal sealed class StreamTable
 {
     private const int MaxFree = 128;
+    private const int MinGrowth = 4;
 
     // Handlers of requests that the client has reset still run for a while. This many of them are an attack (CVE-2023-44487).
     private const int MaxOrphans = 10_000;
@@ -17,6 +18,10 @@ internal sealed class StreamTable
     private readonly Stack<Http2Stream> _free = new();
     private int _handlers;
     private int _orphans;
+    private int _peak;
+
+    // The lowest number of free objects since the last DropUnused.
+    private int _unused;
 
     /// <summary>Open streams. Any thread, as an estimate.</summary>
     public int Count => _open.Count;
@@ -46,7 +51,38 @@ internal sealed class StreamTable
     }
 
     /// <summary>The object of an ended stream, to serve another one; null: there is none.</summary>
-    public Http2Stream? TakeFree() => _free.TryPop(out Http2Stream? free) ? free : null;
+    public Http2Stream? TakeFree()
+    {
+        _free.TryPop(out Http2Stream? free);
+        _unused = Math.Min(_unused, _free.Count);
+        return free;
+    }
+
+    /// <summary>Drops the free objects that no request has needed since the last call, except for a few.</summary>
+    /// <remarks>
+    /// A connection with thousands of calls ends them in bursts. If their objects were dropped immediately, the new
+    /// ones of the next burst would lengthen garbage collections.
+    /// </remarks>
+    public void DropUnused()
+    {
+        for (; _unused > 0 && _free.Count > MaxFree; _unused--)
+        {
+            _free.Pop();
+        }
+
+        _unused = _free.Count;
+
+        // The peak is forgotten only after the load has ended, so a steady flood does not count as growth.
+        _peak = _open.Count < _peak / 4 ? _peak / 2 : _peak;
+    }
+
+    /// <summary>Returns whether noticeably more streams are open than at any recent check.</summary>
+    public bool TryRaisePeak()
+    {
+        bool hasGrown = _open.Count >= _peak + MinGrowth;
+        _peak = Math.Max(_peak, _open.Count);
+        return hasGrown;
+    }
 
     /// <summary>Adds a stream, whose handler will run.</summary>
     public void Add(Http2Stream stream)
@@ -93,17 +129,9 @@ internal sealed class StreamTable
     public void Recycle(Http2Stream stream)
     {
         stream.Output.Release();
-
-        // A connection with thousands of calls ends them in bursts, and new objects would lengthen garbage collections.
-        int limit = Math.Max(MaxFree, _open.Count);
         if (stream.IsReusable)
         {
             _free.Push(stream);
-        }
-
-        while (_free.Count > limit)
-        {
-            _free.Pop();
         }
     }
 }

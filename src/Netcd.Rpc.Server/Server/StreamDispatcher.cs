@@ -26,6 +26,12 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
     /// <inheritdoc/>
     public OutputBudget Output => settings.Output;
 
+    /// <inheritdoc/>
+    public BurstLane Bursts => settings.Bursts;
+
+    /// <inheritdoc/>
+    public bool IsFlooded => settings.Resources?.IsFlooded == true;
+
     /// <summary>Whether the listener has gRPC methods.</summary>
     public bool ServesGrpc => services is not null;
 
