@@ -10,16 +10,32 @@ internal sealed class FloodDetector(TimeProvider clock)
     /// <summary>A flood costs at least this many times as much as all other writes.</summary>
     private const int MinRatio = 16;
 
+    /// <summary>A write predicts further ones only if at least this many have regularly preceded it.</summary>
+    private const int MinRegularWrites = 2;
+
     private static readonly TimeSpan HalfLife = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(2);
 
     private string? _lastClient;
     private long _halvedAt = clock.GetTimestamp();
     private long _flood;
     private long _others;
     private long _remoteWrites;
+    private long _remoteAt;
+    private volatile int _regularWrites;
 
     /// <summary>Counts a write of another member. Thread-safe.</summary>
     public void OnRemoteWrite() => Interlocked.Increment(ref _remoteWrites);
+
+    /// <summary>Notes a write of another member while the queue is empty. Thread-safe.</summary>
+    /// <returns>Whether other members write regularly but little, so that a flood would delay them.</returns>
+    public bool OnRemoteWriteWithoutQueue()
+    {
+        long now = clock.GetTimestamp();
+        TimeSpan pause = clock.GetElapsedTime(Interlocked.Exchange(ref _remoteAt, now), now);
+        _regularWrites = pause >= MinPause && pause < HalfLife ? Math.Min(_regularWrites + 1, MinRegularWrites) : 0;
+        return _regularWrites == MinRegularWrites;
+    }
 
     /// <summary>Counts a write that leaves the queue. Calls must not overlap.</summary>
     /// <returns>Whether a flood delays other clients.</returns>
@@ -32,9 +48,13 @@ internal sealed class FloodDetector(TimeProvider clock)
             (_flood, _others, _halvedAt) = (_flood >> halvings, _others >> halvings, now);
         }
 
-        _others += Interlocked.Exchange(ref _remoteWrites, 0) + (client == (_lastClient ?? client) ? 0 : 1);
-        _flood += client == _lastClient ? cost : 0;
+        bool isSameClient = client == (_lastClient ?? client);
+        _others += Interlocked.Exchange(ref _remoteWrites, 0) + (isSameClient ? 0 : 1);
+        _flood += isSameClient ? cost : 0;
         _lastClient = client;
-        return _others > 0 && _flood >= MinRatio * _others * WriteWindow.EntryCost;
+        bool expectsOthers =
+            _regularWrites == MinRegularWrites && clock.GetElapsedTime(Volatile.Read(ref _remoteAt), now) < HalfLife;
+        long others = Math.Max(_others, expectsOthers ? 1 : 0);
+        return others > 0 && _flood >= MinRatio * others * WriteWindow.EntryCost;
     }
 }

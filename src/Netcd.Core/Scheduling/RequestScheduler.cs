@@ -9,6 +9,9 @@ internal sealed class RequestScheduler
     /// <summary>A password check cannot be interrupted, so a connection's only login may use a spare thread.</summary>
     public const int SpareLoginThreads = 1;
 
+    /// <summary>This keeps a small write window busy. Receiving more at once would only delay other clients.</summary>
+    private const int FirstUploadBytes = 3_000_000;
+
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
     /// <param name="isFair">False to keep only the bounds on memory.</param>
@@ -37,11 +40,14 @@ internal sealed class RequestScheduler
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
         Handshakes = new HandshakeQueue(Work, world.Clock, isFair);
         Reconnects = new ReconnectPacer(ContextOf("reconnects"), Handshakes.WaitOf);
-        Logins = new ResourcePool(ContextOf("logins"), passwordThreads + SpareLoginThreads)
+        Logins = new ResourcePool(ContextOf("logins"), passwordThreads + (isFair ? SpareLoginThreads : 0))
         {
             SharedCapacity = passwordThreads,
         };
-        Uploads = new ResourcePool(ContextOf("uploads"), Budget.Uploads);
+        Uploads = new ResourcePool(ContextOf("uploads"), Budget.Uploads)
+        {
+            FirstAllowance = () => Writes.IsSmall ? FirstUploadBytes : Budget.Uploads,
+        };
         Bodies = new ResourcePool(ContextOf("bodies"), Budget.Bodies);
         Responses = new ResourcePool(ContextOf("responses"), Budget.Responses);
         metrics.GaugesFrom("netcd_queued_requests", "The number of requests that wait for a resource.", ["queue"], () =>

@@ -8,8 +8,8 @@ namespace Netcd.Core.Scheduling;
 /// </summary>
 /// <remarks>
 /// A reservation is granted while anything is free, so the capacity can be exceeded by one request, and no request is
-/// too large to ever run. Slow clients can hold reservations for long. The last quarter is therefore kept for flows
-/// that neither hold nor wait for anything.
+/// too large to ever run. Slow clients can hold reservations for long. The part beyond
+/// <see cref="SharedCapacity"/> is therefore kept for flows that neither hold nor wait for anything.
 /// </remarks>
 internal sealed class ResourcePool(GateContext context, long capacity) : FairGate(context)
 {
@@ -19,6 +19,7 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
     // The number of reservations that each flow holds or waits for.
     private readonly Dictionary<Flow, int> _flows = [];
     private long _used;
+    private long _allowance = capacity;
 
     /// <summary>The amount that is reserved.</summary>
     public long Used => Volatile.Read(ref _used);
@@ -26,13 +27,24 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
     /// <summary>The capacity without the part that is kept for flows that hold nothing.</summary>
     public long SharedCapacity { get; init; } = capacity - (capacity / 4);
 
-    protected override bool HasRoom => Used < SharedCapacity;
+    /// <summary>
+    /// Returns the positive amount that a burst may reserve at first, or is null for no such limit. Each release raises
+    /// the amount by its size, as in TCP's slow start, until the pool is idle again.
+    /// </summary>
+    public Func<long>? FirstAllowance { get; init; }
+
+    protected override bool HasRoom => Used < Math.Min(SharedCapacity, Volatile.Read(ref _allowance));
 
     /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
     public async ValueTask<Reservation> ReserveAsync(RequestOrigin origin, Flow flow, long amount, int requestBytes = 0)
     {
         lock (_lock)
         {
+            if (_flows.Count == 0 && FirstAllowance is not null)
+            {
+                Volatile.Write(ref _allowance, FirstAllowance());
+            }
+
             int others = _flows.GetValueOrDefault(flow);
             _flows[flow] = others + 1;
             if (IsOpen || (others == 0 && !HasRoom && Used + amount <= _capacity))
@@ -52,6 +64,7 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
     {
         lock (_lock)
         {
+            Volatile.Write(ref _allowance, Math.Min(_allowance + amount, _capacity));
             if (--_flows[flow] == 0)
             {
                 _flows.Remove(flow);

@@ -19,20 +19,23 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private const long MinBytes = 3_000_000;
     private const double BytesPerSecond = 600e6;
     private const int Samples = 8;
-    private const int FloodDivisor = 3;
+    private const int FloodDivisor = 5;
 
     private readonly long[] _recentTicks = [.. Enumerable.Repeat(long.MaxValue, Samples)];
     private readonly FloodDetector _floods = new(context.Clock);
-    private volatile bool _isFlooded;
+    private volatile bool _isSmall;
     private uint _samples;
     private long _size = context.IsFair ? Math.Min(MinBytes, maxBytes) : maxBytes;
-    private long _floodSize = Math.Min(MinBytes / FloodDivisor, maxBytes);
+    private long _smallSize = Math.Min(MinBytes / FloodDivisor, maxBytes);
     private long _used;
 
     /// <summary>The cost of the proposals in flight.</summary>
     public long Used => Volatile.Read(ref _used);
 
-    protected override bool HasRoom => Used < Volatile.Read(ref _isFlooded ? ref _floodSize : ref _size);
+    /// <summary>Whether the window is reduced to protect clients that write little.</summary>
+    public bool IsSmall => _isSmall;
+
+    protected override bool HasRoom => Used < Volatile.Read(ref _isSmall ? ref _smallSize : ref _size);
 
     /// <summary>Returns the cost of a write of some size.</summary>
     public static int CostOf(int bytes) => Math.Max(EntryCost, bytes);
@@ -54,25 +57,30 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
         {
             _floods.OnRemoteWrite();
         }
+        else if (Context.IsFair)
+        {
+            // A flood would fill the whole window before it is recognized. The first queued write decides again.
+            _isSmall = _floods.OnRemoteWriteWithoutQueue() && (_isSmall || Used == 0);
+        }
     }
 
     /// <summary>Adapts the window to the duration of a write that did not queue behind others.</summary>
     public void OnIdleWrite(TimeSpan took)
     {
         // In a flood, the small window often drains although the member is far from idle.
-        if (Context.IsFair && !(_isFlooded && Waiting > 0))
+        if (Context.IsFair && !(_isSmall && Waiting > 0))
         {
             // A write can also be slow because it is large or unlucky, so the fastest recent one counts.
             _recentTicks[Interlocked.Increment(ref _samples) % Samples] = took.Ticks;
             long wanted = Math.Max(MinBytes, (long)(new TimeSpan(_recentTicks.Min()).TotalSeconds * BytesPerSecond));
             Volatile.Write(ref _size, Math.Min(Math.Min(wanted, 2 * _size), maxBytes));
-            Volatile.Write(ref _floodSize, Math.Min(wanted / FloodDivisor, _size));
+            Volatile.Write(ref _smallSize, Math.Min(wanted / FloodDivisor, _size));
         }
     }
 
     protected override void Run(Waiter waiter)
     {
-        _isFlooded = Context.IsFair && _floods.OnAdmitted(waiter.Flow.Client, waiter.Cost);
+        _isSmall = Context.IsFair && _floods.OnAdmitted(waiter.Flow.Client, waiter.Cost);
         base.Run(waiter);
     }
 }

@@ -68,15 +68,44 @@ public sealed class RequestSchedulerTests
         Assert.Equal(0, pool.Used);
     }
 
-    [Fact]
-    public async Task Login_of_another_connection_does_not_wait_for_a_running_password_check()
+    [Theory]
+    [InlineData(20, true, true)]
+    [InlineData(20, false, false)]
+    [InlineData(0, true, false)]
+    [InlineData(1000, true, false)]
+    public async Task Uploads_start_slowly_only_while_other_members_write_little(int pause, bool isFair, bool isSlow)
     {
-        ResourcePool logins = Create().Logins;
+        var world = new StepWorld { AvailableMemory = 1 << 30 };
+        var scheduler = new RequestScheduler(world, isFair, 1, new MetricRegistry(), e => throw e);
+        for (int i = 0; i < 3; i++)
+        {
+            world.ManualClock.Advance(TimeSpan.FromMilliseconds(pause));
+            scheduler.Writes.OnRemoteWrite();
+        }
+
+        var uploads = new int[5].Select(_ => ReserveAsync(Greedy)).ToArray();
+
+        Assert.Equal((isSlow, isSlow ? 2 : 0), (scheduler.Writes.IsSmall, scheduler.Uploads.Waiting));
+        (await uploads[0]).Dispose();
+        await Soon.Async(Task.WhenAll(uploads));
+        Assert.True(ReserveAsync(Modest).IsCompleted);
+
+        Task<ResourcePool.Reservation> ReserveAsync(Flow flow) =>
+            scheduler.Uploads.ReserveAsync(default, flow, 1_000_000).AsTask();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Login_of_another_connection_gets_a_spare_thread_unless_scheduling_is_off(bool isFair)
+    {
+        ResourcePool logins = Create(isFair).Logins;
         using var running = await logins.ReserveAsync(default, Greedy, 1);
 
         Flow[] flows = [Greedy, Modest, Modest with { Connection = "3" }];
 
-        Assert.Equal([false, true, false], flows.Select(f => logins.ReserveAsync(default, f, 1).AsTask().IsCompleted));
+        Assert.Equal(
+            [false, isFair, false], flows.Select(f => logins.ReserveAsync(default, f, 1).AsTask().IsCompleted));
     }
 
     [Fact]
