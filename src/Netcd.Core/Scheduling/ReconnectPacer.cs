@@ -6,6 +6,7 @@ namespace Netcd.Core.Scheduling;
 /// key prefix, and a client that connects for each call cannot reconnect before it has its response. Delaying that call
 /// therefore moves the storm's wait out of the queue that it shares with its neighbors. The calls are released as fast
 /// as that queue stays short, so the rate of handshakes hardly falls. Each connection has at most one waiting call.
+/// No call waits until a second user or prefix has been seen at the address, because there is no neighbor to protect.
 /// </remarks>
 /// <param name="context">Provides the clock, and receives the waits.</param>
 /// <param name="handshakeWait">Returns how long the oldest handshake of an address has waited.</param>
@@ -18,6 +19,10 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, ReconnectStorm> _storms = new(StringComparer.Ordinal);
+    private volatile bool _hasStorms;
+
+    /// <summary>Whether any address has a storm. Otherwise, <see cref="OnOtherCall"/> has no effect.</summary>
+    public bool HasStorms => _hasStorms;
 
     /// <summary>The number of waiting calls.</summary>
     public int Waiting
@@ -37,6 +42,15 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
         lock (_lock)
         {
             _storms.GetValueOrDefault(address)?.OnHandshake();
+        }
+    }
+
+    /// <summary>Notes a call that is never delayed, because it may reveal a neighbor of a storm.</summary>
+    public void OnOtherCall(string address, in Flow flow)
+    {
+        lock (_lock)
+        {
+            _storms.GetValueOrDefault(address)?.OnCall(flow);
         }
     }
 
@@ -63,6 +77,7 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
             if (!_storms.ContainsKey(address) && handshakeWait(address) >= HandshakeQueue.StormWait)
             {
                 _storms[address] = new ReconnectStorm(context.Clock);
+                _hasStorms = true;
                 _ = ReleaseAsync(address);
             }
 
@@ -81,6 +96,7 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
                 lock (_lock)
                 {
                     isOver = !_storms[address].Release(handshakeWait(address)) && _storms.Remove(address);
+                    _hasStorms = _storms.Count > 0;
                 }
             }
         }

@@ -20,6 +20,8 @@ internal sealed class ReconnectStorm(TimeProvider clock)
     private TimeSpan _halvedAt;
     private int _handshakes;
     private int _batch;
+    private (string Client, string Prefix)? _firstCaller;
+    private bool _hasNeighbor;
 
     public int Waiting => _calls.Count;
 
@@ -27,11 +29,15 @@ internal sealed class ReconnectStorm(TimeProvider clock)
 
     public void OnHandshake() => _handshakes++;
 
+    public void OnCall(in Flow flow) =>
+        _hasNeighbor |= (_firstCaller ??= (flow.Client, flow.Prefix)) != (flow.Client, flow.Prefix);
+
     /// <summary>Counts a connection, and returns the wait of its first call, or null if it need not wait.</summary>
     public Task? TryHold(in Flow flow, TimeSpan limit)
     {
+        OnCall(flow);
         int count = _connections[flow] = _connections.GetValueOrDefault(flow) + 1;
-        if (count <= FreeConnections || count * MinShare < _handshakes)
+        if (!_hasNeighbor || count <= FreeConnections || count * MinShare < _handshakes)
         {
             return null;
         }

@@ -18,6 +18,9 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     /// <inheritdoc/>
     public long MaxOutputBytes => scheduler.Budget.Output;
 
+    /// <inheritdoc/>
+    public bool IsFlooded => Writes.IsSmall && Writes.Waiting + scheduler.Uploads.Waiting > 0;
+
     /// <inheritdoc cref="RequestScheduler.Work"/>
     public HeavyWork Work => scheduler.Work;
 
@@ -78,7 +81,9 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     /// <summary>Wraps a key-value handler, so that a call waits if its client causes a reconnect storm.</summary>
     public Func<RpcCall, ReadOnlySequence<byte>, ValueTask> PaceReconnects(
         Func<RpcCall, ReadOnlySequence<byte>, ValueTask> handler) => (call, request) =>
-        call.IsFirstOfConnection && call.IsTls ? PaceAsync(call, request, handler) : handler(call, request);
+        call.IsTls && (call.IsFirstOfConnection || scheduler.Reconnects.HasStorms)
+            ? PaceAsync(call, request, handler)
+            : handler(call, request);
 
     private static string NameOf(IPAddress? client) => client?.ToString() ?? "@";
 
@@ -87,10 +92,14 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     {
         // etcdctl reads the key "health" for its health check, and a large request would keep memory from others.
         ReadOnlySpan<byte> key = RequestCost.FirstKey(request.FirstSpan, call.Method.Name == "Txn");
-        if (!key.SequenceEqual("health"u8) && request.Length <= MaxPacedBytes)
+        (string address, Flow flow) = (NameOf(call.RemoteAddress), OriginOf(call).FlowOf(key));
+        if (call.IsFirstOfConnection && !key.SequenceEqual("health"u8) && request.Length <= MaxPacedBytes)
         {
-            await scheduler.Reconnects.WaitAsync(
-                NameOf(call.RemoteAddress), OriginOf(call).FlowOf(key), call.HasDeadline ? call.TimeRemaining : null);
+            await scheduler.Reconnects.WaitAsync(address, flow, call.HasDeadline ? call.TimeRemaining : null);
+        }
+        else
+        {
+            scheduler.Reconnects.OnOtherCall(address, flow);
         }
 
         await (call.IsOver ? throw new OperationCanceledException() : handler(call, request));

@@ -33,6 +33,21 @@ public sealed class ReconnectStormTests
     }
 
     [Fact]
+    public void Storm_is_not_delayed_until_a_neighbor_has_connected_once()
+    {
+        var member = new Member { HasNeighbor = false };
+        member.Loop(500, Greedy);
+        member.RunFor(5 * Second);
+        Assert.Equal(TimeSpan.Zero, member.LongestDelay);
+
+        List<TimeSpan> neighbor = member.Loop(1, Greedy with { Client = "other" }, pause: 3 * Second);
+        member.RunFor(15 * Second);
+
+        Assert.InRange(neighbor[0], TimeSpan.Zero, 4 * Second);
+        Assert.InRange(neighbor.Skip(1).Max(), TimeSpan.Zero, Second / 2);
+    }
+
+    [Fact]
     public void Handshakes_stay_in_order_without_fair_scheduling()
     {
         var member = new Member(isFair: false);
@@ -124,6 +139,9 @@ public sealed class ReconnectStormTests
 
         public TimeSpan? Timeout { get; init; }
 
+        /// <summary>Whether another client at the address makes calls on a connection that stays open.</summary>
+        public bool HasNeighbor { get; init; } = true;
+
         public TimeSpan LongestDelay { get; private set; }
 
         /// <summary>Starts clients that connect for each call, and returns the durations of their sessions.</summary>
@@ -158,6 +176,7 @@ public sealed class ReconnectStormTests
             Assert.Equal(EtcdError.None, await Handshakes.WaitAsync(Address, isFirst: true));
             await Task.Delay(_roundTrip, World.Clock);
             Assert.Equal(EtcdError.None, await Handshakes.WaitAsync(Address, isFirst: false));
+            Pacer.OnOtherCall(Address, HasNeighbor ? new Flow("neighbor", "", "") : Greedy);
             long start = World.Clock.GetTimestamp();
             await (flow is null ? Task.CompletedTask : Pacer.WaitAsync(Address, flow.Value, Timeout));
             LongestDelay = new TimeSpan(Math.Max(LongestDelay.Ticks, World.Clock.GetElapsedTime(start).Ticks));
