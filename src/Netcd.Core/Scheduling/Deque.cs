@@ -10,7 +10,7 @@ internal sealed class Deque<T>
 
     public int Count { get; private set; }
 
-    /// <summary>The oldest item. The queue must not be empty.</summary>
+    /// <summary>The item at the front. The queue must not be empty.</summary>
     public T First => _ring[_first];
 
     public void Add(T item, bool atFront = false)

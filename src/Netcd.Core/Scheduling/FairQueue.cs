@@ -44,7 +44,7 @@ internal sealed class FairQueue<T>
         return node.Count;
     }
 
-    /// <summary>Takes the oldest item of the flow that is next. The queue must not be empty.</summary>
+    /// <summary>Takes the first item of the flow that is next. The queue must not be empty.</summary>
     public T Dequeue()
     {
         Invariant.That(Count > 0, "an item is taken from an empty fair queue");

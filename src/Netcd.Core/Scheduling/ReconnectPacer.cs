@@ -21,7 +21,7 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
     private readonly Dictionary<string, ReconnectStorm> _storms = new(StringComparer.Ordinal);
     private volatile bool _hasStorms;
 
-    /// <summary>Whether any address has a storm. Otherwise, <see cref="OnOtherCall"/> has no effect.</summary>
+    /// <summary>Whether any address has a storm. Otherwise, only first calls need to be reported.</summary>
     public bool HasStorms => _hasStorms;
 
     /// <summary>The number of waiting calls.</summary>
@@ -50,7 +50,7 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
     {
         lock (_lock)
         {
-            _storms.GetValueOrDefault(address)?.OnCall(flow);
+            StormOf(address)?.OnCall(flow);
         }
     }
 
@@ -74,15 +74,21 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
     {
         lock (_lock)
         {
-            if (!_storms.ContainsKey(address) && handshakeWait(address) >= HandshakeQueue.StormWait)
-            {
-                _storms[address] = new ReconnectStorm(context.Clock);
-                _hasStorms = true;
-                _ = ReleaseAsync(address);
-            }
-
-            return _storms.GetValueOrDefault(address)?.TryHold(flow, limit);
+            return StormOf(address)?.TryHold(flow, limit);
         }
+    }
+
+    /// <summary>Returns the storm of an address, and begins one if handshakes wait long. Requires the lock.</summary>
+    private ReconnectStorm? StormOf(string address)
+    {
+        if (!_storms.ContainsKey(address) && handshakeWait(address) >= HandshakeQueue.StormWait)
+        {
+            _storms[address] = new ReconnectStorm(context.Clock);
+            _hasStorms = true;
+            _ = ReleaseAsync(address);
+        }
+
+        return _storms.GetValueOrDefault(address);
     }
 
     private async Task ReleaseAsync(string address)
