@@ -62,7 +62,16 @@ public sealed class FaultTests
             await old.KillAsync();
             Assert.NotNull(etcd.Leader);
             Assert.NotSame(old, etcd.Leader);
-            await client.Kv.PutAsync("k", $"{round}");
+            try
+            {
+                await client.Kv.PutAsync("k", $"{round}");
+            }
+            catch (RpcException e) when (e.InnerException is HttpRequestException)
+            {
+                // The client had not yet seen its connection end, and never repeats a put that may have been applied.
+                await client.Kv.PutAsync("k", $"{round}");
+            }
+
             await old.RestartAsync();
             await using EtcdClient alone = old.CreateClient();
             Assert.Equal($"{round}", (await alone.Kv.GetAsync("k")).Kvs[0].Value.ToStringUtf8());
