@@ -19,25 +19,25 @@ public sealed class StandbyTests
             string[] join = ["-peers=" + servers[0].PeerUrl["http://".Length..]];
             Assert.Equal((200, """{"activeSize":3,"removeDelay":2,"syncInterval":1}""" + "\n"), await ConfigAsync(servers[0], call, """{"activeSize":3,"removeDelay":2,"syncInterval":1}"""));
             servers.Add(await StartAsync("b", join));
-            await MachinesAsync(servers[0], call, "a", "b");
+            await MachinesAsync(servers, call, "a", "b");
             servers.Add(await StartAsync("c", join));
-            await MachinesAsync(servers[0], call, "a", "b", "c");
+            await MachinesAsync(servers, call, "a", "b", "c");
             servers.Add(await StartAsync("d", join));
             await call.SetAsync(servers[0], "key", "1");
-            await StandsByAsync(servers[3], call, servers[0]);
+            await StandsByAsync(servers[3], call, servers);
 
             // It stays a standby over a restart, and takes the place of a member that died.
             await servers[3].RestartAsync();
-            await StandsByAsync(servers[3], call, servers[0]);
+            await StandsByAsync(servers[3], call, servers);
             await servers[1].KillAsync();
-            await MachinesAsync(servers[0], call, "a", "c", "d");
+            await MachinesAsync(servers, call, "a", "c", "d");
             await Poll.UntilAsync("the new member serves", Patience, async () => await TryGetAsync(call, servers[3].ClientUrl + "/v2/keys/key") is (200, _));
 
             // A member that is removed comes back by itself, because there is room again.
             // It is refused as long as the newest member is not connected for long.
-            await Poll.UntilAsync("the removal", Patience, async () => (await call.SendAsync("DELETE", servers[0].PeerUrl + "/v2/admin/machines/c")).Status == 200);
+            await ChangeAsync(servers, call, "DELETE", "machines/c");
             await servers[2].Log.LineAsync("standing by").WaitAsync(Patience);
-            await MachinesAsync(servers[0], call, "a", "c", "d");
+            await MachinesAsync(servers, call, "a", "c", "d");
             await Poll.UntilAsync("the member is back", Patience, async () => await TryGetAsync(call, servers[2].ClientUrl + "/v2/keys/key") is (200, _));
         }
         finally
@@ -56,13 +56,13 @@ public sealed class StandbyTests
             string[] join = ["-peers=" + servers[0].PeerUrl["http://".Length..]];
             servers.Add(await StartAsync("b", join));
             servers.Add(await StartAsync("c", join));
-            await MachinesAsync(servers[0], call, "a", "b", "c");
+            await MachinesAsync(servers, call, "a", "b", "c");
             await servers[2].KillAsync();
-            await Poll.UntilAsync("the removal", Patience, async () => (await call.SendAsync("DELETE", servers[0].PeerUrl + "/v2/admin/machines/c")).Status == 200);
+            await ChangeAsync(servers, call, "DELETE", "machines/c");
 
             // It learns of its removal before it serves anybody, stands by, and joins because there is room.
             Task restart = servers[2].RestartAsync();
-            await MachinesAsync(servers[0], call, "a", "b", "c");
+            await MachinesAsync(servers, call, "a", "b", "c");
             await restart;
         }
         finally
@@ -100,17 +100,18 @@ public sealed class StandbyTests
         {
             string[] join = ["-peers=" + servers[0].PeerUrl["http://".Length..]];
             servers.AddRange(await Task.WhenAll(StartAsync("b", join), StartAsync("c", join), StartAsync("d", join)));
-            await MachinesAsync(servers[0], call, "a", "b", "c", "d");
-            Task<string> removal = servers[0].Log.LineAsync("removed a member");
-            await Poll.UntilAsync("the change", Patience, async () => (await ConfigAsync(servers[0], call, """{"activeSize":3}""")).Status == 200);
+            await MachinesAsync(servers, call, "a", "b", "c", "d");
+            await ChangeAsync(servers, call, "PUT", "config", """{"activeSize":3}""");
+            Task<string> removal =
+                Task.WhenAny(servers.Select(static server => server.Log.LineAsync("removed a member"))).Unwrap();
             Assert.Contains("the cluster has more members than its active size", await removal.WaitAsync(Patience), StringComparison.Ordinal);
-            string[] names = await NamesAsync(servers[0], call);
+            string[] names = (await LeaderAsync(servers, call)).Members;
             Assert.Equal(3, names.Length);
             int sent = servers.FindIndex(server => !names.Contains(NameOf(servers, server)));
             await Poll.UntilAsync("it stands by", Patience, async () => await TryGetAsync(call, servers[sent].PeerUrl + "/members") is (404, _));
 
-            Assert.Equal(200, (await ConfigAsync(servers[0], call, """{"activeSize":4}""")).Status);
-            await MachinesAsync(servers[0], call, "a", "b", "c", "d");
+            await ChangeAsync(servers, call, "PUT", "config", """{"activeSize":4}""");
+            await MachinesAsync(servers, call, "a", "b", "c", "d");
         }
         finally
         {
@@ -120,13 +121,51 @@ public sealed class StandbyTests
 
     private static string NameOf(List<EtcdProcess> servers, EtcdProcess server) => ((char)('a' + servers.IndexOf(server))).ToString();
 
-    private static async Task<string[]> NamesAsync(EtcdProcess server, V2Call call)
+    /// <summary>Finds the current leader. A machine that stalls for a second can cause an election.</summary>
+    private static Task<Leader> LeaderAsync(List<EtcdProcess> servers, V2Call call) =>
+        Poll.UntilAsync("a server is the leader", Patience, async () =>
+        {
+            foreach (EtcdProcess server in servers)
+            {
+                if (await TryGetAsync(call, server.PeerUrl + "/v2/admin/machines") is not (200, string body))
+                {
+                    continue;
+                }
+
+                JsonElement[] members = [.. JsonElement.Parse(body).EnumerateArray()];
+                if (members.Any(m => Text(m, "state") == "leader" && Text(m, "peerURL") == server.PeerUrl))
+                {
+                    return new Leader(server, [.. members.Select(static m => Text(m, "name"))]);
+                }
+            }
+
+            return null;
+        });
+
+    private static string Text(JsonElement member, string field) => member.GetProperty(field).GetString()!;
+
+    /// <summary>Repeats an admin request until the leader accepts it.</summary>
+    private static async Task ChangeAsync(
+        List<EtcdProcess> servers, V2Call call, string method, string path, string? json = null)
     {
-        using JsonDocument list = JsonDocument.Parse((await call.SendAsync("GET", server.PeerUrl + "/v2/admin/machines")).Body);
-        return [.. list.RootElement.EnumerateArray().Select(static m => m.GetProperty("name").GetString()!)];
+        (int Status, string Body) response = default;
+        try
+        {
+            await Poll.UntilAsync($"{method} {path} succeeds", Patience, async () =>
+            {
+                Leader leader = await LeaderAsync(servers, call);
+                response = await call.SendAsync(method, $"{leader.Server.PeerUrl}/v2/admin/{path}", json);
+                return response.Status == 200;
+            });
+        }
+        catch (TimeoutException e)
+        {
+            string logs = string.Join("\n\n", servers.Select(static server => server.Log.Tail()));
+            Assert.Fail($"{e.Message}The last response was {response}.\n{logs}");
+        }
     }
 
-    /// <summary>The tests expect the first server to stay the leader, even when a busy machine delays it.</summary>
+    /// <summary>Without fast failover, a busy machine rarely changes the leader between two steps of a test.</summary>
     private static Task<EtcdProcess> StartAsync(string name, params string[] arguments) =>
         EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions
         {
@@ -139,17 +178,21 @@ public sealed class StandbyTests
     private static Task<(int Status, string Body)> ConfigAsync(EtcdProcess server, V2Call call, string? json = null) =>
         call.SendAsync(json is null ? "GET" : "PUT", server.PeerUrl + "/v2/admin/config", json);
 
-    private static async Task StandsByAsync(EtcdProcess standby, V2Call call, EtcdProcess member)
+    private static async Task StandsByAsync(EtcdProcess standby, V2Call call, List<EtcdProcess> servers)
     {
         Assert.Equal((404, "404 page not found\n"), await call.SendAsync("GET", standby.PeerUrl + "/members"));
         using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false });
-        using HttpResponseMessage answer = await http.GetAsync(new Uri(standby.ClientUrl + "/v2/keys/key?quorum=true"));
-        Assert.Equal(307, (int)answer.StatusCode);
-        Assert.Equal(member.ClientUrl + "/v2/keys/key?quorum=true", answer.Headers.Location!.OriginalString);
+        await Poll.UntilAsync("the standby redirects to the leader", Patience, async () =>
+        {
+            const string Target = "/v2/keys/key?quorum=true";
+            using HttpResponseMessage answer = await http.GetAsync(new Uri(standby.ClientUrl + Target));
+            string expected = (await LeaderAsync(servers, call)).Server.ClientUrl + Target;
+            return (int)answer.StatusCode == 307 && answer.Headers.Location!.OriginalString == expected;
+        });
     }
 
-    private static Task MachinesAsync(EtcdProcess server, V2Call call, params string[] names) =>
-        Poll.UntilAsync("the members are " + string.Join(' ', names), Patience, async () => (await NamesAsync(server, call)).SequenceEqual(names));
+    private static Task MachinesAsync(List<EtcdProcess> servers, V2Call call, params string[] names) =>
+        Poll.UntilAsync("the members are " + string.Join(' ', names), Patience, async () => (await LeaderAsync(servers, call)).Members.SequenceEqual(names));
 
     private static async Task<(int Status, string Body)?> TryGetAsync(V2Call call, string url)
     {
@@ -162,4 +205,6 @@ public sealed class StandbyTests
             return null; // Its ports are closed while it changes its role.
         }
     }
+
+    private sealed record Leader(EtcdProcess Server, string[] Members);
 }
