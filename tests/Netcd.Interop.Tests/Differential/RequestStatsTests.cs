@@ -16,7 +16,6 @@ public sealed partial class RequestStatsTests
     private const string Secret = "s3cret";
     private static readonly ByteString Value = ByteString.CopyFromUtf8(Secret);
 
-    /// <summary>The last one is the only delete: its line tells that all are there.</summary>
     private static readonly (string Method, IMessage Request)[] Calls =
     [
         ("Put", new PutRequest { Key = Bytes("a"), Value = Value }),
@@ -61,7 +60,11 @@ public sealed partial class RequestStatsTests
         using var channel = new RpcChannel(IPEndPoint.Parse(server.Endpoint));
         await channel.UnaryAsync("/etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { ID = 31, TTL = 600 }.ToByteArray());
         await channel.UnaryAsync("/etcdserverpb.Lease/LeaseRevoke", new LeaseRevokeRequest { ID = 31 }.ToByteArray());
-        await CallAsync(channel);
+        foreach ((string method, IMessage request) in Calls)
+        {
+            await CallAsync(channel, method, request);
+        }
+
         await channel.UnaryAsync(Kv + "Compact", new CompactionRequest { Revision = 2 }.ToByteArray());
         await server.Log.LineAsync("compaction:<");
         return
@@ -81,9 +84,19 @@ public sealed partial class RequestStatsTests
     {
         await using EtcdProcess server = await EtcdProcess.StartAsync(tools.Etcd, new EtcdOptions { Arguments = [flag] });
         using var channel = new RpcChannel(IPEndPoint.Parse(server.Endpoint));
-        List<int> sizes = await CallAsync(channel);
-        await server.Log.LineAsync($"\"{Kv}DeleteRange\"");
-        JsonElement[] lines = [.. server.Log.Messages("request stats").Where(static l => Text(l, "response type").StartsWith(Kv, StringComparison.Ordinal))];
+        var sizes = new List<int>();
+        foreach ((string method, IMessage request) in Calls)
+        {
+            sizes.Add(await CallAsync(channel, method, request));
+
+            // A failed call is logged after its response is sent, so the line of the next call could overtake it.
+            await Poll.UntilAsync(
+                "the call is logged",
+                TimeSpan.FromSeconds(60),
+                () => Task.FromResult(LoggedCalls(server).Length == sizes.Count));
+        }
+
+        JsonElement[] lines = LoggedCalls(server);
         Assert.DoesNotContain(lines, static l => l.GetRawText().Contains(Secret, StringComparison.Ordinal));
         Assert.All(lines, static l => Assert.True(Has(l, "start time") && Has(l, "time spent") && Has(l, "remote"), l.GetRawText()));
         Assert.All(lines, l => Assert.Equal(flag.EndsWith("debug", StringComparison.Ordinal) ? "debug" : "warn", Text(l, "level")));
@@ -99,23 +112,23 @@ public sealed partial class RequestStatsTests
         ];
     }
 
-    /// <summary>Makes all calls and returns the sizes of the answers, 0 for errors.</summary>
-    private static async Task<List<int>> CallAsync(RpcChannel channel)
-    {
-        var sizes = new List<int>();
-        foreach ((string method, IMessage request) in Calls)
-        {
-            try
-            {
-                sizes.Add((await channel.UnaryAsync(Kv + method, request.ToByteArray())).Length);
-            }
-            catch (RpcException)
-            {
-                sizes.Add(0);
-            }
-        }
+    private static JsonElement[] LoggedCalls(EtcdProcess server) =>
+    [
+        .. server.Log.Messages("request stats")
+            .Where(static line => Text(line, "response type").StartsWith(Kv, StringComparison.Ordinal)),
+    ];
 
-        return sizes;
+    /// <summary>Returns the size of the response, or 0 for an error.</summary>
+    private static async Task<int> CallAsync(RpcChannel channel, string method, IMessage request)
+    {
+        try
+        {
+            return (await channel.UnaryAsync(Kv + method, request.ToByteArray())).Length;
+        }
+        catch (RpcException)
+        {
+            return 0;
+        }
     }
 
     private static TxnRequest Txn(bool succeeds) => new()
