@@ -37,30 +37,31 @@ public ref struct LeafPosition
         _share = 0;
     }
 
-    /// <summary>Steps forward if the next entry has the wanted key.</summary>
-    internal bool TryStep(Snapshot snapshot, scoped ReadOnlySpan<byte> key, out Entry entry)
+    /// <summary>Steps forward if the next entry is the value of the wanted key.</summary>
+    internal bool TryStep(Snapshot snapshot, scoped ReadOnlySpan<byte> key, out StoredValue stored)
     {
         if (_next >= _leaf.Count)
         {
-            return TryTurnPage(snapshot, key, out entry);
+            return TryTurnPage(snapshot, key, out stored);
         }
 
         snapshot.Prefetch(_ahead + ((long)_next * _share), _share);
-        bool found = _leaf.Key(_next).SequenceEqual(key);
-        entry = found ? _leaf.Entry(_next++) : default;
+        bool found = _leaf.TryLocate(_next, key, out long offset, out int length);
+        stored = new StoredValue(offset, length);
+        _next += found ? 1 : 0;
         return found;
     }
 
-    private bool TryTurnPage(Snapshot snapshot, scoped ReadOnlySpan<byte> key, out Entry entry)
+    private bool TryTurnPage(Snapshot snapshot, scoped ReadOnlySpan<byte> key, out StoredValue stored)
     {
-        entry = default;
+        stored = default;
         if (_child + 1 >= _branch.Count || !_branch.Key(_child + 1).SequenceEqual(key))
         {
             return false;
         }
 
         PageView leaf = snapshot.Page(_branch.Child(_child + 1));
-        if (!leaf.IsLeaf || leaf.Count == 0 || !leaf.Key(0).SequenceEqual(key))
+        if (!leaf.IsLeaf || leaf.Count == 0 || !leaf.TryLocate(0, key, out long offset, out int length))
         {
             return false;
         }
@@ -73,7 +74,7 @@ public ref struct LeafPosition
             snapshot.Prefetch(_ahead, _share);
         }
 
-        entry = leaf.Entry(0);
+        stored = new StoredValue(offset, length);
         return true;
     }
 }

@@ -61,25 +61,8 @@ public readonly struct ReadBucket
     /// <param name="key">The key.</param>
     /// <param name="position">Where the previous lookup ended, or <c>default</c> for the first.</param>
     /// <param name="stored">The location, which is valid until the transaction ends.</param>
-    public bool TryLocate(scoped ReadOnlySpan<byte> key, scoped ref LeafPosition position, out StoredValue stored)
-    {
-        Snapshot snapshot = _transaction.Snapshot;
-        if (!position.TryStep(snapshot, key, out Entry entry))
-        {
-            PageView page = _root.Open(snapshot);
-            if (!TreeSearch.TryFind(snapshot, ref page, key, out int index, out PageView branch, out int child))
-            {
-                stored = default;
-                return false;
-            }
-
-            entry = page.Entry(index);
-            position.Set(page, index, branch, child);
-        }
-
-        stored = new StoredValue(entry.At + entry.KeySize, entry.ValueSize);
-        return !entry.IsBucket;
-    }
+    public bool TryLocate(scoped ReadOnlySpan<byte> key, scoped ref LeafPosition position, out StoredValue stored) =>
+        position.TryStep(_transaction.Snapshot, key, out stored) || TrySearch(key, ref position, out stored);
 
     /// <summary>
     /// Prefetches the leaf of a key that a series will look up soon, so that many disk reads run concurrently. It helps
@@ -137,4 +120,21 @@ public readonly struct ReadBucket
 
     /// <summary>Walks the bucket's pages and counts them. Reads the whole bucket.</summary>
     public BucketStatistics Measure() => BucketMeter.Measure(_transaction.Snapshot, _root);
+
+    // This is a separate method because clearing its large stack frame takes as long as a step.
+    private bool TrySearch(scoped ReadOnlySpan<byte> key, scoped ref LeafPosition position, out StoredValue stored)
+    {
+        Snapshot snapshot = _transaction.Snapshot;
+        PageView page = _root.Open(snapshot);
+        if (!TreeSearch.TryFind(snapshot, ref page, key, out int index, out PageView branch, out int child))
+        {
+            stored = default;
+            return false;
+        }
+
+        position.Set(page, index, branch, child);
+        Entry entry = page.Entry(index);
+        stored = new StoredValue(entry.At + entry.KeySize, entry.ValueSize);
+        return !entry.IsBucket;
+    }
 }

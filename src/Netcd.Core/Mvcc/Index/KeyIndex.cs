@@ -207,7 +207,9 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
         long count = 0;
         for (; position < end; position++)
         {
-            if (Resolve(view[position], revision, out var at, out _))
+            ReadOnlySpan<byte> state = view.EncodedState(position);
+            Revision at = StateCodec.ReadRevision(state);
+            if (at.Main <= revision ? StateCodec.IsLive(state) : Resolve(view[position], revision, out at, out _))
             {
                 count++;
                 if (found.Count < limit)

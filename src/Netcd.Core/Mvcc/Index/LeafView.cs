@@ -30,8 +30,12 @@ internal readonly ref struct LeafView
     public KeyState this[int position]
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => StateCodec.Read(_body.Slice(Start(position), StateCodec.MaxSize));
+        get => StateCodec.Read(EncodedState(position));
     }
+
+    /// <summary>Returns the input for <see cref="StateCodec"/> of the key at a position.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public ReadOnlySpan<byte> EncodedState(int position) => _body.Slice(Start(position), StateCodec.MaxSize);
 
     /// <summary>Writer: appends the whole keys at a range of positions to a list.</summary>
     public void CopyKeys(int from, int to, KeyList keys)

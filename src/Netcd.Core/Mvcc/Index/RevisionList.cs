@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Netcd.Core.Backend;
 
 namespace Netcd.Core.Mvcc.Index;
@@ -17,14 +18,12 @@ internal struct RevisionList : IDisposable
     /// <summary>The same as <see cref="Items"/>, for work that outlives a stack frame.</summary>
     public readonly Memory<Revision> Memory => _items.AsMemory(0, Count);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(Revision revision)
     {
         if (Count == _items.Length)
         {
-            var larger = ArrayPool<Revision>.Shared.Rent(Count * 2);
-            Items.CopyTo(larger);
-            ArrayPool<Revision>.Shared.Return(_items);
-            _items = larger;
+            Grow();
         }
 
         _items[Count++] = revision;
@@ -41,5 +40,13 @@ internal struct RevisionList : IDisposable
             _items = [];
             Count = 0;
         }
+    }
+
+    private void Grow()
+    {
+        var larger = ArrayPool<Revision>.Shared.Rent(Count * 2);
+        Items.CopyTo(larger);
+        ArrayPool<Revision>.Shared.Return(_items);
+        _items = larger;
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using Netcd.Core.Backend;
 
 namespace Netcd.Core.Mvcc.Index;
 
@@ -59,6 +60,15 @@ internal static class StateCodec
         state.Created = state.Modified - Next(bytes, ref at, ref codes);
         state.Lease = codes == 0 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[at..]);
         return state;
+    }
+
+    /// <summary>Decodes only <see cref="KeyState.Revision"/>, which is all that most scans need.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Revision ReadRevision(ReadOnlySpan<byte> bytes)
+    {
+        int codes = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
+        int at = sizeof(ushort);
+        return new Revision(Next(bytes, ref at, ref codes), (int)Next(bytes, ref at, ref codes));
     }
 
     /// <summary>Returns whether an encoded state has a version other than 0, without decoding it.</summary>

@@ -98,6 +98,21 @@ internal readonly ref struct PageView
         return new Entry { At = Offset + at + second, KeySize = (int)keySize, ValueSize = (int)valueSize, Flags = first };
     }
 
+    /// <summary>Locates the value of a leaf element, unless it has another key or is a bucket.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryLocate(int index, scoped ReadOnlySpan<byte> key, out long offset, out int length)
+    {
+        int at = PageLayout.HeaderSize + (index * PageLayout.ElementSize);
+        ReadOnlySpan<byte> element = Element(at, index);
+        uint position = BinaryPrimitives.ReadUInt32LittleEndian(element[4..]);
+        uint keySize = BinaryPrimitives.ReadUInt32LittleEndian(element[8..]);
+        uint valueSize = BinaryPrimitives.ReadUInt32LittleEndian(element[12..]);
+        CheckInside(index, at, position, (long)keySize + valueSize);
+        (offset, length) = (Offset + at + position + keySize, (int)valueSize);
+        return (BinaryPrimitives.ReadUInt32LittleEndian(element) & PageLayout.BucketFlag) == 0
+            && _bytes.Slice(at + (int)position, (int)keySize).SequenceEqual(key);
+    }
+
     /// <summary>Value of a leaf element.</summary>
     public ReadOnlySpan<byte> Value(int index)
     {
