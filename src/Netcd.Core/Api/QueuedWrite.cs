@@ -30,7 +30,15 @@ internal sealed class QueuedWrite(Proposer proposer, ObjectPool<QueuedWrite> poo
         (_write, Origin, Flow) = (write, origin, write.FlowOf(origin));
         RequestBytes = write.Request.Length;
         Cost = WriteWindow.CostOf(RequestBytes + write.Weight);
-        window.Enqueue(this);
+        if (window.TryOvertake(Flow.Client, Cost))
+        {
+            Resume(EtcdError.None);
+        }
+        else
+        {
+            window.Enqueue(this);
+        }
+
         return new ValueTask<ApplyResult>(this, _signal.Version);
     }
 

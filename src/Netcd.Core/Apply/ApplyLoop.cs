@@ -34,7 +34,7 @@ internal sealed class ApplyLoop : IApplier
 
     private readonly ConcurrentQueue<Message> _inbox = new();
     private readonly List<Message> _finished = [];
-    private readonly List<AppliedRequest> _results = [];
+    private readonly List<(AppliedRequest Request, int Bytes)> _results = [];
     private Message _batch;
     private int _position;
     private ulong _index;
@@ -214,7 +214,7 @@ internal sealed class ApplyLoop : IApplier
             Failpoint.Reach("beforeApplyOneEntryNormal");
             if (_applier.Apply(entry) is { RequestId: not 0 } request)
             {
-                _results.Add(request);
+                _results.Add((request, entry.Data.Length));
             }
 
             FinishEntry(entry.Index, entry.Term);
@@ -229,7 +229,7 @@ internal sealed class ApplyLoop : IApplier
     // This is a separate method so that ApplyEntry does not allocate a closure for every entry.
     private void BeginConfChange(in Entry entry, ulong index, ulong term) => _confChanges.Begin(entry, _loop, request =>
     {
-        _results.Add(request);
+        _results.Add((request, 0));
         FinishEntry(index, term);
     });
 
@@ -251,9 +251,9 @@ internal sealed class ApplyLoop : IApplier
         }
 
         _store.Publish();
-        foreach (AppliedRequest request in _results)
+        foreach ((AppliedRequest request, int bytes) in _results)
         {
-            _pending.Complete(request.RequestId, request.Result);
+            _pending.Complete(request.RequestId, request.Result, bytes);
         }
 
         _results.Clear();

@@ -60,6 +60,9 @@ public sealed class PendingRequests(IWorld world)
     /// <summary>Hands a result to the waiting caller, if there is one.</summary>
     public void Complete(ulong id, in ApplyResult result) => Complete(id, result, isApplied: true);
 
+    /// <summary>Hands over the result of an entry whose size is known, which may come from another member.</summary>
+    internal void Complete(ulong id, in ApplyResult result, int bytes) => Complete(id, result, isApplied: true, bytes);
+
     /// <summary>Ends every wait that is older than a limit.</summary>
     /// <param name="limit">Longest time a caller waits.</param>
     /// <param name="errorOf">Chooses the error by the timestamp at which the request started.</param>
@@ -92,7 +95,7 @@ public sealed class PendingRequests(IWorld world)
         }
     }
 
-    private void Complete(ulong id, in ApplyResult result, bool isApplied)
+    private void Complete(ulong id, in ApplyResult result, bool isApplied, int bytes = 0)
     {
         if (_waiting.Remove(id) is { } request)
         {
@@ -102,12 +105,12 @@ public sealed class PendingRequests(IWorld world)
                 Window!.OnIdleWrite(world.Clock.GetElapsedTime(request.StartedAt));
             }
 
-            Window?.Leave(request.Share.Cost);
+            Window?.OnEnded(request.Share.Cost, request.StartedAt);
             request.Complete(result);
         }
         else
         {
-            Window?.OnRemoteWrite();
+            Window?.OnRemoteWrite(WriteWindow.CostOf(bytes));
             result.Discard();
         }
     }

@@ -2,8 +2,8 @@ namespace Netcd.Core.Scheduling;
 
 /// <summary>Recognizes that one client floods the log while other clients write a little.</summary>
 /// <remarks>
-/// Each write of another member, and each change of client in the queue, counts as one small write of another client.
-/// If there are many of those, the load is shared, and a smaller window would only lower everyone's throughput.
+/// Writes of other members count with their cost, and each change of client in the queue counts as one small write of
+/// another client. If those cost much, the load is shared, and a smaller window would only lower everyone's throughput.
 /// </remarks>
 internal sealed class FloodDetector(TimeProvider clock)
 {
@@ -16,24 +16,28 @@ internal sealed class FloodDetector(TimeProvider clock)
     private static readonly TimeSpan HalfLife = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(2);
 
-    private string? _lastClient;
+    private volatile string? _lastClient;
     private long _halvedAt = clock.GetTimestamp();
     private long _flood;
     private long _others;
-    private long _remoteWrites;
+    private long _unqueuedWrites;
     private long _remoteAt;
     private volatile int _regularWrites;
 
     /// <summary>Counts a write of another member. Thread-safe.</summary>
-    public void OnRemoteWrite() => Interlocked.Increment(ref _remoteWrites);
+    public void OnRemoteWrite(long cost) => Interlocked.Add(ref _unqueuedWrites, cost / WriteWindow.EntryCost);
+
+    /// <summary>Counts a local write that has overtaken the queue. Thread-safe.</summary>
+    public void OnOvertaken(string client, long cost) => OnRemoteWrite(client == _lastClient ? 0 : cost);
 
     /// <summary>Notes a write of another member while the queue is empty. Thread-safe.</summary>
     /// <returns>Whether other members write regularly but little, so that a flood would delay them.</returns>
-    public bool OnRemoteWriteWithoutQueue()
+    public bool OnRemoteWriteWithoutQueue(bool isLarge)
     {
         long now = clock.GetTimestamp();
         TimeSpan pause = clock.GetElapsedTime(Interlocked.Exchange(ref _remoteAt, now), now);
-        _regularWrites = pause >= MinPause && pause < HalfLife ? Math.Min(_regularWrites + 1, MinRegularWrites) : 0;
+        bool isRegular = !isLarge && pause >= MinPause && pause < HalfLife;
+        _regularWrites = isRegular ? Math.Min(_regularWrites + 1, MinRegularWrites) : 0;
         return _regularWrites == MinRegularWrites;
     }
 
@@ -49,7 +53,7 @@ internal sealed class FloodDetector(TimeProvider clock)
         }
 
         bool isSameClient = client == (_lastClient ?? client);
-        _others += Interlocked.Exchange(ref _remoteWrites, 0) + (isSameClient ? 0 : 1);
+        _others += Interlocked.Exchange(ref _unqueuedWrites, 0) + (isSameClient ? 0 : 1);
         _flood += isSameClient ? cost : 0;
         _lastClient = client;
         bool expectsOthers =

@@ -20,6 +20,12 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private const double BytesPerSecond = 600e6;
     private const int Samples = 8;
     private const int FloodDivisor = 5;
+    private const int LargeCost = 100_000;
+    private const int OvertakingCost = 32 * EntryCost;
+
+    /// <summary>Timers are too coarse for shorter pauses, and writes that are so fast delay nobody.</summary>
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(4);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(20);
 
     private readonly long[] _recentTicks = [.. Enumerable.Repeat(long.MaxValue, Samples)];
     private readonly FloodDetector _floods = new(context.Clock);
@@ -28,6 +34,7 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private long _size = context.IsFair ? Math.Min(MinBytes, maxBytes) : maxBytes;
     private long _smallSize = Math.Min(MinBytes / FloodDivisor, maxBytes);
     private long _used;
+    private long _usedByLarge;
 
     /// <summary>The cost of the proposals in flight.</summary>
     public long Used => Volatile.Read(ref _used);
@@ -42,25 +49,59 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
 
     /// <summary>Counts a proposal until <see cref="Leave"/>.</summary>
     /// <returns>True if no other proposal is in flight.</returns>
-    public bool Enter(int cost) => Interlocked.Add(ref _used, cost) == cost;
+    public bool Enter(int cost) => Count(cost) == cost;
 
     public void Leave(int cost)
     {
-        Interlocked.Add(ref _used, -cost);
+        Count(-cost);
         Wake();
     }
 
+    /// <summary>
+    /// Stops counting a proposal that has its result. In a flood, a large one keeps its place for half of its duration
+    /// again, because its value is written to the database afterward, and the WAL would wait behind that backlog.
+    /// </summary>
+    public void OnEnded(int cost, long startedAt)
+    {
+        bool isFlood = cost >= LargeCost && _isSmall && Waiting > 0;
+        TimeSpan pause = isFlood ? Context.Clock.GetElapsedTime(startedAt) / 2 : TimeSpan.Zero;
+        if (pause < MinPause)
+        {
+            Leave(cost);
+        }
+        else
+        {
+            _ = LeaveLaterAsync(cost, pause < MaxPause ? pause : MaxPause);
+        }
+    }
+
+    /// <summary>
+    /// Returns whether a write may skip the queue. A few small writes may do so while large ones fill the reduced
+    /// window, so that they do not wait for the pauses of <see cref="OnEnded"/>.
+    /// </summary>
+    public bool TryOvertake(string client, long cost)
+    {
+        (long used, long large) = (Used, Volatile.Read(ref _usedByLarge));
+        if (!_isSmall || large == 0 || Math.Max(0, used - large) + cost > OvertakingCost || used >= maxBytes)
+        {
+            return false;
+        }
+
+        _floods.OnOvertaken(client, cost);
+        return true;
+    }
+
     /// <summary>Notes that a write of another member was applied.</summary>
-    public void OnRemoteWrite()
+    public void OnRemoteWrite(int cost)
     {
         if (Waiting > 0)
         {
-            _floods.OnRemoteWrite();
+            _floods.OnRemoteWrite(cost);
         }
         else if (Context.IsFair)
         {
             // A flood would fill the whole window before it is recognized. The first queued write decides again.
-            _isSmall = _floods.OnRemoteWriteWithoutQueue() && (_isSmall || Used == 0);
+            _isSmall = _floods.OnRemoteWriteWithoutQueue(cost >= LargeCost) && (_isSmall || Used == 0);
         }
     }
 
@@ -82,5 +123,28 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     {
         _isSmall = Context.IsFair && _floods.OnAdmitted(waiter.Flow.Client, waiter.Cost);
         base.Run(waiter);
+    }
+
+    private long Count(int change)
+    {
+        if (Math.Abs(change) >= LargeCost)
+        {
+            Interlocked.Add(ref _usedByLarge, change);
+        }
+
+        return Interlocked.Add(ref _used, change);
+    }
+
+    private async Task LeaveLaterAsync(int cost, TimeSpan pause)
+    {
+        try
+        {
+            await Task.Delay(pause, Context.Clock);
+            Leave(cost);
+        }
+        catch (Exception e)
+        {
+            Context.OnFault(e);
+        }
     }
 }

@@ -49,12 +49,55 @@ public sealed class WriteFloodTests
 
         async Task PutAsync(TestMember member, string client)
         {
-            var put = new PutRequest { Key = ByteString.CopyFrom(1) };
-            var request = new ReadOnlySequence<byte>(put.ToByteArray());
-            var result = member.Member!.Kv.PutAsync(default, request, new RequestOrigin(new NamedCalls(), client));
+            Task write = WriteAsync(member, client, 0);
             peak = Math.Max(peak, left < 2000 ? leader.Member!.Scheduler.Writes.Used : 0);
-            Assert.Equal(EtcdError.None, (await result).Error);
+            await write;
         }
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(40_000, false)]
+    public void Writes_of_other_members_count_with_their_size(int bytes, bool isSmaller)
+    {
+        TestCluster cluster = new TestCluster(1, 3).Start();
+        TestMember leader = cluster.Leader!;
+        WriteWindow window = leader.Member!.Scheduler.Writes;
+
+        Assert.Equal(isSmaller, cluster.Do(async () =>
+        {
+            window.Enter(int.MaxValue);
+            Task[] flood = [.. new int[4].Select(_ => WriteAsync(leader, "client", 40_000))];
+            await WriteAsync(cluster.Members.First(member => member != leader), "client", bytes);
+            await leader.PutAsync("applied", "too");
+            window.Leave(int.MaxValue);
+            await Task.WhenAll(flood);
+            return window.IsSmall;
+        }));
+    }
+
+    [Fact]
+    public void Small_write_is_proposed_immediately_during_a_flood_of_large_ones()
+    {
+        TestCluster cluster = new TestCluster(1, 1).Start();
+        TestMember leader = cluster.Leader!;
+        WriteWindow window = leader.Member!.Scheduler.Writes;
+
+        Assert.Equal(WriteWindow.EntryCost, cluster.Do(async () =>
+        {
+            Task[] flood = [.. new int[20].Select(_ => WriteAsync(leader, "greedy", 700_000))];
+            await WriteAsync(leader, "modest", 1);
+            while (window.Used < 700_000)
+            {
+                await Task.Yield();
+            }
+
+            long before = window.Used;
+            Task small = WriteAsync(leader, "modest", 1);
+            long proposed = window.Used - before;
+            await Task.WhenAll([small, .. flood]);
+            return proposed;
+        }));
     }
 
     [Fact]
@@ -84,6 +127,14 @@ public sealed class WriteFloodTests
 
             return allocated;
         }
+    }
+
+    private static async Task WriteAsync(TestMember member, string client, int bytes)
+    {
+        var put = new PutRequest { Key = ByteString.CopyFrom(1), Value = ByteString.CopyFrom(new byte[bytes]) };
+        var request = new ReadOnlySequence<byte>(put.ToByteArray());
+        var result = await member.Member!.Kv.PutAsync(default, request, new RequestOrigin(new NamedCalls(), client));
+        Assert.Equal(EtcdError.None, result.Error);
     }
 
     private sealed class NamedCalls(byte[]? request = null) : ICallInspector

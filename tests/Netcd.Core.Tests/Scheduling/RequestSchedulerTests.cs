@@ -80,7 +80,7 @@ public sealed class RequestSchedulerTests
         for (int i = 0; i < 3; i++)
         {
             world.ManualClock.Advance(TimeSpan.FromMilliseconds(pause));
-            scheduler.Writes.OnRemoteWrite();
+            scheduler.Writes.OnRemoteWrite(WriteWindow.EntryCost);
         }
 
         var uploads = new int[5].Select(_ => ReserveAsync(Greedy)).ToArray();

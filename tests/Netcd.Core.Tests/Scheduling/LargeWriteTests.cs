@@ -1,0 +1,104 @@
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Errors;
+using Netcd.Simulation.World;
+using Netcd.Telemetry.Metrics;
+
+namespace Netcd.Core.Tests.Scheduling;
+
+/// <summary>Simulates a flood of 1 MB writes, in which each write takes a fixed time.</summary>
+public sealed class LargeWriteTests
+{
+    private const int Large = 1_000_000;
+    private const int Small = WriteWindow.EntryCost;
+
+    private readonly SimSchedule _schedule = new(1);
+    private readonly List<Task> _clients = [];
+    private int _applied;
+
+    [Theory]
+    [InlineData(5, 5)]
+    [InlineData(20, 30)]
+    [InlineData(100, 120)]
+    public void Slow_writes_are_followed_by_a_bounded_pause(int took, int interval)
+    {
+        Flood(took, hasNeighbor: true);
+
+        RunFor(100 * interval);
+
+        Assert.InRange(_applied, 97, 101);
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Flood_keeps_its_rate_if_it_is_alone_or_scheduling_is_off(bool hasNeighbor, bool isFair)
+    {
+        WriteWindow window = Flood(took: 20, hasNeighbor, isFair);
+
+        RunFor(2000);
+
+        Assert.InRange(_applied, 290, 303);
+        Assert.False(window.TryOvertake("modest", Small));
+    }
+
+    [Fact]
+    public void Only_a_few_small_writes_overtake_and_the_flood_continues()
+    {
+        WriteWindow window = Flood(took: 20, hasNeighbor: true);
+        Assert.False(window.TryOvertake("modest", Large));
+
+        int overtaken = 0;
+        for (; overtaken < 100 && window.TryOvertake("modest", Small); overtaken++)
+        {
+            window.Enter(Small);
+        }
+
+        RunFor(3000);
+        Assert.Equal(32, overtaken);
+        Assert.InRange(_applied, 97, 101);
+    }
+
+    private WriteWindow Flood(int took, bool hasNeighbor, bool isFair = true)
+    {
+        var world = new SimWorld(_schedule, new());
+        var metrics = new MetricRegistry();
+        Counter unused = metrics.Counter("unused", "Unused.");
+        var context = new GateContext(
+            world.Clock, isFair, long.MaxValue, metrics.Histogram("waits", "Waits.", [1]), unused, new(),
+            new(world.Clock, isFair, unused), e => _clients.Add(Task.FromException(e)));
+        var window = new WriteWindow(context, 3 * Large);
+        world.After(TimeSpan.Zero, () => _clients.AddRange([NeighborAsync(), .. new int[9].Select(_ => WriteAsync())]));
+        RunFor(1001);
+        return window;
+
+        async Task NeighborAsync()
+        {
+            while (hasNeighbor)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(20), world.Clock);
+                window.OnRemoteWrite(Small);
+            }
+        }
+
+        async Task WriteAsync()
+        {
+            while (await window.WaitAsync(default, new Flow("greedy", "", ""), Large) == EtcdError.None)
+            {
+                long start = world.Clock.GetTimestamp();
+                window.Enter(Large);
+                await Task.Delay(TimeSpan.FromMilliseconds(took), world.Clock);
+                window.OnEnded(Large, start);
+                _applied++;
+            }
+        }
+    }
+
+    private void RunFor(int milliseconds)
+    {
+        bool isOver = false;
+        _applied = 0;
+        _schedule.Add(TimeSpan.FromMilliseconds(milliseconds), () => isOver = true);
+        _schedule.Run(() => isOver, TimeSpan.FromMilliseconds(2 * milliseconds));
+        Assert.All(_clients, client => Assert.Null(client.Exception));
+    }
+}
