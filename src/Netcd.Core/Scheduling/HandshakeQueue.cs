@@ -37,12 +37,13 @@ internal sealed class HandshakeQueue(FairGate work, TimeProvider clock, bool isF
         return step.Task;
     }
 
-    /// <summary>Returns how long the oldest handshake of an address has waited to begin, or zero.</summary>
-    public TimeSpan WaitOf(string address)
+    public HandshakeBacklog BacklogOf(string address)
     {
         lock (_lock)
         {
-            return _lines.GetValueOrDefault(address) is { New.Count: > 0 } line ? WaitOf(line) : TimeSpan.Zero;
+            return _lines.GetValueOrDefault(address) is { New.Count: > 0 } line
+                ? new HandshakeBacklog(line.New.Count, WaitOf(line))
+                : default;
         }
     }
 

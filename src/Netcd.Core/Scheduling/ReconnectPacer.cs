@@ -9,8 +9,8 @@ namespace Netcd.Core.Scheduling;
 /// No call waits until a second user or prefix has been seen at the address, because there is no neighbor to protect.
 /// </remarks>
 /// <param name="context">Provides the clock, and receives the waits.</param>
-/// <param name="handshakeWait">Returns how long the oldest handshake of an address has waited.</param>
-internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan> handshakeWait)
+/// <param name="handshakes">The queue that is kept short.</param>
+internal sealed class ReconnectPacer(GateContext context, HandshakeQueue handshakes)
 {
     /// <summary>The longest delay of a call.</summary>
     public static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(3);
@@ -81,9 +81,10 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
     /// <summary>Returns the storm of an address, and begins one if handshakes wait long. Requires the lock.</summary>
     private ReconnectStorm? StormOf(string address)
     {
-        if (!_storms.ContainsKey(address) && handshakeWait(address) >= HandshakeQueue.StormWait)
+        if (!_storms.ContainsKey(address)
+            && handshakes.BacklogOf(address) is var backlog && backlog.Wait >= HandshakeQueue.StormWait)
         {
-            _storms[address] = new ReconnectStorm(context.Clock);
+            _storms[address] = new ReconnectStorm(context.Clock, backlog.Count);
             _hasStorms = true;
             _ = ReleaseAsync(address);
         }
@@ -101,7 +102,7 @@ internal sealed class ReconnectPacer(GateContext context, Func<string, TimeSpan>
                 await Task.Delay(Interval, context.Clock);
                 lock (_lock)
                 {
-                    isOver = !_storms[address].Release(handshakeWait(address)) && _storms.Remove(address);
+                    isOver = !_storms[address].Release(handshakes.BacklogOf(address)) && _storms.Remove(address);
                     _hasStorms = _storms.Count > 0;
                 }
             }

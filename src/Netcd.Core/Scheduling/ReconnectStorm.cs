@@ -3,7 +3,7 @@ namespace Netcd.Core.Scheduling;
 /// <summary>
 /// The recent connections and the waiting calls of one address, for <see cref="ReconnectPacer"/>. Not thread-safe.
 /// </summary>
-internal sealed class ReconnectStorm(TimeProvider clock)
+internal sealed class ReconnectStorm(TimeProvider clock, int waitingHandshakes)
 {
     /// <summary>The counts are halved every second, so ten connections per second never exceed this.</summary>
     private const int FreeConnections = 20;
@@ -16,10 +16,10 @@ internal sealed class ReconnectStorm(TimeProvider clock)
 
     private readonly long _began = clock.GetTimestamp();
     private readonly PriorityQueue<TaskCompletionSource, TimeSpan> _calls = new();
+    private readonly ReleaseRate _rate = new(waitingHandshakes);
     private Dictionary<Flow, int> _connections = [];
     private TimeSpan _halvedAt;
     private int _handshakes;
-    private int _batch;
     private (string Client, string Prefix)? _firstCaller;
     private bool _hasNeighbor;
 
@@ -27,7 +27,11 @@ internal sealed class ReconnectStorm(TimeProvider clock)
 
     private TimeSpan Now => clock.GetElapsedTime(_began);
 
-    public void OnHandshake() => _handshakes++;
+    public void OnHandshake()
+    {
+        _handshakes++;
+        _rate.OnHandshake();
+    }
 
     public void OnCall(in Flow flow) =>
         _hasNeighbor |= (_firstCaller ??= (flow.Client, flow.Prefix)) != (flow.Client, flow.Prefix);
@@ -47,13 +51,13 @@ internal sealed class ReconnectStorm(TimeProvider clock)
         return call.Task;
     }
 
-    /// <summary>Releases the calls that are due, and a growing number of others while handshakes hardly wait.</summary>
+    /// <summary>Releases the calls that are due, and as many others as the queue of handshakes allows.</summary>
     /// <returns>False if the storm is over.</returns>
-    public bool Release(TimeSpan handshakeWait)
+    public bool Release(HandshakeBacklog backlog)
     {
         TimeSpan now = Now;
-        _batch = handshakeWait < ShortWait ? _batch + 1 : 0;
-        for (int i = 0; _calls.TryPeek(out _, out TimeSpan due) && (i < _batch || due <= now); i++)
+        int batch = _rate.Next(now, backlog.Count);
+        for (int i = 0; _calls.TryPeek(out _, out TimeSpan due) && (i < batch || due <= now); i++)
         {
             _calls.Dequeue().SetResult();
         }
@@ -65,6 +69,6 @@ internal sealed class ReconnectStorm(TimeProvider clock)
                 .ToDictionary(static flow => flow.Key, static flow => flow.Value / 2);
         }
 
-        return _calls.Count > 0 || _batch == 0;
+        return _calls.Count > 0 || backlog.Wait >= ShortWait;
     }
 }

@@ -39,7 +39,7 @@ internal sealed class RequestScheduler
         Writes = new WriteWindow(ContextOf("writes"), Budget.Proposals);
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
         Handshakes = new HandshakeQueue(Work, world.Clock, isFair);
-        Reconnects = new ReconnectPacer(ContextOf("reconnects"), Handshakes.WaitOf);
+        Reconnects = new ReconnectPacer(ContextOf("reconnects"), Handshakes);
         Logins = new ResourcePool(ContextOf("logins"), passwordThreads + (isFair ? SpareLoginThreads : 0))
         {
             SharedCapacity = passwordThreads,

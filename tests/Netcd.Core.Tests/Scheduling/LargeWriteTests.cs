@@ -1,7 +1,6 @@
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Simulation.World;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Tests.Scheduling;
 
@@ -61,11 +60,7 @@ public sealed class LargeWriteTests
     private WriteWindow Flood(int took, bool hasNeighbor, bool isFair = true)
     {
         var world = new SimWorld(_schedule, new());
-        var metrics = new MetricRegistry();
-        Counter unused = metrics.Counter("unused", "Unused.");
-        var context = new GateContext(
-            world.Clock, isFair, long.MaxValue, metrics.Histogram("waits", "Waits.", [1]), unused, new(),
-            new(world.Clock, isFair, unused), e => _clients.Add(Task.FromException(e)));
+        GateContext context = TestGates.Context(world.Clock, isFair, _clients);
         var window = new WriteWindow(context, 3 * Large);
         world.After(TimeSpan.Zero, () => _clients.AddRange([NeighborAsync(), .. new int[9].Select(_ => WriteAsync())]));
         RunFor(1001);

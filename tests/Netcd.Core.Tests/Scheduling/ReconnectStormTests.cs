@@ -1,7 +1,6 @@
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Simulation.World;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Tests.Scheduling;
 
@@ -16,19 +15,20 @@ public sealed class ReconnectStormTests
     [Theory]
     [InlineData("other", "/jobs/", 1)]
     [InlineData("app", "/other/", 1)]
+    [InlineData("app", "/other/", 5)]
     [InlineData("app", "/other/", 20)]
+    [InlineData("app", "/other/", 40)]
     public void Neighbor_connects_quickly_and_the_storm_keeps_its_rate(string user, string prefix, int roundTrip)
     {
         var member = new Member(roundTrip: roundTrip);
         List<TimeSpan> storm = member.Loop(500, Greedy);
         List<TimeSpan> neighbor = member.Loop(1, new Flow(user, "", prefix), pause: Second / 2);
+        var lone = new Member(roundTrip: roundTrip) { HasNeighbor = false };
 
-        member.RunFor(5 * Second);
-        int before = storm.Count;
-        member.RunFor(10 * Second);
+        double share = SteadyRate(member, storm) / SteadyRate(lone, lone.Loop(500, Greedy));
 
         Assert.InRange(neighbor.Max(), TimeSpan.Zero, Second / 2);
-        Assert.InRange(storm.Count - before, 2200, 2600);
+        Assert.InRange(share, 0.98, 1.01);
         Assert.InRange(storm.Max(), Second, 5 * Second);
     }
 
@@ -94,7 +94,7 @@ public sealed class ReconnectStormTests
         member.RunFor(20 * Second);
 
         Assert.InRange(storm.Max(), Second, 4 * Second);
-        Assert.InRange(member.Handshakes.WaitOf(Address), Second, 4 * Second);
+        Assert.InRange(member.Handshakes.BacklogOf(Address).Wait, Second, 4 * Second);
         Assert.Equal(0, member.Pacer.Waiting);
     }
 
@@ -113,6 +113,14 @@ public sealed class ReconnectStormTests
             steps.TakeWhile(step => step.IsCompleted).Select(step => step.Result));
     }
 
+    private static double SteadyRate(Member member, List<TimeSpan> sessions)
+    {
+        member.RunFor(5 * Second);
+        int before = sessions.Count;
+        member.RunFor(10 * Second);
+        return (sessions.Count - before) / 10.0;
+    }
+
     private sealed class Member
     {
         private readonly SimSchedule _schedule = new(1);
@@ -122,13 +130,9 @@ public sealed class ReconnectStormTests
         public Member(bool isFair = true, int roundTrip = 1, long maxWaitingBytes = long.MaxValue)
         {
             (World, _roundTrip) = (new SimWorld(_schedule, new()), TimeSpan.FromMilliseconds(roundTrip));
-            var metrics = new MetricRegistry();
-            Counter unused = metrics.Counter("unused", "Unused.");
-            var context = new GateContext(
-                World.Clock, isFair, maxWaitingBytes, metrics.Histogram("waits", "Waits.", [1]), unused, new(),
-                new(World.Clock, isFair, unused), e => _clients.Add(Task.FromException(e)));
+            GateContext context = TestGates.Context(World.Clock, isFair, _clients, maxWaitingBytes);
             Handshakes = new HandshakeQueue(new Processor(context, World), World.Clock, isFair);
-            Pacer = new ReconnectPacer(context, Handshakes.WaitOf);
+            Pacer = new ReconnectPacer(context, Handshakes);
         }
 
         public SimWorld World { get; }

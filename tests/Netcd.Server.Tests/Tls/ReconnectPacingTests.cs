@@ -39,7 +39,8 @@ public sealed class ReconnectPacingTests
         List<Task> calls = [];
         try
         {
-            await Soon.TrueAsync(() => server.Scheduler.Handshakes.WaitOf("127.0.0.1") >= HandshakeQueue.StormWait);
+            await Soon.TrueAsync(
+                () => server.Scheduler.Handshakes.BacklogOf("127.0.0.1").Wait >= HandshakeQueue.StormWait);
             await Soon.Async(ConnectAndGetAsync("health"));
             Assert.Contains(NoDelays, MetricsText.Of(server.Metrics));
 

@@ -1,0 +1,18 @@
+using Netcd.Core.Scheduling;
+using Netcd.Telemetry.Metrics;
+
+namespace Netcd.Core.Tests.Scheduling;
+
+internal static class TestGates
+{
+    /// <summary>Creates the settings of a gate whose failures are added to a list of tasks.</summary>
+    public static GateContext Context(
+        TimeProvider clock, bool isFair, List<Task> failures, long maxWaitingBytes = long.MaxValue)
+    {
+        var metrics = new MetricRegistry();
+        Counter unused = metrics.Counter("unused", "Unused.");
+        return new GateContext(
+            clock, isFair, maxWaitingBytes, metrics.Histogram("waits", "Waits.", [1]), unused, new(),
+            new(clock, isFair, unused), e => failures.Add(Task.FromException(e)));
+    }
+}
