@@ -13,8 +13,8 @@ using Netcd.Storage;
 namespace Netcd.Core.Api;
 
 /// <summary>
-/// Runs validated ranges and read-only transactions. Permissions are checked after all waits, so that they reflect the
-/// latest grants and revocations. Thread-safe.
+/// Runs validated ranges and read-only transactions. Permissions are checked when a read begins, after its waits,
+/// and it fails if they change before its keys are found. Thread-safe.
 /// </summary>
 internal sealed class KvReader(
     AuthApi auth, MvccStore store, Lessor lessor, ClusterMembership membership, RequestDurations durations,
@@ -26,6 +26,8 @@ internal sealed class KvReader(
 
     // A larger response is streamed to the client instead of being buffered whole.
     private const int LargeBody = 256 << 10;
+
+    private ApplyResult Damaged => ApplyResult.Failed(DatabaseRules.DamageError(membership));
 
     /// <summary>Reads a small range after the barrier, once the client has room for the response.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -72,9 +74,9 @@ internal sealed class KvReader(
             try
             {
                 error = memory is { Error: EtcdError.None } ? await scheduler!.Work.WaitAsync(origin, flow) : error;
-                ApplyResult result = memory is not null && !isTxn && error == EtcdError.None
-                    ? await RangeInSlicesAsync(bytes, credentials, started, origin, flow)
-                    : Read(bytes.Span, credentials, error, started, origin, isTxn);
+                ApplyResult result = memory is null || error != EtcdError.None
+                    ? Read(bytes.Span, credentials, error, started, origin, isTxn)
+                    : await ReadInSlicesAsync(bytes, credentials, started, origin, flow, isTxn);
                 if (result.Response is RangeRest rest)
                 {
                     (rest.Memory, memory) = (memory, null);
@@ -94,22 +96,78 @@ internal sealed class KvReader(
     public ApplyResult Range(
         in RangeRequestView request, in Credentials credentials, EtcdError error, long started, long reading)
     {
-        ApplyResult result = error == EtcdError.None
-            ? Range(request, credentials, defers: false)
-            : ApplyResult.Failed(error);
+        ApplyResult result;
+        try
+        {
+            AuthCaller caller = default;
+            error = error == EtcdError.None ? Authorize(request, credentials, out caller) : error;
+            result = error == EtcdError.None ? Range(request, caller, scan: null) : ApplyResult.Failed(error);
+        }
+        catch (InvalidDatabaseException)
+        {
+            result = Damaged;
+        }
+
         durations.OnRange(started, reading, result);
         return result;
     }
 
-    private async ValueTask<ApplyResult> RangeInSlicesAsync(
-        RequestBytes bytes, Credentials credentials, long started, RequestOrigin origin, Flow flow)
+    private static int InlineBytesOf(in RequestOrigin origin) => origin.IsLocal ? DeferredPairs.Never : LargeBody;
+
+    private async ValueTask<ApplyResult> ReadInSlicesAsync(
+        RequestBytes bytes, Credentials credentials, long started, RequestOrigin origin, Flow flow, bool isTxn)
     {
         long reading = durations.Now;
-        RangeRequestView.TryParse(bytes.Span, out RangeRequestView range);
-        ApplyResult result = Range(range, credentials, defers: true);
-        result = result.Response is RangeRest rest ? await PrepareAsync(result, rest, origin, flow) : result;
-        durations.OnRange(started, reading, result);
+        ApplyResult result;
+        try
+        {
+            result = isTxn
+                ? await TxnInSlicesAsync(bytes, credentials, origin, flow)
+                : await RangeInSlicesAsync(bytes, credentials, origin, flow);
+        }
+        catch (InvalidDatabaseException)
+        {
+            result = Damaged;
+        }
+
+        if (isTxn)
+        {
+            durations.OnReadOnlyTxn(started, result.Error);
+        }
+        else
+        {
+            durations.OnRange(started, reading, result);
+        }
+
         return result;
+    }
+
+    private async ValueTask<ApplyResult> RangeInSlicesAsync(
+        RequestBytes bytes, Credentials credentials, RequestOrigin origin, Flow flow)
+    {
+        RangeRequestView.TryParse(bytes.Span, out RangeRequestView range);
+        EtcdError error = Authorize(range, credentials, out AuthCaller caller);
+        if (error != EtcdError.None)
+        {
+            return ApplyResult.Failed(error);
+        }
+
+        using var scan = new RangeScan(store.AcquireView(), range);
+        error = await scheduler!.Work.RunInSlicesAsync(origin, flow, scan.Continue);
+        RangeRequestView.TryParse(bytes.Span, out RangeRequestView scanned);
+        ApplyResult result = error == EtcdError.None ? Range(scanned, caller, scan) : ApplyResult.Failed(error);
+        return result.Response is RangeRest rest ? await PrepareAsync(result, rest, origin, flow) : result;
+    }
+
+    private async ValueTask<ApplyResult> TxnInSlicesAsync(
+        RequestBytes bytes, Credentials credentials, RequestOrigin origin, Flow flow)
+    {
+        TxnRequestView.TryParse(bytes.Span, out TxnRequestView txn);
+        EtcdError error = Authorize(txn, credentials, out AuthCaller caller);
+        using SlicedTxnRead? read = error == EtcdError.None ? new(store, txn, InlineBytesOf(origin)) : null;
+        txn.Dispose();
+        error = read is null ? error : await scheduler!.Work.RunInSlicesAsync(origin, flow, read.Continue);
+        return error == EtcdError.None ? ResultOf(read!.TakeResult(), caller) : ApplyResult.Failed(error);
     }
 
     private async ValueTask<ApplyResult> PrepareAsync(
@@ -132,10 +190,6 @@ internal sealed class KvReader(
 
             rest.WriteNext(begun.Body, int.MaxValue);
             return result = begun with { Response = null };
-        }
-        catch (InvalidDatabaseException)
-        {
-            return ApplyResult.Failed(DatabaseRules.DamageError(membership));
         }
         finally
         {
@@ -160,76 +214,67 @@ internal sealed class KvReader(
         ApplyResult result;
         try
         {
-            int inlineBytes = origin.IsLocal ? DeferredPairs.Never : LargeBody;
-            result = error == EtcdError.None ? Txn(request, credentials, inlineBytes) : ApplyResult.Failed(error);
+            result = error == EtcdError.None ? Txn(request, credentials, origin) : ApplyResult.Failed(error);
         }
         catch (InvalidDatabaseException)
         {
-            result = ApplyResult.Failed(DatabaseRules.DamageError(membership));
+            result = Damaged;
         }
 
         durations.OnReadOnlyTxn(started, result.Error);
         return result;
     }
 
-    /// <remarks>With <c>defers</c>, a sorted or large result has a rest that the caller must prepare.</remarks>
-    private ApplyResult Range(in RangeRequestView request, in Credentials credentials, bool defers)
+    private EtcdError Authorize(in RangeRequestView request, in Credentials credentials, out AuthCaller caller)
     {
-        EtcdError error = auth.Identify(credentials, out AuthCaller caller);
-        try
-        {
-            return error == EtcdError.None ? Range(request, caller, defers) : ApplyResult.Failed(error);
-        }
-        catch (InvalidDatabaseException)
-        {
-            return ApplyResult.Failed(DatabaseRules.DamageError(membership));
-        }
+        EtcdError error = auth.Identify(credentials, out caller);
+        return error == EtcdError.None ? auth.PermitOf(caller).Read(request.Key, request.RangeEnd) : error;
     }
 
-    private ApplyResult Range(in RangeRequestView request, in AuthCaller caller, bool defers)
+    private EtcdError Authorize(in TxnRequestView request, in Credentials credentials, out AuthCaller caller)
     {
-        EtcdError error = auth.PermitOf(caller).Read(request.Key, request.RangeEnd);
-        if (error != EtcdError.None)
-        {
-            return ApplyResult.Failed(error);
-        }
+        EtcdError error = auth.Identify(credentials, out caller);
+        return error == EtcdError.None ? RequestPermissions.Txn(auth.PermitOf(caller), request, lessor) : error;
+    }
 
-        bool arranges = !defers || RangeOrder.IsKeyOrder(request);
-        using RangeRead read = store.Range(request, arranges);
-        error = auth.IsStale(caller) ? EtcdError.AuthOldRevision : read.Error;
+    /// <remarks>With a <c>scan</c>, a sorted or large result has a rest that the caller must prepare.</remarks>
+    private ApplyResult Range(in RangeRequestView request, in AuthCaller caller, RangeScan? scan)
+    {
+        using RangeRead read = store.Range(request, scan);
+        EtcdError error = auth.IsStale(caller) ? EtcdError.AuthOldRevision : read.Error;
         if (error != EtcdError.None)
         {
             return ApplyResult.Failed(error, read.Revision);
         }
 
         var body = new PooledBuffer(UsualBody);
-        RangeRest? rest = !arranges ? read.Defer(new RangeOrder(request))
+        RangeRest? rest = scan is not null && !RangeOrder.IsKeyOrder(request) ? read.Defer(new RangeOrder(request))
             : read.WriteNext(body, LargeBody) ? null
-            : defers ? read.Defer(default) : read.DetachRest();
+            : scan is not null ? read.Defer(default) : read.DetachRest();
         return new(EtcdError.None, read.Revision, body, rest);
     }
 
-    private ApplyResult Txn(ReadOnlySpan<byte> request, in Credentials credentials, int inlineBytes)
+    private ApplyResult Txn(ReadOnlySpan<byte> request, in Credentials credentials, in RequestOrigin origin)
     {
         TxnRequestView.TryParse(request, out TxnRequestView txn);
         using (txn)
         {
-            EtcdError error = auth.Identify(credentials, out AuthCaller caller);
-            error = error == EtcdError.None ? RequestPermissions.Txn(auth.PermitOf(caller), txn, lessor) : error;
-            if (error != EtcdError.None)
-            {
-                return ApplyResult.Failed(error);
-            }
-
-            KvResult result = TxnRead.Run(store, txn, inlineBytes);
-            error = auth.IsStale(caller) ? EtcdError.AuthOldRevision : result.Error;
-            if (error != EtcdError.None)
-            {
-                result.Dispose();
-                return ApplyResult.Failed(error, result.Revision);
-            }
-
-            return new(EtcdError.None, result.Revision, result.DetachBody(), result.Rest);
+            EtcdError error = Authorize(txn, credentials, out AuthCaller caller);
+            return error == EtcdError.None
+                ? ResultOf(TxnRead.Run(store, txn, InlineBytesOf(origin)), caller)
+                : ApplyResult.Failed(error);
         }
+    }
+
+    private ApplyResult ResultOf(in KvResult result, in AuthCaller caller)
+    {
+        EtcdError error = auth.IsStale(caller) ? EtcdError.AuthOldRevision : result.Error;
+        if (error != EtcdError.None)
+        {
+            result.Dispose();
+            return ApplyResult.Failed(error, result.Revision);
+        }
+
+        return new(EtcdError.None, result.Revision, result.DetachBody(), result.Rest);
     }
 }

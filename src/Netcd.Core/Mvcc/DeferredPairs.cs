@@ -1,5 +1,4 @@
 using Netcd.Core.Mvcc.Index;
-using Netcd.Primitives;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
@@ -18,11 +17,14 @@ internal struct DeferredPairs(MvccStore store, int inlineBytes)
 
     private RangeRest? _rest;
 
+    /// <inheritdoc cref="RangeRest.IsTooLarge"/>
+    public readonly bool IsTooLarge => _rest is { IsTooLarge: true };
+
     /// <summary>Writes the fields of a range that follow its header.</summary>
     /// <returns>False if a compaction pruned the index in the meantime.</returns>
-    public bool TryWriteRange(in ReadState state, in RangeRequestView request, PooledBuffer body)
+    public bool TryWriteRange(in ReadState state, in RangeRequestView request, PooledBuffer body, RangeScan? scan = null)
     {
-        if (_rest is { IsTooLarge: true })
+        if (IsTooLarge)
         {
             return true;
         }
@@ -30,7 +32,7 @@ internal struct DeferredPairs(MvccStore store, int inlineBytes)
         var pairs = default(RangePairs);
         try
         {
-            if (!pairs.TryList(state, request))
+            if (!pairs.TryList(state, request, scan: scan))
             {
                 return false;
             }
@@ -91,12 +93,7 @@ internal struct DeferredPairs(MvccStore store, int inlineBytes)
 
     private void Defer(in ReadState state, ref RangePairs pairs, in RangeOrder order, PooledBuffer body)
     {
-        if (_rest is null)
-        {
-            Invariant.That(state.Snapshot.TryAcquire(), "a response refers to a state that has been released");
-            _rest = new RangeRest(store, new MvccView(state));
-        }
-
+        _rest ??= new RangeRest(store, new MvccView(state).Share());
         var writer = new ProtoWriter(body.GetSpan(16));
         writer.RequiredVarintField(ResponseLayout.PlaceholderField, (ulong)_rest.Add(ref pairs, order));
         body.Advance(writer.Written);

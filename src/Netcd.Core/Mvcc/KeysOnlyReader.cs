@@ -23,6 +23,7 @@ internal sealed class KeysOnlyReader
     private readonly IndexLeaf _leaf = new();
     private readonly KeyList _keys = new();
     private readonly byte[] _start;
+    private KeysOnlyReader? _ahead;
     private byte[]? _nextLeaf;
     private int _position;
     private byte[] _lastKey;
@@ -66,12 +67,12 @@ internal sealed class KeysOnlyReader
         return written;
     }
 
-    /// <summary>Returns the size of the pairs that are not written yet, without moving this reader.</summary>
-    public long SizeOf(in ReadState state, ReadOnlySpan<Revision> rest)
+    /// <summary>Returns the size of the next pairs that have been neither written nor measured.</summary>
+    public long MeasureNext(in ReadState state, ReadOnlySpan<Revision> revisions)
     {
-        var reader = new KeysOnlyReader(_index, LastKey.IsEmpty ? _start : [.. LastKey, 0], _revision);
+        KeysOnlyReader reader = _ahead ??= new(_index, LastKey.IsEmpty ? _start : [.. LastKey, 0], _revision);
         long size = 0;
-        foreach (Revision revision in rest)
+        foreach (Revision revision in revisions)
         {
             KeyValueView pair = reader.Peek(state, revision, out bool isIndexed);
             size += ProtoSize.Message(PairsField, pair.EncodedSize);

@@ -1,3 +1,5 @@
+using Netcd.Primitives;
+
 namespace Netcd.Core.Mvcc;
 
 /// <summary>A published state of the store. Each acquisition must be released exactly once.</summary>
@@ -10,6 +12,13 @@ internal sealed class MvccView(ReadState state)
     public long Revision => _state.Revision;
 
     public long Compacted => _state.Compacted;
+
+    /// <summary>Acquires this state once more. The caller must already hold it.</summary>
+    public MvccView Share()
+    {
+        Invariant.That(_state.Snapshot.TryAcquire(), "a read refers to a state that has been released");
+        return this;
+    }
 
     public void Release() => _state.Snapshot.Release();
 }

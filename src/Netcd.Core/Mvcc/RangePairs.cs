@@ -42,29 +42,20 @@ internal struct RangePairs : IDisposable
     /// <summary>The number of revisions in the list.</summary>
     public readonly int Listed => _revisions.Count;
 
-    /// <summary>The number of keys in the range, if <see cref="TryFind"/> counted them all.</summary>
+    /// <summary>The number of keys in the range, if <see cref="TryList"/> counted them all.</summary>
     public readonly long Count => _count;
 
     /// <summary>Whether the range has keys after those that were written.</summary>
     public readonly bool HasMore => _more || _next < _revisions.Count;
 
-    /// <summary>Finds the keys for a request whose revision has been checked.</summary>
+    /// <summary>
+    /// Finds the keys for a request whose revision has been checked, or takes them from a finished <c>scan</c>. Call
+    /// <see cref="Arrange"/> afterward.
+    /// </summary>
     /// <returns>
     /// False if a compaction pruned the index in the meantime. The caller must retry with a newer state.
     /// </returns>
-    public bool TryFind(in ReadState state, in RangeRequestView request, bool countsAll = true)
-    {
-        if (!TryList(state, request, countsAll))
-        {
-            return false;
-        }
-
-        Arrange(state, new RangeOrder(request));
-        return true;
-    }
-
-    /// <summary>Does the same as <see cref="TryFind"/>, but leaves <see cref="Arrange"/> to the caller.</summary>
-    public bool TryList(in ReadState state, in RangeRequestView request, bool countsAll = true)
+    public bool TryList(in ReadState state, in RangeRequestView request, bool countsAll = true, RangeScan? scan = null)
     {
         long revision = request.Revision <= 0 ? state.Revision : request.Revision;
         var range = new KeyRange(request.Key, request.RangeEnd);
@@ -72,8 +63,8 @@ internal struct RangePairs : IDisposable
 
         // The rest of a transaction can still replace pairs in the revision that it is writing.
         (_field, ReadAt) = (RangePairsField, state.IsPartial && revision == state.Revision ? revision - 1 : revision);
-        _revisions = new RevisionList(range.IsSingle ? 1 : (int)Math.Min(limit, 64));
-        _count = state.Index.Collect(range, revision, limit, ref _revisions, countsAll);
+        _revisions = scan?.TakeList() ?? new RevisionList(range.IsSingle ? 1 : (int)Math.Min(limit, 64));
+        _count = scan?.Count ?? state.Index.Collect(range, revision, limit, ref _revisions, countsAll);
         if (!state.Index.IsReliable(revision))
         {
             return false;
@@ -222,21 +213,21 @@ internal struct RangePairs : IDisposable
     /// <returns>False once all are located. It must not be called again.</returns>
     public bool ContinueLocating(in ReadState state, ref long size)
     {
-        if (_stored is null)
-        {
-            size += (_more ? 2 : 0) + ProtoSize.VarintField(CountField, (ulong)_count);
-            if (_keys is not null)
-            {
-                size += _keys.SizeOf(state, _revisions.Items[_next..]);
-                return false;
-            }
+        int start = Math.Max(_located, _next);
+        _located = Math.Min(start + RangeOrder.StepKeys, _revisions.Count);
+        size += _keys?.MeasureNext(state, _revisions.Items[start.._located]) ?? Locate(state, start, _located);
+        bool isDone = _located == _revisions.Count;
+        size += isDone ? (_more ? 2 : 0) + ProtoSize.VarintField(CountField, (ulong)_count) : 0;
+        return !isDone;
+    }
 
-            (_stored, _located) = (ArrayPool<StoredValue>.Shared.Rent(_revisions.Count), _next);
-        }
-
+    /// <returns>The size of the pairs.</returns>
+    private long Locate(in ReadState state, int start, int end)
+    {
+        _stored ??= ArrayPool<StoredValue>.Shared.Rent(_revisions.Count);
         LeafPosition position = default;
-        int end = Math.Min(_located + RangeOrder.StepKeys, _revisions.Count);
-        for (int i = _located; i < end; i++)
+        long size = 0;
+        for (int i = start; i < end; i++)
         {
             Announce(state, i, ref position);
             bool found = state.Snapshot.TryLocate(_revisions.Items[i], ref position, out _stored[i], out var pair);
@@ -247,8 +238,7 @@ internal struct RangePairs : IDisposable
                 : FieldSize(isBuffered ? pair : state.Snapshot.ValueAt(_stored[i]));
         }
 
-        _located = end;
-        return end < _revisions.Count;
+        return size;
     }
 
     /// <inheritdoc/>

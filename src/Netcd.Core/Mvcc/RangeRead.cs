@@ -16,21 +16,30 @@ public ref struct RangeRead : IDisposable
     private MvccView? _view;
     private RangePairs _pairs;
 
-    /// <remarks>Without <c>arranges</c>, the order of the request is left to <see cref="Defer"/>.</remarks>
-    internal RangeRead(MvccStore store, scoped in RangeRequestView request, bool countsAll = true, bool arranges = true)
+    /// <remarks>
+    /// With a finished <c>scan</c>, filters and sorting are left to <see cref="Defer"/>. If a compaction has overtaken
+    /// the scan, the keys are listed again in one step, so that frequent compactions cannot starve the read.
+    /// </remarks>
+    internal RangeRead(
+        MvccStore store, scoped in RangeRequestView request, bool countsAll = true, RangeScan? scan = null)
     {
         _store = store;
-        while (true)
+        RangeOrder order = scan is null || RangeOrder.IsKeyOrder(request) ? new(request) : default;
+        for (; ; scan = null)
         {
-            _view = store.AcquireView();
+            _view = scan?.View.Share() ?? store.AcquireView();
             Revision = _view.Revision;
             Error = _view.State.Check(request.Revision);
             try
             {
-                if (Error != EtcdError.None || (arranges
-                    ? _pairs.TryFind(_view.State, request, countsAll)
-                    : _pairs.TryList(_view.State, request, countsAll)))
+                if (Error != EtcdError.None)
                 {
+                    return;
+                }
+
+                if (_pairs.TryList(_view.State, request, countsAll, scan))
+                {
+                    _pairs.Arrange(_view.State, order);
                     return;
                 }
             }

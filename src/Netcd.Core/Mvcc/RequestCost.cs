@@ -6,7 +6,8 @@ namespace Netcd.Core.Mvcc;
 /// <summary>The estimated cost of a key-value request, which is known before it runs.</summary>
 /// <param name="Listed">The number of keys whose revisions it lists or changes.</param>
 /// <param name="Counted">The number of keys that it only counts, which is much cheaper.</param>
-internal readonly record struct RequestCost(long Listed, long Counted)
+/// <param name="Compared">The number of keys that its conditions check, which needs no memory.</param>
+internal readonly record struct RequestCost(long Listed, long Counted, long Compared = 0)
 {
     /// <summary>The memory for one listed key: its revision, its location, and its place in a sort.</summary>
     public const int BytesPerKey = 64;
@@ -18,7 +19,7 @@ internal readonly record struct RequestCost(long Listed, long Counted)
     private const int BufferBytes = 256 << 10;
 
     /// <summary>The work, in the time that it takes to list one key.</summary>
-    public long Work => Listed + (Counted / CountedPerListed);
+    public long Work => Listed + Compared + (Counted / CountedPerListed);
 
     /// <summary>Whether the request would noticeably delay the small calls that share a thread with it.</summary>
     public bool IsHeavy => Work > MaxLightKeys;
@@ -27,7 +28,7 @@ internal readonly record struct RequestCost(long Listed, long Counted)
     public long Memory => (Listed * BytesPerKey) + BufferBytes;
 
     public static RequestCost operator +(RequestCost left, RequestCost right) =>
-        new(left.Listed + right.Listed, left.Counted + right.Counted);
+        new(left.Listed + right.Listed, left.Counted + right.Counted, left.Compared + right.Compared);
 
     public static RequestCost Of(KeyIndex index, in RangeRequestView range)
     {
@@ -39,14 +40,17 @@ internal readonly record struct RequestCost(long Listed, long Counted)
     public static RequestCost Of(KeyIndex index, in DeleteRangeRequestView delete) =>
         new(index.Estimate(new KeyRange(delete.Key, delete.RangeEnd)), 0);
 
-    /// <summary>Returns the cost of the conditions and of the more expensive branch.</summary>
+    /// <summary>Returns the cost of the conditions plus an upper bound for either branch.</summary>
     public static RequestCost Of(KeyIndex index, in TxnRequestView txn)
     {
         (RequestCost success, RequestCost failure) = (Of(index, txn.Success), Of(index, txn.Failure));
-        RequestCost cost = success.Work >= failure.Work ? success : failure;
+        var cost = new RequestCost(
+            Math.Max(success.Listed, failure.Listed),
+            Math.Max(success.Counted, failure.Counted),
+            Math.Max(success.Compared, failure.Compared));
         foreach (CompareView compare in txn.Compares)
         {
-            cost += new RequestCost(index.Estimate(new KeyRange(compare.Key, compare.RangeEnd)), 0);
+            cost += new RequestCost(0, 0, index.Estimate(new KeyRange(compare.Key, compare.RangeEnd)));
         }
 
         return cost;

@@ -8,6 +8,7 @@ internal static class TxnCompares
 {
     private const int OnValue = 3;
     private const int OnLease = 4;
+    private const int LeavesPerStep = 2;
 
     /// <summary>
     /// Chooses the branch of a transaction and of each nested transaction in a chosen branch, in execution order.
@@ -34,7 +35,14 @@ internal static class TxnCompares
         foreach (var compare in request.Compares)
         {
             looks++;
-            if (!Holds(state, compare))
+            Progress progress = default;
+            bool? holds = null;
+            while (holds is null)
+            {
+                holds = Continue(state, compare, ref progress);
+            }
+
+            if (holds == false)
             {
                 return false;
             }
@@ -43,7 +51,9 @@ internal static class TxnCompares
         return true;
     }
 
-    private static bool Holds(in ReadState state, in CompareView compare)
+    /// <summary>Checks the next few keys of a condition.</summary>
+    /// <returns>Whether the condition holds, or null if more keys must be checked.</returns>
+    public static bool? Continue(in ReadState state, in CompareView compare, ref Progress progress)
     {
         if (compare.RangeEnd.IsEmpty)
         {
@@ -56,7 +66,9 @@ internal static class TxnCompares
         var found = new RevisionList(64);
         try
         {
-            state.Index.Collect(new KeyRange(compare.Key, compare.RangeEnd), state.Revision, long.MaxValue, ref found);
+            var rest = new KeyRange(progress.Next is null ? compare.Key : progress.Next, compare.RangeEnd);
+            state.Index.CollectPart(rest, state.Revision, long.MaxValue, ref found, LeavesPerStep, out byte[]? next);
+            progress = new Progress(next, progress.HasKeys || found.Count > 0);
             foreach (var revision in found.Items)
             {
                 if (!HoldsFor(state, compare, new KeyAt(true, revision, IsNewest: false, 0, 0)))
@@ -65,7 +77,7 @@ internal static class TxnCompares
                 }
             }
 
-            return found.Count > 0 || HoldsForMissing(compare);
+            return next is not null ? null : progress.HasKeys || HoldsForMissing(compare);
         }
         finally
         {
@@ -102,4 +114,7 @@ internal static class TxnCompares
         3 => order != 0,
         _ => true,
     };
+
+    /// <summary>How far a condition has been checked. The default value is its start.</summary>
+    public readonly record struct Progress(byte[]? Next, bool HasKeys);
 }

@@ -64,19 +64,27 @@ internal static class TxnRead
         WriteSucceeded(body, path[0]);
         foreach (var operation in request.Branch(path[0]))
         {
-            int start = body.Length;
-            WriteInnerHeader(body, state.Revision);
-
             // If this fails, the caller finds that the state is outdated and reads again.
-            pairs.TryWriteRange(state, operation.Range, body);
-            body.WrapMessage(start, (int)RequestOpKind.Range);
-            body.WrapMessage(start, ResponsesField);
+            TryWriteRange(state, operation.Range, body, ref pairs, scan: null);
             ranges++;
         }
 
         metrics.CountTxn(ranges, changes: 0);
 
         return EtcdError.None;
+    }
+
+    /// <summary>Writes the response of a range, wrapped as an element of the transaction's responses.</summary>
+    /// <returns>False if a compaction pruned the index in the meantime.</returns>
+    public static bool TryWriteRange(
+        in ReadState state, in RangeRequestView range, PooledBuffer body, ref DeferredPairs pairs, RangeScan? scan)
+    {
+        int start = body.Length;
+        WriteInnerHeader(body, state.Revision);
+        bool isReliable = pairs.TryWriteRange(state, range, body, scan);
+        body.WrapMessage(start, (int)RequestOpKind.Range);
+        body.WrapMessage(start, ResponsesField);
+        return isReliable;
     }
 
     /// <summary>

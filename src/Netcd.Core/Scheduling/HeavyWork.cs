@@ -43,7 +43,7 @@ internal sealed class HeavyWork(GateContext context, int threads) : FairGate(con
         return error;
     }
 
-    /// <remarks>A scan of the key index cannot be interrupted, and another flow should not wait for its end.</remarks>
+    /// <remarks>A step that reads from the disk can take long, and another flow should not wait for its end.</remarks>
     protected override bool HasSpareWorker(int workers) =>
         workers < threads + SpareThreads && Context.Clock.GetElapsedTime(Volatile.Read(ref _lastStart)) > LongSlice;
 

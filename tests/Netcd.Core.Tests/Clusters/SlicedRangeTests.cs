@@ -72,6 +72,27 @@ public sealed class SlicedRangeTests
         Assert.Equal(0, Member.Scheduler.Responses.Used);
     }
 
+    [Theory]
+    [InlineData(128, 0)]
+    [InlineData(0, 128)]
+    public void Transaction_yields_to_another_client_and_stops_when_its_caller_leaves(int compares, int ranges)
+    {
+        var always = new Compare { Key = All.Key, RangeEnd = All.RangeEnd };
+        (always.Target, always.Result) = (Compare.Types.CompareTarget.Mod, Compare.Types.CompareResult.Greater);
+        var count = new RequestOp { RequestRange = new(All) { CountOnly = true, Revision = 50, Serializable = true } };
+        var txn = new TxnRequest
+        {
+            Compare = { Enumerable.Repeat(always, compares) },
+            Success = { Enumerable.Repeat(count, ranges) },
+        };
+
+        _cluster.Do(() => Task.WhenAll(TxnAsync(txn, int.MaxValue), ReadAsync(new(All) { Limit = 1000 }, "b")));
+        _cluster.Do(() => TxnAsync(txn, turns: 1));
+
+        Assert.Equal(["b 1000 None", "txn None", "txn RequestCanceled"], _finished);
+        Assert.Equal(0, Member.Scheduler.Responses.Used);
+    }
+
     private static RequestOp PutOf(int key, int value) => new()
     {
         RequestPut = new() { Key = ByteString.CopyFromUtf8($"{key}"), Value = ByteString.CopyFromUtf8($"{value}") },
@@ -85,6 +106,15 @@ public sealed class SlicedRangeTests
         using var rest = result.Response as RangeRest;
         rest?.WriteNext(result.Body!, int.MaxValue);
         return result.Error == EtcdError.None ? RangeResponse.Parser.ParseFrom(result.Body!.Written) : null;
+    }
+
+    private async Task<RangeResponse?> TxnAsync(TxnRequest request, int turns)
+    {
+        var origin = new RequestOrigin(new Caller(turns), "a");
+        ValueTask<ApplyResult> result = Member.Kv.TxnAsync(default, new(request.ToByteArray()), null, origin);
+        Assert.InRange(Member.Scheduler.Responses.Used, 1, 1 << 20);
+        _finished.Add($"txn {(await result).Error}");
+        return null;
     }
 
     private sealed class Caller(int turns) : ICallInspector

@@ -24,7 +24,8 @@ public sealed class KeysOnlyTests
 
         Assert.True(RangeRequestView.TryParse(new RangeRequest(All) { KeysOnly = true }.ToByteArray(), out var view));
         var pairs = default(RangePairs);
-        Assert.True(pairs.TryFind(withoutRecords, view));
+        Assert.True(pairs.TryList(withoutRecords, view));
+        pairs.Arrange(withoutRecords, new RangeOrder(view));
         pairs.WriteTo(withoutRecords, output);
         pairs.Dispose();
 

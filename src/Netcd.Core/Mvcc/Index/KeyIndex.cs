@@ -18,6 +18,9 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
     /// <summary>The number of keys that exist in the newest state. Thread-safe.</summary>
     public long LiveKeys => Volatile.Read(ref _liveKeys);
 
+    /// <summary>The number of times that leaves were merged. Thread-safe.</summary>
+    public int Merges => Volatile.Read(ref _merges);
+
     /// <summary>Writer: the number of changes recorded since the index was created or unpacked.</summary>
     public long Changes { get; private set; }
 
@@ -65,67 +68,6 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
             {
                 return result;
             }
-        }
-    }
-
-    /// <summary>Reader: collects the keys of a range that existed at a revision.</summary>
-    /// <param name="range">Which keys.</param>
-    /// <param name="revision">Revision to read at.</param>
-    /// <param name="limit">The maximum number of revisions to add to <paramref name="found"/>.</param>
-    /// <param name="found">Receives the newest change of each key, in key order.</param>
-    /// <param name="countsAll">False to stop at the limit, so that the cost does not depend on the other keys.</param>
-    /// <returns>The number of keys in the range, including those beyond the limit if all are counted.</returns>
-    public long Collect(KeyRange range, long revision, long limit, ref RevisionList found, bool countsAll = true)
-    {
-        if (range.IsSingle)
-        {
-            var at = Find(range.Key, revision);
-            if (at.Exists && limit > 0)
-            {
-                found.Add(at.Revision);
-            }
-
-            return at.Exists ? 1 : 0;
-        }
-
-        if (range.IsEmpty)
-        {
-            return 0;
-        }
-
-        long total = 0;
-        var start = range.Key;
-        int merges = Volatile.Read(ref _merges);
-        LeafParent parent = default;
-        while (true)
-        {
-            int mark = found.Count;
-            if (!parent.TryStep(out IndexLeaf? leaf, out int version, out byte[]? upper))
-            {
-                leaf = Descend(start, out version, out upper, out parent);
-            }
-
-            bool isLast = upper is null || !range.IsBeforeEnd(upper);
-
-            // A leaf that is entirely inside the range can be counted from its total. Keys were already counted, so
-            // this is not the first leaf, and only a merge could have moved counted keys into it.
-            bool isInside = total > 0 && !isLast && merges == Volatile.Read(ref _merges);
-            long count = isInside && found.Count >= limit && leaf.MaxCreatedOrDeleted <= revision ? leaf.LiveCount : CollectLeaf(leaf.View, start, range, revision, limit, ref found);
-            if (!leaf.Version.IsUnchanged(version))
-            {
-                found.Truncate(mark);
-                parent = default;
-                continue;
-            }
-
-            total += count;
-            if (isLast || (!countsAll && found.Count >= limit))
-            {
-                return total;
-            }
-
-            total += found.Count >= limit ? parent.SkipWholeLeaves(range, revision, ref upper) : 0;
-            start = upper;
         }
     }
 
@@ -200,30 +142,8 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
         return false;
     }
 
-    private long CollectLeaf(LeafView view, ReadOnlySpan<byte> start, KeyRange range, long revision, long limit, ref RevisionList found)
-    {
-        int position = view.LowerBound(start, out _);
-        int end = range.IsOpen ? view.Count : view.LowerBound(range.End, out _);
-        long count = 0;
-        for (; position < end; position++)
-        {
-            ReadOnlySpan<byte> state = view.EncodedState(position);
-            Revision at = StateCodec.ReadRevision(state);
-            if (at.Main <= revision ? StateCodec.IsLive(state) : Resolve(view[position], revision, out at, out _))
-            {
-                count++;
-                if (found.Count < limit)
-                {
-                    found.Add(at);
-                }
-            }
-        }
-
-        return count;
-    }
-
-    // Finds the key's newest change at a revision. Returns false if the key did not exist then.
-    private bool Resolve(in KeyState state, long revision, out Revision at, out bool isNewest)
+    /// <summary>Reader: finds a key's newest change at a revision, and returns whether the key existed then.</summary>
+    public bool Resolve(in KeyState state, long revision, out Revision at, out bool isNewest)
     {
         isNewest = state.Modified <= revision;
         if (isNewest)
@@ -261,7 +181,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
     /// leaf). Each step validates the parent after reading the child's version, which proves that the leaf was the
     /// right one when its version was read.
     /// </summary>
-    private IndexLeaf Descend(ReadOnlySpan<byte> key, out int version, out byte[]? upper, out LeafParent parent)
+    public IndexLeaf Descend(ReadOnlySpan<byte> key, out int version, out byte[]? upper, out LeafParent parent)
     {
         while (true)
         {
