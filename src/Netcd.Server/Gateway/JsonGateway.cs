@@ -91,6 +91,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         // A client that has closed its side gets the answer all the same, unless that may take for ever.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(route.Waits ? peer.Aborted : CancellationToken.None);
         await using RpcClientStream call = channel.OpenStream(route.Method, new RpcCallOptions { Metadata = metadata, Cancellation = cancellation.Token, Timeout = timeout });
+        using AbandonedCallTimer? timer = route.MayScan ? new(cancellation, peer.Aborted) : null;
         Task sending = Task.CompletedTask;
         try
         {
@@ -104,7 +105,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
                 await SendOneAsync(call, request);
             }
 
-            await (route.GivesStream ? AnswerLinesAsync(route, peer, call) : AnswerAsync(route, peer, call));
+            await (route.GivesStream ? AnswerLinesAsync(route, peer, call) : AnswerAsync(route, peer, call, timer));
         }
         catch (EndOfStreamException)
         {
@@ -153,12 +154,13 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         call.CompleteWrites();
     }
 
-    private static async Task AnswerAsync(GatewayRoute route, IGatewayPeer peer, RpcClientStream call)
+    private static async Task AnswerAsync(
+        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, AbandonedCallTimer? timer)
     {
         var json = new ArrayBufferWriter<byte>();
         try
         {
-            await TryConvertAsync(route, peer, call, json);
+            await TryConvertAsync(route, peer, call, json, timer);
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException)
         {
@@ -208,9 +210,11 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
     /// <returns>False if the call has ended.</returns>
     /// <exception cref="EndOfStreamException">The call failed in the middle of a large response.</exception>
     private static async ValueTask<bool> TryConvertAsync(
-        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, ArrayBufferWriter<byte> json)
+        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, ArrayBufferWriter<byte> json,
+        AbandonedCallTimer? timer = null)
     {
         long large = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
+        timer?.Dispose();
         try
         {
             if (large > 0)
