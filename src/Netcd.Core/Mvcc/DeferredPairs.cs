@@ -22,7 +22,8 @@ internal struct DeferredPairs(MvccStore store, int inlineBytes)
 
     /// <summary>Writes the fields of a range that follow its header.</summary>
     /// <returns>False if a compaction pruned the index in the meantime.</returns>
-    public bool TryWriteRange(in ReadState state, in RangeRequestView request, PooledBuffer body, RangeScan? scan = null)
+    public bool TryWriteRange(
+        in ReadState state, in RangeRequestView request, PooledBuffer body, RangeScan? scan = null)
     {
         if (IsTooLarge)
         {
