@@ -13,7 +13,11 @@ internal sealed class ReleaseRate(int waiting)
     /// <summary>A stronger correction makes the queue oscillate if the clients are distant.</summary>
     private const double Gain = 0.5;
 
-    private static readonly TimeSpan TargetWait = TimeSpan.FromMilliseconds(80);
+    /// <summary>
+    /// Calls are first released at three times this wait, which must be less than
+    /// <see cref="HandshakeQueue.StormWait"/>. Otherwise, their new handshakes would overtake that of a neighbor.
+    /// </summary>
+    private static readonly TimeSpan TargetWait = TimeSpan.FromMilliseconds(40);
 
     private TimeSpan _decidedAt;
     private int _waiting = waiting;

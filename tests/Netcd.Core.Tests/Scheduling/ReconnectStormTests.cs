@@ -33,6 +33,19 @@ public sealed class ReconnectStormTests
     }
 
     [Fact]
+    public void Released_clients_do_not_overtake_a_neighbor_while_the_first_burst_drains()
+    {
+        var member = new Member();
+        member.Loop(500, Greedy);
+        member.RunFor(Second / 2);
+        List<TimeSpan> neighbor = member.Loop(1, new Flow("other", "", ""), pause: Second / 10);
+
+        member.RunFor(4 * Second);
+
+        Assert.InRange(neighbor.Max(), TimeSpan.Zero, Second / 5);
+    }
+
+    [Fact]
     public void Storm_is_not_delayed_until_a_neighbor_has_connected_once()
     {
         var member = new Member { HasNeighbor = false };
