@@ -19,7 +19,7 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Lar
 {
     /// <summary>Writes a result that is encoded but for its header, as soon as it is there.</summary>
     public ValueTask WriteAsync(RpcCall call, ValueTask<ApplyResult> result) => result.IsCompletedSuccessfully
-        ? new(Write(call, result.Result))
+        ? Write(call, result.Result)
         : ((PendingResponse)(call.Reusable ??= new PendingResponse(this, call))).WriteAsync(result);
 
     /// <summary>Gives a response message its header, as soon as it is there.</summary>
@@ -76,24 +76,24 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Lar
     public void Fail(RpcCall call, EtcdError error) => errors.Fail(call, error);
 
     /// <summary>Writes a result. The task is complete unless the response is sent piece by piece.</summary>
-    public Task Write(RpcCall call, in ApplyResult result)
+    public ValueTask Write(RpcCall call, in ApplyResult result)
     {
         if (result.Response is QuotaRefusal refusal)
         {
             call.Fail(RpcStatusCode.ResourceExhausted, refusal.Message);
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
 
         if (result.Error != EtcdError.None)
         {
             result.Discard();
             Fail(call, result.Error);
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
 
         if (result.Response is RangeRest rest)
         {
-            return large.SendAsync(call, result.Revision, result.Body!, rest);
+            return new(large.SendAsync(call, result.Revision, result.Body!, rest));
         }
 
         ReadOnlySpan<byte> body = result.Body is null ? default : result.Body.Written;
@@ -102,6 +102,6 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Lar
         body.CopyTo(message[header..]);
         call.EndMessage(header + body.Length);
         result.Body?.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }

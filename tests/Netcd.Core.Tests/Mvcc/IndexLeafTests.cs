@@ -6,6 +6,21 @@ namespace Netcd.Core.MvccTests;
 /// <summary>Leaves hold keys and states of every size.</summary>
 public class IndexLeafTests
 {
+    [Fact]
+    public void Heads_are_counted_at_every_length_and_unsorted_heads_give_a_valid_position()
+    {
+        var random = new Random(1);
+        for (int length = 0; length <= HeadArray.Capacity; length++)
+        {
+            long[] heads = [.. new int[length].Select(_ => random.NextInt64(-40, 40))];
+            for (long head = -40; head <= 40; head++)
+            {
+                Assert.Equal(heads.Count(other => other < head), KeyHead.CountBelow([.. heads.Order()], head));
+                Assert.InRange(KeyHead.CountBelow(heads, head), 0, length);
+            }
+        }
+    }
+
     [Theory]
     [InlineData(1, 4)]
     [InlineData(2, 40)]

@@ -105,7 +105,7 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
         Resize(position, _page.Starts[position + 1] - _page.Starts[position], 0);
         _page.Starts[(position + 1)..(Count + 1)].CopyTo(_page.Starts[position..]);
         _page.Heads[(position + 1)..Count].CopyTo(_page.Heads[position..]);
-        _page.Heads[--Count] = long.MaxValue;
+        Count--;
     }
 
     /// <summary>
@@ -218,7 +218,6 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
         }
 
         (Count, LiveCount, MaxModified, MaxCreatedOrDeleted) = (0, 0, 0, 0);
-        _page.Heads.Fill(long.MaxValue);
         _page.Starts[0] = prefix.Length;
         prefix.CopyTo(_page.Body);
         for (int i = 0; i < states.Length; i++)

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics;
 
 namespace Netcd.Core.Mvcc.Index;
 
@@ -16,6 +14,7 @@ internal static class KeyHead
 
     private const ulong SignBit = 1UL << 63;
     private const int MaxLengthCode = Length + 1;
+    private const int HeadsPerLine = 8;
 
     public static long Of(ReadOnlySpan<byte> key)
     {
@@ -48,19 +47,26 @@ internal static class KeyHead
     }
 
     /// <summary>
-    /// Counts the heads that are less than <paramref name="head"/>. The loads of a linear scan are independent, so cold
-    /// memory costs one cache miss of latency, whereas a binary search pays for one in every step.
+    /// Counts the sorted heads that are less than <paramref name="head"/>. It scans one head of each cache line, and
+    /// then one line. The loads of a scan are independent, so cold memory costs one cache miss of latency, whereas a
+    /// binary search pays for one in every step.
     /// </summary>
+    /// <returns>At most the number of heads, even if a concurrent write has left them unsorted.</returns>
     public static int CountBelow(ReadOnlySpan<long> heads, long head)
     {
-        var wanted = Vector128.Create(head);
-        var below = Vector128<long>.Zero;
-        foreach (var pair in MemoryMarshal.Cast<long, Vector128<long>>(heads))
+        int lines = 0;
+        for (int i = HeadsPerLine - 1; i < heads.Length; i += HeadsPerLine)
         {
-            below -= Vector128.LessThan(pair, wanted);
+            lines += heads[i] < head ? 1 : 0;
         }
 
-        return (int)Vector128.Sum(below);
+        int below = lines * HeadsPerLine;
+        foreach (long other in heads.Slice(below, Math.Min(HeadsPerLine - 1, heads.Length - below)))
+        {
+            below += other < head ? 1 : 0;
+        }
+
+        return below;
     }
 
     /// <summary>

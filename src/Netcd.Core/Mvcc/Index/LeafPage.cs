@@ -19,18 +19,15 @@ internal readonly struct LeafPage
     /// <summary>Creates an empty page.</summary>
     /// <param name="capacity">See <see cref="Capacity"/>.</param>
     /// <param name="isPinned">Whether to allocate it on the pinned heap, which the GC never compacts.</param>
-    public LeafPage(int capacity, bool isPinned)
-    {
+    public LeafPage(int capacity, bool isPinned) =>
         _bytes = GC.AllocateArray<byte>(BodyAt + capacity + StateCodec.MaxSize, isPinned);
-        Heads.Fill(long.MaxValue);
-    }
 
     /// <summary>
     /// The usable bytes of the body. Padding follows, so that reading a state at any offset stays within the array.
     /// </summary>
     public int Capacity => _bytes.Length - BodyAt - StateCodec.MaxSize;
 
-    /// <summary>The <see cref="KeyHead"/> of each key without the prefix. Unused slots hold [long.MaxValue].</summary>
+    /// <summary>The <see cref="KeyHead"/> of each key without the prefix.</summary>
     public Span<long> Heads => MemoryMarshal.Cast<byte, long>(_bytes.AsSpan(0, StartsAt));
 
     /// <summary>Where each entry starts in the body, and where the last one ends.</summary>

@@ -17,8 +17,7 @@ internal readonly ref struct LeafView
     /// <param name="count">Number of keys.</param>
     public LeafView(LeafPage page, int count)
     {
-        // Heads are compared in pairs.
-        _heads = page.Heads[..(count + (count & 1))];
+        _heads = page.Heads[..count];
         _starts = page.Starts;
         _body = page.Body;
         _prefix = _body[..Start(0)];
@@ -59,7 +58,7 @@ internal readonly ref struct LeafView
 
         var rest = key[_prefix.Length..];
         long head = KeyHead.Of(rest);
-        int position = Math.Min(KeyHead.CountBelow(_heads, head), Count);
+        int position = KeyHead.CountBelow(_heads, head);
         found = position < Count && _heads[position] == head;
         return found && KeyHead.HasTail(head)
             ? LowerBoundOfTail(position, KeyHead.EndOfEqual(_heads, position, Count), rest[KeyHead.Length..], out found)

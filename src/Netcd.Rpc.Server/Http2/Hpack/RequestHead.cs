@@ -55,7 +55,7 @@ internal sealed class RequestHead
         ContentType = GrpcTimeout = GrpcEncoding = Token = Authorization = null;
         IsMalformed = false;
         ContentLength = -1;
-        Array.Clear(_fields, 0, _count);
+        _fields.AsSpan(0, _count).Clear();
         _count = 0;
         _size = 0;
     }

@@ -10,6 +10,9 @@ namespace Netcd.Storage.Bolt.Paging;
 /// </summary>
 internal readonly ref struct SearchKey
 {
+    /// <summary>Nearly all keys are revisions, which are too short for the general comparison to be fast.</summary>
+    private const int RevisionLength = 17;
+
     private readonly ReadOnlySpan<byte> _key;
 
     public SearchKey(ReadOnlySpan<byte> key)
@@ -50,6 +53,13 @@ internal readonly ref struct SearchKey
             if (prefix != Prefix)
             {
                 return prefix < Prefix ? -1 : 1;
+            }
+
+            if (other.Length == RevisionLength && _key.Length == RevisionLength)
+            {
+                ulong theirs = BinaryPrimitives.ReadUInt64BigEndian(other[8..]);
+                ulong ours = BinaryPrimitives.ReadUInt64BigEndian(_key[8..]);
+                return theirs == ours ? other[^1] - _key[^1] : theirs < ours ? -1 : 1;
             }
         }
 
