@@ -19,7 +19,7 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private const long MinBytes = 3_000_000;
     private const double BytesPerSecond = 600e6;
     private const int Samples = 8;
-    private const int FloodDivisor = 5;
+    private const int FloodDivisor = 4;
     private const int LargeCost = 100_000;
     private const int OvertakingCost = 32 * EntryCost;
 

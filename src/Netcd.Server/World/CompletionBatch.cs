@@ -6,7 +6,8 @@ namespace Netcd.Server.World;
 /// <summary>Completions that are delivered one after the other on one thread; the bytes of all answers to clients are sent at the end.</summary>
 internal sealed class CompletionBatch : IThreadPoolWorkItem
 {
-    private const int Capacity = 64;
+    // The fair queue interleaves connections, so a smaller batch sends only a few responses with each system call.
+    private const int Capacity = 256;
 
     private readonly ICompletion?[] _completions = new ICompletion?[Capacity];
 

@@ -13,7 +13,7 @@ public sealed class LoopSchedulerTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(64)]
+    [InlineData(256)]
     public async Task Outcomes_are_delivered_by_the_thread_of_the_turn_after_it(int count)
     {
         int turnThread = 0;
@@ -86,7 +86,7 @@ public sealed class LoopSchedulerTests
 
     [Theory]
     [InlineData(5)]
-    [InlineData(64)]
+    [InlineData(256)]
     [InlineData(1000)]
     public async Task Many_outcomes_are_all_delivered_once(int count)
     {
