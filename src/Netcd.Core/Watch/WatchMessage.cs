@@ -152,16 +152,16 @@ public readonly struct WatchMessage
     public void WriteAlike(Span<byte> target, int gap)
     {
         int size = ByteCount;
-        Span<byte> last = target.Slice(gap, size);
-        WriteTo(last);
+        Span<byte> first = target.Slice(gap, size);
+        WriteTo(first);
         int idAt = 2 + HeaderBytes;
         for (int i = 1; i < Responses; i++)
         {
+            // Copying the previous response instead would stall the processor until its ID has reached the cache.
             Span<byte> next = target.Slice(((size + gap) * i) + gap, size);
-            last.CopyTo(next);
+            first.CopyTo(next);
             var id = new ProtoWriter(next[idAt..]);
             id.VarintField(2, (ulong)_watchIds![_firstId + i]);
-            last = next;
         }
     }
 

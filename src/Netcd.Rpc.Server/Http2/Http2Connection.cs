@@ -285,6 +285,12 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
             return;
         }
 
+        if (SendBatch.TryOverflow(_frames.Length))
+        {
+            _output.Flush();
+            return;
+        }
+
         if (Interlocked.Exchange(ref _isFlushQueued, 1) != 0 || SendBatch.TryAdd(this))
         {
             return;

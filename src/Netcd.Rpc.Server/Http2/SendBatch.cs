@@ -3,23 +3,32 @@ using System.ComponentModel;
 namespace Netcd.Rpc.Http2;
 
 /// <summary>
-/// Between begin and end, the output of calls on this thread is collected, and each connection is written to once at the end. For code that
-/// completes many calls in a row. Nothing in between may block.
+/// Collects the output of calls on this thread between <see cref="Begin"/> and <see cref="End"/>, so that many small
+/// responses on one connection share a write. The code in between must not block.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SendBatch
 {
+    private const int MaxDeferredBytes = 64 << 10;
+
     [ThreadStatic]
     private static List<Http2Connection>? _connections;
 
     [ThreadStatic]
     private static bool _isOpen;
 
+    [ThreadStatic]
+    private static bool _hasOverflowed;
+
+    /// <summary>Whether a connection has had too much output to wait for the end of this thread's batch.</summary>
+    public static bool HasOverflowed => _hasOverflowed;
+
     /// <summary>Begins to collect.</summary>
     public static void Begin()
     {
         _connections ??= [];
         _isOpen = true;
+        _hasOverflowed = false;
     }
 
     /// <summary>Sends what was collected.</summary>
@@ -32,6 +41,21 @@ public static class SendBatch
         }
 
         _connections!.Clear();
+    }
+
+    /// <summary>
+    /// Returns true if a connection with this much output must be written to before the batch ends. Waiting longer
+    /// would save hardly any system calls, but it would keep the client idle and all the responses in memory.
+    /// </summary>
+    internal static bool TryOverflow(int bytes)
+    {
+        if (bytes < MaxDeferredBytes || !_isOpen)
+        {
+            return false;
+        }
+
+        _hasOverflowed = true;
+        return true;
     }
 
     /// <summary>Puts a connection off until the end.</summary>

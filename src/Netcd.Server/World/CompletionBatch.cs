@@ -9,6 +9,12 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
     // The fair queue interleaves connections, so a smaller batch sends only a few responses with each system call.
     private const int Capacity = 256;
 
+    // Fewer completions are not worth waking a thread.
+    private const int MinShared = 16;
+
+    // A turn of a flood fills many batches. One processor is left for the loops and for small calls.
+    private static readonly BurstLane Lane = new(Math.Max(1, Environment.ProcessorCount - 1));
+
     private readonly ICompletion?[] _completions = new ICompletion?[Capacity];
 
     public int Count { get; private set; }
@@ -24,14 +30,27 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
         return true;
     }
 
-    /// <summary>Delivers all and empties the batch.</summary>
+    /// <summary>Delivers the batch on another thread. The caller must not use it afterward.</summary>
+    public void DeliverElsewhere() => Lane.Enqueue(this);
+
+    /// <summary>
+    /// Delivers the completions and empties the batch. If their responses turn out to be large, as in the fan-out of a
+    /// watch, another thread takes over half of the remaining ones.
+    /// </summary>
     public void Deliver()
     {
         SendBatch.Begin();
         try
         {
+            bool isShared = false;
             for (int i = 0; i < Count; i++)
             {
+                if (!isShared && SendBatch.HasOverflowed && Count - i >= MinShared)
+                {
+                    isShared = true;
+                    SplitAt((i + Count) / 2).DeliverElsewhere();
+                }
+
                 ICompletion completion = _completions[i]!;
                 _completions[i] = null;
                 completion.Deliver(onThisThread: true);
@@ -46,4 +65,14 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
     }
 
     void IThreadPoolWorkItem.Execute() => Deliver();
+
+    private CompletionBatch SplitAt(int first)
+    {
+        var rest = new CompletionBatch { Count = Count - first };
+        Span<ICompletion?> moved = _completions.AsSpan(first..Count);
+        moved.CopyTo(rest._completions);
+        moved.Clear();
+        Count = first;
+        return rest;
+    }
 }

@@ -1,5 +1,4 @@
 using Netcd.Core.World;
-using Netcd.Rpc.Http2;
 
 namespace Netcd.Server.World;
 
@@ -10,9 +9,6 @@ namespace Netcd.Server.World;
 /// </summary>
 internal static class LoopScheduler
 {
-    // A turn of a flood fills many batches. One processor is left for the loops and for small calls.
-    private static readonly BurstLane FullBatches = new(Math.Max(1, Environment.ProcessorCount - 1));
-
     [ThreadStatic]
     private static bool _running;
 
@@ -72,7 +68,7 @@ internal static class LoopScheduler
         _completions ??= new CompletionBatch();
         if (!_completions.TryAdd(completion))
         {
-            FullBatches.Enqueue(_completions);
+            _completions.DeliverElsewhere();
             _completions = new CompletionBatch();
             _completions.TryAdd(completion);
         }
