@@ -13,7 +13,6 @@ internal sealed class RecordDecoder
     private const int SectorSize = 512;
 
     private readonly IReadOnlyList<IDiskFile> _files;
-    private readonly bool _reuseBlocks;
     private SegmentReader _reader;
 
     /// <param name="files">The segments, oldest first. There must be at least one.</param>
@@ -21,7 +20,6 @@ internal sealed class RecordDecoder
     public RecordDecoder(IReadOnlyList<IDiskFile> files, bool reuseBlocks)
     {
         _files = files;
-        _reuseBlocks = reuseBlocks;
         _reader = new SegmentReader(files[0], reuseBlocks);
     }
 
@@ -36,6 +34,9 @@ internal sealed class RecordDecoder
 
     /// <summary>Whether the current segment is the newest one.</summary>
     public bool IsLastFile => Segment == _files.Count - 1;
+
+    /// <summary>Stops reusing blocks, so that the data of the last record and of all later ones stays valid.</summary>
+    public void KeepData() => _reader.ReusesBlocks = false;
 
     /// <summary>Reads the next record.</summary>
     /// <returns>False at the end of the last segment's used part.</returns>
@@ -61,7 +62,7 @@ internal sealed class RecordDecoder
                 return false;
             }
 
-            _reader = new SegmentReader(_files[++Segment], _reuseBlocks);
+            _reader = new SegmentReader(_files[++Segment], _reader.ReusesBlocks);
             ValidEnd = 0;
         }
 

@@ -4,9 +4,7 @@ namespace Netcd.Storage.Wal;
 
 /// <summary>Reads one segment sequentially in large blocks and returns slices of them without copying.</summary>
 /// <param name="file">The segment.</param>
-/// <param name="reuseBlocks">
-/// Whether to overwrite blocks instead of allocating new ones. Slices are then valid only until the next read.
-/// </param>
+/// <param name="reuseBlocks">The initial value of <see cref="ReusesBlocks"/>.</param>
 internal sealed class SegmentReader(IDiskFile file, bool reuseBlocks)
 {
     private const int FirstBlock = 256 << 10;
@@ -20,6 +18,11 @@ internal sealed class SegmentReader(IDiskFile file, bool reuseBlocks)
     public long FileLength { get; } = file.Length;
 
     public string Path => file.Path;
+
+    /// <summary>
+    /// Whether a read may overwrite the slices that earlier reads have returned, instead of allocating a new block.
+    /// </summary>
+    public bool ReusesBlocks { get; set; } = reuseBlocks;
 
     /// <summary>Returns the next bytes. The result is shorter than requested only at the end of the file.</summary>
     public ReadOnlyMemory<byte> Read(int count)
@@ -38,7 +41,7 @@ internal sealed class SegmentReader(IDiskFile file, bool reuseBlocks)
     {
         int left = _end - _start;
         byte[] block = _block;
-        if (!reuseBlocks || block.Length < count)
+        if (!ReusesBlocks || block.Length < count)
         {
             // Blocks grow, so that small files stay cheap.
             int wanted = block.Length == 0 ? FirstBlock : Math.Min(block.Length * 4, LargestBlock);

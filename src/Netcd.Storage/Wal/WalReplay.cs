@@ -15,6 +15,9 @@ internal sealed class WalReplay(WalSnapshotMark start)
     /// <summary>The encoded metadata record, which every new segment repeats.</summary>
     public ReadOnlyMemory<byte> EncodedMetadata => _metadata ?? default;
 
+    /// <summary>Whether it refers to the data of any record. Only the entries after the mark are not copied.</summary>
+    public bool HoldsData => _entries.Count > 0;
+
     /// <summary>Processes one record.</summary>
     /// <exception cref="WalException">The record contradicts earlier ones.</exception>
     public void Add(in WalRecord record)

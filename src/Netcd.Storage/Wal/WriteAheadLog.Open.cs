@@ -51,7 +51,7 @@ public sealed partial class WriteAheadLog
             }
 
             var replay = new WalReplay(start);
-            var decoder = new RecordDecoder(segments.ConvertAll(s => s.File), reuseBlocks: false);
+            var decoder = new RecordDecoder(segments.ConvertAll(s => s.File), reuseBlocks: true);
             content = Read(decoder, replay, examine);
             PrepareTail(segments[^1].File, decoder.ValidEnd, options);
             MakeDurable(disk, directory, segments[^1].File, options);
@@ -84,6 +84,12 @@ public sealed partial class WriteAheadLog
             while (decoder.Next(out WalRecord record))
             {
                 replay.Add(record);
+
+                // Up to a whole segment precedes the mark, and reading it needs no memory.
+                if (replay.HoldsData)
+                {
+                    decoder.KeepData();
+                }
             }
         }
         catch (WalException e) when (e.Failure == WalFailure.UnexpectedEof && decoder.IsLastFile)
