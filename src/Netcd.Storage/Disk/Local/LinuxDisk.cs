@@ -15,6 +15,13 @@ internal sealed class LinuxDisk : IDisk
 
     public IReadOnlyList<string> List(string directory)
     {
+        // A missing directory is normal at startup, and the first exception of a process loads more than a megabyte of
+        // unwind tables. Directory.Exists would not do, because it also returns false if permission is denied.
+        if (Libc.Access(directory, Libc.AccessExists) != 0 && Marshal.GetLastPInvokeError() == Libc.ErrorNoEntry)
+        {
+            return [];
+        }
+
         try
         {
             var names = new List<string>();
@@ -73,6 +80,12 @@ internal sealed class LinuxDisk : IDisk
 
     public void DeleteDirectory(string path)
     {
+        // As in List, a missing directory causes no exception.
+        if (Libc.RemoveDirectory(path) == 0 || Marshal.GetLastPInvokeError() == Libc.ErrorNoEntry)
+        {
+            return;
+        }
+
         try
         {
             Directory.Delete(path, recursive: true);
