@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.AspNetCore.Http;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Http;
@@ -56,9 +55,10 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
         switch (method?.Kind)
         {
             case RpcMethodKind.Unary when !_slow.TakesPool(method.Index):
-                long start = Stopwatch.GetTimestamp();
-                Run(stream);
-                _slow.OnRun(method.Index, Stopwatch.GetElapsedTime(start));
+                // Only this loop reuses the call, so its timestamp is still valid after the call has ended.
+                RpcCall call = CallFor(stream, method);
+                _ = call.Run(method, services!);
+                _slow.OnRun(method.Index, settings.Clock.GetElapsedTime(call.StartTimestamp));
                 break;
             case RpcMethodKind.BidiStream:
                 Run(stream);
