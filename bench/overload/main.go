@@ -68,7 +68,7 @@ func main() {
 	if work, err = os.MkdirTemp("", "greedy-client."); err != nil {
 		fail(err)
 	}
-	limitMB, deadline = setting("LIMIT_MB", 1024), time.Now().Add(time.Duration(setting("BUDGET", 900)-3)*time.Second)
+	limitMB, deadline = setting("LIMIT_MB", 1024), time.Now().Add(time.Duration(setting("BUDGET", 1200)-3)*time.Second)
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
 	go func() {

@@ -10,13 +10,14 @@
 #   TELL_LIMIT=1    0 hides that limit from the .NET runtime
 #   FLAGS, LOGS     more server flags, and a directory in which to keep the logs
 #   LONGER=0        seconds to add to each scenario
+#   SETTLE=8        seconds that the disk may rest before each scenario
 #   FILL=75         seconds allowed for writing a scenario's data
-#   BUDGET=900      seconds allowed in total
+#   BUDGET=1200     seconds allowed in total
 #
 # Needs Linux, 8 GB in TMPDIR, and the Debian packages golang-go and golang-golang-x-net-dev.
 set -euo pipefail
 if [[ $# == 0 || $1 == --help ]]; then
-  sed -n '2,16s/^# \?//p' "$0" >&2
+  sed -n '2,17s/^# \?//p' "$0" >&2
   exit 2
 fi
 

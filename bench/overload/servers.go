@@ -68,6 +68,17 @@ func (c *cluster) cpu() (seconds float64) {
 	return
 }
 
+// stolen returns the seconds for which the host of this virtual machine has kept its processors waiting.
+func stolen() float64 {
+	b, _ := os.ReadFile("/proc/stat")
+	fields := strings.Fields(string(b))
+	if len(fields) < 9 {
+		return 0
+	}
+	ticks, _ := strconv.ParseFloat(fields[8], 64)
+	return ticks / 100
+}
+
 func (c *cluster) launch(i int) error {
 	var peers []string
 	for k := range c.members {

@@ -11,6 +11,7 @@ import (
 	"math"
 	"os"
 	"os/exec"
+	"runtime"
 	"sort"
 	"strings"
 	"sync/atomic"
@@ -76,6 +77,9 @@ func run(s scenario) error {
 			return fmt.Errorf("copy: %s", out)
 		}
 	}
+	// A virtual disk can stall seconds after large files were written or deleted, as the previous scenario's were.
+	syscall.Sync()
+	time.Sleep(time.Duration(setting("SETTLE", 8)) * time.Second)
 	if strings.HasPrefix(s.name, "tls-storm") {
 		c.certs = work + "/certs"
 		// The client loads its certificates only once.
@@ -157,7 +161,7 @@ func run(s scenario) error {
 	}
 	length := time.Duration(least(s.seconds+setting("LONGER", 0), 16)) * time.Second
 	var diedAt time.Duration
-	began, cpuBefore := time.Now(), c.cpu()
+	began, cpuBefore, stolenBefore := time.Now(), c.cpu(), stolen()
 	for tick := 0; diedAt == 0; tick++ {
 		due := began.Add(time.Duration(tick) * 20 * time.Millisecond)
 		time.Sleep(time.Until(due))
@@ -204,6 +208,7 @@ func run(s scenario) error {
 		}
 	}
 	cores := (c.cpu() - cpuBefore) / time.Since(began).Seconds()
+	steal := 100 * (stolen() - stolenBefore) / time.Since(began).Seconds() / float64(runtime.NumCPU())
 	if greedy != nil {
 		input.Close()
 		select {
@@ -272,6 +277,9 @@ func run(s scenario) error {
 				notes = append(notes, "DIES AGAIN on restart")
 			}
 		}
+	}
+	if steal >= 5 {
+		notes = append(notes, fmt.Sprintf("the host took %.0f%% of the CPU time", steal))
 	}
 	if c.remark != "" {
 		notes = append(notes, c.remark)
