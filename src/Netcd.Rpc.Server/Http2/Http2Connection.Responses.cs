@@ -155,6 +155,36 @@ internal sealed partial class Http2Connection
         }
     }
 
+    /// <summary>Makes sure that what was written leaves soon, together with what other calls write at the same time.</summary>
+    private void RequestFlush()
+    {
+        if (_current == this)
+        {
+            return;
+        }
+
+        if (SendBatch.TryOverflow(_frames.Length))
+        {
+            _output.Flush();
+            return;
+        }
+
+        if (Interlocked.Exchange(ref _isFlushQueued, 1) != 0 || SendBatch.TryAdd(this))
+        {
+            return;
+        }
+
+        if (_streams.Count <= 1)
+        {
+            // Nobody to wait for.
+            Execute();
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+    }
+
     /// <summary>The client may use so many bytes of the connection's window again. Under the lock.</summary>
     /// <returns>Whether a WINDOW_UPDATE was written that has to be sent soon.</returns>
     private bool ReturnToConnection(int count)

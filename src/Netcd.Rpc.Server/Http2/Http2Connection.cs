@@ -277,36 +277,6 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         }
     }
 
-    /// <summary>Makes sure that what was written leaves soon, together with what other calls write at the same time.</summary>
-    private void RequestFlush()
-    {
-        if (_current == this)
-        {
-            return;
-        }
-
-        if (SendBatch.TryOverflow(_frames.Length))
-        {
-            _output.Flush();
-            return;
-        }
-
-        if (Interlocked.Exchange(ref _isFlushQueued, 1) != 0 || SendBatch.TryAdd(this))
-        {
-            return;
-        }
-
-        if (_streams.Count <= 1)
-        {
-            // Nobody to wait for.
-            Execute();
-        }
-        else
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-        }
-    }
-
     private void SendPing()
     {
         lock (_lock)
