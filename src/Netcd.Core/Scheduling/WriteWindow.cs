@@ -20,6 +20,7 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private const double BytesPerSecond = 600e6;
     private const int Samples = 8;
     private const int FloodDivisor = 4;
+    private const int IdleWritesPerFloodWrite = 4;
     private const int LargeCost = 100_000;
     private const int OvertakingCost = 32 * EntryCost;
 
@@ -27,12 +28,17 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>A delay this short hardly matters to other clients, so it is not worth any throughput.</summary>
+    private static readonly TimeSpan MinFloodLatency = TimeSpan.FromMilliseconds(8);
+
     private readonly long[] _recentTicks = [.. Enumerable.Repeat(long.MaxValue, Samples)];
     private readonly FloodDetector _floods = new(context.Clock);
     private volatile bool _isSmall;
     private uint _samples;
     private long _size = context.IsFair ? Math.Min(MinBytes, maxBytes) : maxBytes;
     private long _smallSize = Math.Min(MinBytes / FloodDivisor, maxBytes);
+    private long _floodTicks = MinFloodLatency.Ticks;
+    private long _cut;
     private long _used;
     private long _usedByLarge;
 
@@ -42,7 +48,16 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     /// <summary>Whether the window is reduced to protect clients that write little.</summary>
     public bool IsSmall => _isSmall;
 
-    protected override bool HasRoom => Used < Volatile.Read(ref _isSmall ? ref _smallSize : ref _size);
+    protected override bool HasRoom => Used < (_isSmall ? SmallSize : Volatile.Read(ref _size));
+
+    private long SmallSize
+    {
+        get
+        {
+            long size = Volatile.Read(ref _smallSize);
+            return size - Math.Min(Volatile.Read(ref _cut), size / 2);
+        }
+    }
 
     /// <summary>Returns the cost of a write of some size.</summary>
     public static int CostOf(int bytes) => Math.Max(EntryCost, bytes);
@@ -63,8 +78,13 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     /// </summary>
     public void OnEnded(int cost, long startedAt)
     {
-        bool isFlood = cost >= LargeCost && _isSmall && Waiting > 0;
-        TimeSpan pause = isFlood ? Context.Clock.GetElapsedTime(startedAt) / 2 : TimeSpan.Zero;
+        TimeSpan took = _isSmall && Waiting > 0 ? Context.Clock.GetElapsedTime(startedAt) : TimeSpan.Zero;
+        if (took > TimeSpan.Zero)
+        {
+            Trim(cost, isSlow: cost < LargeCost && took.Ticks > Volatile.Read(ref _floodTicks));
+        }
+
+        TimeSpan pause = cost >= LargeCost ? took / 2 : TimeSpan.Zero;
         if (pause < MinPause)
         {
             Leave(cost);
@@ -113,7 +133,9 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
         {
             // A write can also be slow because it is large or unlucky, so the fastest recent one counts.
             _recentTicks[Interlocked.Increment(ref _samples) % Samples] = took.Ticks;
-            long wanted = Math.Max(MinBytes, (long)(new TimeSpan(_recentTicks.Min()).TotalSeconds * BytesPerSecond));
+            var fastest = new TimeSpan(_recentTicks.Min());
+            long wanted = Math.Max(MinBytes, (long)(fastest.TotalSeconds * BytesPerSecond));
+            Volatile.Write(ref _floodTicks, Math.Max(MinFloodLatency.Ticks, IdleWritesPerFloodWrite * fastest.Ticks));
             Volatile.Write(ref _size, Math.Min(Math.Min(wanted, 2 * _size), maxBytes));
             Volatile.Write(ref _smallSize, Math.Min(wanted / FloodDivisor, _size));
         }
@@ -123,6 +145,16 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     {
         _isSmall = Context.IsFair && _floods.OnAdmitted(waiter.Flow.Client, waiter.Cost);
         base.Run(waiter);
+    }
+
+    /// <summary>
+    /// Reduces the small window by up to half while a flood's small writes are slow. They then wait for a processor and
+    /// not for the disk or the network, so fewer writes in flight lower the latency more than the throughput.
+    /// </summary>
+    private void Trim(int cost, bool isSlow)
+    {
+        long change = (isSlow ? cost : -cost) / FloodDivisor;
+        Volatile.Write(ref _cut, Math.Clamp(Volatile.Read(ref _cut) + change, 0, Volatile.Read(ref _smallSize) / 2));
     }
 
     private long Count(int change)

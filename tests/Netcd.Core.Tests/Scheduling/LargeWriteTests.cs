@@ -4,7 +4,7 @@ using Netcd.Simulation.World;
 
 namespace Netcd.Core.Tests.Scheduling;
 
-/// <summary>Simulates a flood of 1 MB writes, in which each write takes a fixed time.</summary>
+/// <summary>Simulates a flood of writes, usually of 1 MB, in which each write takes a fixed time.</summary>
 public sealed class LargeWriteTests
 {
     private const int Large = 1_000_000;
@@ -57,12 +57,29 @@ public sealed class LargeWriteTests
         Assert.InRange(_applied, 97, 101);
     }
 
-    private WriteWindow Flood(int took, bool hasNeighbor, bool isFair = true)
+    [Theory]
+    [InlineData(1, 5, true, 375)]
+    [InlineData(1, 15, true, 188)]
+    [InlineData(4, 15, true, 375)]
+    [InlineData(1, 15, false, 1500)]
+    public void Small_window_is_halved_only_if_the_flood_makes_writes_slow(int idle, int took, bool hasNeighbor, int n)
+    {
+        WriteWindow window = Flood(took, hasNeighbor, cost: Small, writers: 2000, idle: idle);
+
+        RunFor(20 * took);
+
+        Assert.InRange(_applied, 18 * n, 22 * n);
+    }
+
+    private WriteWindow Flood(
+        int took, bool hasNeighbor, bool isFair = true, int cost = Large, int writers = 9, int idle = 0)
     {
         var world = new SimWorld(_schedule, new());
         GateContext context = TestGates.Context(world.Clock, isFair, _clients);
         var window = new WriteWindow(context, 3 * Large);
-        world.After(TimeSpan.Zero, () => _clients.AddRange([NeighborAsync(), .. new int[9].Select(_ => WriteAsync())]));
+        window.OnIdleWrite(TimeSpan.FromMilliseconds(idle));
+        world.After(
+            TimeSpan.Zero, () => _clients.AddRange([NeighborAsync(), .. new int[writers].Select(_ => WriteAsync())]));
         RunFor(1001);
         return window;
 
@@ -77,12 +94,12 @@ public sealed class LargeWriteTests
 
         async Task WriteAsync()
         {
-            while (await window.WaitAsync(default, new Flow("greedy", "", ""), Large) == EtcdError.None)
+            while (await window.WaitAsync(default, new Flow("greedy", "", ""), cost) == EtcdError.None)
             {
                 long start = world.Clock.GetTimestamp();
-                window.Enter(Large);
+                window.Enter(cost);
                 await Task.Delay(TimeSpan.FromMilliseconds(took), world.Clock);
-                window.OnEnded(Large, start);
+                window.OnEnded(cost, start);
                 _applied++;
             }
         }
