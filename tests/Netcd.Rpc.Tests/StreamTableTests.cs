@@ -86,19 +86,17 @@ public sealed class StreamTableTests
     }
 
     [Fact]
-    public void Repeated_burst_counts_as_growth_only_after_a_quiet_period()
+    public void Held_upload_adds_to_the_load_until_it_is_admitted_or_ends()
     {
-        Assert.Equal((true, false), (Burst(), Burst()));
-        _streams.DropUnused();
-        Assert.True(Burst());
+        (Http2Stream admitted, Http2Stream reset) = (Open(1), Open(3));
+        _streams.SetUpload(admitted, UploadState.Waiting);
+        _streams.SetUpload(reset, UploadState.Waiting);
+        Assert.Equal(18, _streams.Load);
 
-        bool Burst()
-        {
-            List<Http2Stream> streams = [.. Enumerable.Range(0, 100).Select(Open)];
-            bool hasGrown = _streams.TryRaisePeak();
-            streams.ForEach(stream => _streams.Remove(stream, isReset: false));
-            return hasGrown;
-        }
+        _streams.SetUpload(admitted, UploadState.Admitted);
+        _streams.Remove(reset, isReset: true);
+        _streams.SetUpload(reset, UploadState.Admitted);
+        Assert.Equal(1, _streams.Load);
     }
 
     private Http2Stream Open(int id)

@@ -40,11 +40,53 @@ public sealed class TimeSliceTests
     {
         var clock = new HastyClock();
         await using TestServer server = await TestServer.StartAsync(
-            table => table.BidiStream(
-                Method, async call => await call.WriteAsync((await call.ReadAsync()).Payload.FirstSpan)),
+            table => table.BidiStream(Method, EchoAsync),
             new RpcServerOptions { Clock = clock, Resources = new Resources(isFlooded) });
         using RawHttp2Client client = await OpenAsync(server);
-        HashSet<int> unanswered = [.. Enumerable.Range(0, 1000).Select(i => (2 * i) + 1)];
+
+        await OpenStreamsAsync(client, endsRequests);
+
+        Assert.Equal(isFlooded, clock.HasPaused);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Burst_of_streams_pauses_only_for_another_connection(bool hasNeighbor, bool isFair)
+    {
+        const string Unary = "/test.Service/Unary";
+        var clock = new HastyClock(step: 0);
+        var resources = new Resources(IsFlooded: false, isFair);
+        await using TestServer server = await TestServer.StartAsync(
+            table =>
+            {
+                table.BidiStream(Method, EchoAsync);
+                table.Unary(Unary, (call, _) => call.WriteAsync([7]));
+            },
+            new RpcServerOptions { Clock = clock, Resources = resources });
+        using RawHttp2Client client = await OpenAsync(server);
+        using RawHttp2Client neighbor = await OpenAsync(server);
+        RawHttp2Client caller = hasNeighbor ? neighbor : client;
+        await caller.SendAsync([Headers(1, Post(Unary)), Data(1, Message([]))]);
+        await caller.ReadResponseAsync();
+
+        await OpenStreamsAsync(client, endsRequests: false);
+
+        Assert.Equal(hasNeighbor && isFair, clock.HasPaused);
+        Assert.Equal(clock.HasPaused, resources.RetainedCalls > 0);
+    }
+
+    private static async ValueTask EchoAsync(RpcCall call)
+    {
+        await call.WriteAsync((await call.ReadAsync()).Payload.FirstSpan);
+        await call.FlushAsync();
+        await call.ReadAsync();
+    }
+
+    private static async Task OpenStreamsAsync(RawHttp2Client client, bool endsRequests)
+    {
+        HashSet<int> unanswered = [.. Enumerable.Range(1, 1000).Select(i => (2 * i) + 1)];
 
         await client.SendAsync([.. unanswered.Order().SelectMany(id => (Http2Frame[])[
             Headers(id, Post(Method)), Data(id, Message(BitConverter.GetBytes(id)), endsRequests)])]);
@@ -58,23 +100,25 @@ public sealed class TimeSliceTests
                 Assert.True(unanswered.Remove(frame.StreamId));
             }
         }
-
-        Assert.Equal(isFlooded, clock.HasPaused);
     }
 
-    private sealed record Resources(bool IsFlooded) : IServerResources
+    private sealed record Resources(bool IsFlooded, bool IsFair = true) : IServerResources
     {
         public long MaxOutputBytes => long.MaxValue;
+
+        public int RetainedCalls { get; private set; }
+
+        public void OnCallsRetained(int calls) => RetainedCalls += calls;
 
         public ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes) => new(Stream.Null);
 
         public Task ScheduleHandshakeAsync(IPAddress? client, bool isFirstStep) => Task.CompletedTask;
     }
 
-    /// <summary>Advances by more than a slice whenever it is read.</summary>
-    private sealed class HastyClock : TimeProvider
+    /// <summary>Advances whenever it is read, by default by more than a slice.</summary>
+    private sealed class HastyClock(int step = 4) : TimeProvider
     {
-        private long _milliseconds;
+        private long _milliseconds = 1000;
 
         public override long TimestampFrequency => 1000;
 
@@ -90,6 +134,6 @@ public sealed class TimeSliceTests
             return base.CreateTimer(callback, state, dueTime, period);
         }
 
-        public override long GetTimestamp() => Interlocked.Add(ref _milliseconds, 4);
+        public override long GetTimestamp() => Interlocked.Add(ref _milliseconds, step);
     }
 }

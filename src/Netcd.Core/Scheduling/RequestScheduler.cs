@@ -21,6 +21,7 @@ internal sealed class RequestScheduler
     public RequestScheduler(
         IWorld world, bool isFair, int passwordThreads, MetricRegistry metrics, Action<Exception> onFault)
     {
+        (World, IsFair) = (world, isFair);
         Budget = new MemoryBudget(world.AvailableMemory);
         MetricFamilyOf<Histogram> waits = metrics.Histograms(
             "netcd_queue_wait_seconds",
@@ -63,6 +64,10 @@ internal sealed class RequestScheduler
                 new(["writes"], Writes.Used),
             ]);
     }
+
+    public IWorld World { get; }
+
+    public bool IsFair { get; }
 
     public MemoryBudget Budget { get; }
 

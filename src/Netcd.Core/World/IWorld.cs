@@ -35,6 +35,11 @@ public interface IWorld
     {
     }
 
+    /// <summary>Reports that a burst has allocated long-lived objects of this total size. Thread-safe.</summary>
+    void OnMemoryRetained(long bytes)
+    {
+    }
+
     /// <summary>Fills a buffer with bytes that nobody can guess, for tokens and salts. Thread-safe.</summary>
     void FillSecret(Span<byte> buffer);
 

@@ -13,6 +13,14 @@ public interface IServerResources
     /// <summary>Whether a flood of requests is waiting and delays other clients. Bursts are then read slowly.</summary>
     bool IsFlooded => false;
 
+    /// <summary>Whether a burst of new streaming calls is read slowly while other connections make calls.</summary>
+    bool IsFair => false;
+
+    /// <summary>Reports that a burst which is read slowly has added calls that will stay open for a while.</summary>
+    void OnCallsRetained(int calls)
+    {
+    }
+
     /// <summary>Reserves memory for a large request. Its upload is held back until the task completes.</summary>
     /// <returns>The reservation, which is disposed when the call ends.</returns>
     /// <exception cref="RpcException">The request is refused.</exception>

@@ -92,7 +92,7 @@ internal sealed partial class Http2Connection
     {
         lock (_lock)
         {
-            stream.Upload = UploadState.Waiting;
+            _streams.SetUpload(stream, UploadState.Waiting);
         }
 
         ReturnCredit(stream, stream.Input.CreditAll());
@@ -103,7 +103,7 @@ internal sealed partial class Http2Connection
     {
         lock (_lock)
         {
-            stream.Upload = UploadState.Admitted;
+            _streams.SetUpload(stream, UploadState.Admitted);
             stream.TryUpdateWindow(_frames);
         }
 

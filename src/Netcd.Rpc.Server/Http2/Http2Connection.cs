@@ -16,9 +16,6 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
 {
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
-    // More calls of a flood would only wait in a queue, and allocating their memory all at once delays other clients.
-    private static readonly TimeSpan FloodPause = TimeSpan.FromMilliseconds(20);
-
     // A client that sends without pause yields the thread to other connections from time to time.
     private const int MaxReadsInARow = 32;
 
@@ -33,6 +30,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     private readonly HpackDecoder _decoder = new();
     private readonly FrameWriter _frames = new();
     private readonly StreamTable _streams = new();
+    private readonly CallPeak _peak = new();
     private readonly ResponseSender _responses;
     private readonly TransportWriter _output;
     private readonly KeepAlive _keepAlive;
@@ -152,6 +150,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         lock (_lock)
         {
             _streams.DropUnused();
+            _peak.Age(_streams.Load);
         }
 
         switch (_keepAlive.Check(now))
@@ -227,13 +226,9 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
                 slice.Restart();
             }
 
-            while (!RunBatch(slice))
+            while (!RunBatch(slice, out TimeSpan pause))
             {
-                if (Dispatcher.IsFlooded && TryRaisePeak())
-                {
-                    await Task.Delay(FloodPause, _options.Clock);
-                }
-
+                await Task.Delay(pause, _options.Clock);
                 await Dispatcher.Bursts.Yield();
                 slice.Restart();
             }
@@ -252,9 +247,10 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     }
 
     /// <summary>Takes everything that has arrived, then sends all answers that are ready with one write.</summary>
-    /// <returns>False if the slice ended first. The batch must then be continued before the next read.</returns>
-    private bool RunBatch(TimeSlice slice)
+    /// <returns>False if the batch is unfinished. Continue it after the pause and before the next read.</returns>
+    private bool RunBatch(TimeSlice slice, out TimeSpan pause)
     {
+        pause = TimeSpan.Zero;
         Http2Connection? outer = _current;
         _current = this;
         try
@@ -262,6 +258,13 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
             while (_reader.TryRead(out FrameHeader header, out ReadOnlySpan<byte> payload))
             {
                 Take(header, payload);
+                if (_peak.IsExceededBy(_streams.Load) && (pause = RaisePeak(header.StreamId)) > TimeSpan.Zero)
+                {
+                    // Streams that were left until the end of a long batch would all allocate their memory there.
+                    StartUnstarted(slice);
+                    return false;
+                }
+
                 if (!slice.TryContinue())
                 {
                     return false;
@@ -302,11 +305,21 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         RequestFlush();
     }
 
-    private bool TryRaisePeak()
+    /// <summary>Accounts for new open calls, and returns how long the connection must pause.</summary>
+    private TimeSpan RaisePeak(int streamId)
     {
+        int growth;
+        string? path;
         lock (_lock)
         {
-            return _streams.TryRaisePeak();
+            growth = _peak.Raise(_streams.Load);
+            path = _streams.TryGet(streamId, out Http2Stream? stream) ? stream.Head.Path : null;
+        }
+
+        TimeSpan pause = Dispatcher.OnGrowth(growth, path);
+        lock (_lock)
+        {
+            return _peak.Grant(pause);
         }
     }
 

@@ -9,7 +9,9 @@ namespace Netcd.Rpc.Http2;
 internal sealed class StreamTable
 {
     private const int MaxFree = 128;
-    private const int MinGrowth = 4;
+
+    // An upload that is held back has already buffered 64 KiB, which takes about as long as this many small calls.
+    private const int HeldUploadLoad = 8;
 
     // Handlers of requests that the client has reset still run for a while. This many of them are an attack (CVE-2023-44487).
     private const int MaxOrphans = 10_000;
@@ -18,13 +20,16 @@ internal sealed class StreamTable
     private readonly Stack<Http2Stream> _free = new();
     private int _handlers;
     private int _orphans;
-    private int _peak;
+    private int _heldUploads;
 
     // The lowest number of free objects since the last DropUnused.
     private int _unused;
 
     /// <summary>Open streams. Any thread, as an estimate.</summary>
     public int Count => _open.Count;
+
+    /// <summary>The cost of the open streams, as a number of small calls. Any thread, as an estimate.</summary>
+    public int Load => _open.Count + (_heldUploads * HeldUploadLoad);
 
     public Dictionary<int, Http2Stream>.ValueCollection All => _open.Values;
 
@@ -71,17 +76,17 @@ internal sealed class StreamTable
         }
 
         _unused = _free.Count;
-
-        // The peak is forgotten only after the load has ended, so a steady flood does not count as growth.
-        _peak = _open.Count < _peak / 4 ? _peak / 2 : _peak;
     }
 
-    /// <summary>Returns whether noticeably more streams are open than at any recent check.</summary>
-    public bool TryRaisePeak()
+    /// <summary>Holds the upload of a stream back, or admits it. The stream may be over.</summary>
+    public void SetUpload(Http2Stream stream, UploadState state)
     {
-        bool hasGrown = _open.Count >= _peak + MinGrowth;
-        _peak = Math.Max(_peak, _open.Count);
-        return hasGrown;
+        if (!stream.IsOver)
+        {
+            _heldUploads += (state == UploadState.Waiting ? 1 : 0) - (stream.Upload == UploadState.Waiting ? 1 : 0);
+        }
+
+        stream.Upload = state;
     }
 
     /// <summary>Adds a stream, whose handler will run.</summary>
@@ -94,7 +99,7 @@ internal sealed class StreamTable
     /// <summary>Both sides have ended a stream, or one of them has reset it.</summary>
     public void Remove(Http2Stream stream, bool isReset)
     {
-        _open.Remove(stream.Id);
+        _heldUploads -= _open.Remove(stream.Id) && stream.Upload == UploadState.Waiting ? 1 : 0;
         stream.IsOver = true;
         stream.Output.DropPending();
         stream.Output.Wake();

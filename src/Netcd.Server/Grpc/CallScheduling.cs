@@ -14,12 +14,16 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     : ICallInspector, IServerResources
 {
     private const int MaxPacedBytes = 60 << 10;
+    private const int BytesPerCall = 4 << 10;
 
     /// <inheritdoc/>
     public long MaxOutputBytes => scheduler.Budget.Output;
 
     /// <inheritdoc/>
     public bool IsFlooded => Writes.IsSmall && Writes.Waiting + scheduler.Uploads.Waiting > 0;
+
+    /// <inheritdoc/>
+    public bool IsFair => scheduler.IsFair;
 
     /// <inheritdoc cref="RequestScheduler.Work"/>
     public HeavyWork Work => scheduler.Work;
@@ -45,6 +49,9 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> RequestOf(object call) => ((RpcCall)call).ReceivedMessage.First;
+
+    /// <inheritdoc/>
+    public void OnCallsRetained(int calls) => scheduler.World.OnMemoryRetained((long)calls * BytesPerCall);
 
     /// <inheritdoc/>
     public async ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes)

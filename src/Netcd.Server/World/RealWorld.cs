@@ -13,6 +13,7 @@ public sealed class RealWorld : IWorld, IDisposable
 
     private readonly LoopThreads? _threads;
     private readonly HeapShrinker _heap = new(TimeProvider.System);
+    private readonly SurvivorCollector _survivors = new();
 
     /// <summary>Creates the world over a disk.</summary>
     public RealWorld(IDisk disk)
@@ -60,6 +61,9 @@ public sealed class RealWorld : IWorld, IDisposable
 
     /// <inheritdoc/>
     public void OnMemoryReleased(long bytes) => _heap.TryStart(bytes);
+
+    /// <inheritdoc/>
+    public void OnMemoryRetained(long bytes) => _survivors.TryCollect(bytes);
 
     /// <inheritdoc/>
     public void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
