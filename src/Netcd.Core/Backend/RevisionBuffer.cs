@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Primitives;
 
 namespace Netcd.Core.Backend;
@@ -30,6 +31,7 @@ internal sealed class RevisionBuffer
     public long Bytes { get; private set; }
 
     /// <summary>Allocates space for a value. The memory is never reused, so callers may keep slices of it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Memory<byte> Allocate(int size)
     {
         Bytes += size;
@@ -55,13 +57,15 @@ internal sealed class RevisionBuffer
     /// <param name="revision">Key of the record.</param>
     /// <param name="isTombstone">Whether it is a deletion.</param>
     /// <param name="length">The length of the value, which is the start of the most recent allocation.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Append(Revision revision, bool isTombstone, int length)
     {
         Invariant.That(length <= _allocated.Length, "a buffered value is longer than its allocation");
         int count = _count;
         Invariant.That(count == 0 || _last < revision, "revisions must increase");
         _last = revision;
-        BlockFor(count)[count % BlockSize] = new(revision, isTombstone, _allocated.Chunk, _allocated.Offset, length);
+        RevisionEntry[] block = count % BlockSize == 0 ? AddBlock(count >> BlockShift) : _blocks[count >> BlockShift];
+        block[count % BlockSize] = new(revision, isTombstone, _allocated.Chunk, _allocated.Offset, length);
         Volatile.Write(ref _count, count + 1);
     }
 
@@ -117,22 +121,16 @@ internal sealed class RevisionBuffer
         return low;
     }
 
-    private RevisionEntry[] BlockFor(int index)
+    private RevisionEntry[] AddBlock(int block)
     {
-        int block = index >> BlockShift;
-        if (block == _blocks.Length || _blocks[block] is null)
+        if (block == _blocks.Length)
         {
-            if (block == _blocks.Length)
-            {
-                var larger = new RevisionEntry[Math.Max(4, block * 2)][];
-                _blocks.CopyTo(larger, 0);
-                Volatile.Write(ref _blocks, larger);
-            }
-
-            _blocks[block] = new RevisionEntry[BlockSize];
+            var larger = new RevisionEntry[Math.Max(4, block * 2)][];
+            _blocks.CopyTo(larger, 0);
+            Volatile.Write(ref _blocks, larger);
         }
 
-        return _blocks[block];
+        return _blocks[block] = GC.AllocateUninitializedArray<RevisionEntry>(BlockSize);
     }
 
     private int AddChunk(int size)

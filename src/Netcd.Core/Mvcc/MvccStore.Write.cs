@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Core.Backend;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives;
@@ -77,7 +78,9 @@ public sealed partial class MvccStore
             && SkipOrReserveChanges(range, _index.Collect(range, NextRevision, limit: 0, ref previous));
         int first = _sub;
         var tombstones = new TombstoneWriter(this, ref previous, wantPrevious) { IsSkipped = isSkipped };
-        _index.DeleteRange(range, NextRevision, ref _sub, ref tombstones);
+        int next = first;
+        _index.DeleteRange(range, NextRevision, ref next, ref tombstones);
+        Invariant.That(next == _sub, "the key index and the backend disagree about the number of deletions");
         _metrics.Delete.Add();
         return _sub - first;
     }
@@ -87,12 +90,12 @@ public sealed partial class MvccStore
     {
         bool isSkipped = keys.Length > MaxKeptChanges
             && SkipOrReserveChanges(new KeyRange(keys[0].Span, [.. keys[^1].Span, 0]), keys.Length);
+        RevisionBuffer buffer = _backend.Revisions;
         foreach (ReadOnlyMemory<byte> key in keys)
         {
             if (_index.Delete(key.Span, new Revision(NextRevision, _sub), out KeyState old))
             {
-                WriteTombstone(key.Span, old, isSkipped);
-                _sub++;
+                WriteTombstone(buffer, key.Span, old, isSkipped);
             }
         }
 
@@ -145,21 +148,17 @@ public sealed partial class MvccStore
         }
     }
 
-    private void WriteTombstone(ReadOnlySpan<byte> key, in KeyState old, bool isSkipped)
+    private void WriteTombstone(RevisionBuffer buffer, ReadOnlySpan<byte> key, in KeyState old, bool isSkipped)
     {
         // The first change is never skipped, because it announces the revision.
         bool isObserved = _observers.Length > 0 && (!isSkipped || _sub == 0);
-        ulong eventRevision = isObserved ? (ulong)NextRevision : 0;
 
         // The stored tombstone (only the key) is a prefix of the event's pair (key and revision), so both share one
         // buffer.
-        var revision = new Revision(NextRevision, _sub);
+        var revision = new Revision(NextRevision, _sub++);
         int stored = ProtoSize.BytesField(1, key.Length);
-        var buffer = _backend.Revisions;
-        var encoded = buffer.Allocate(stored + ProtoSize.VarintField(3, eventRevision));
-        var writer = new ProtoWriter(encoded.Span);
-        writer.BytesField(1, key);
-        writer.VarintField(3, eventRevision);
+        var encoded = buffer.Allocate(stored + (isObserved ? ProtoSize.VarintField(3, (ulong)revision.Main) : 0));
+        new ProtoWriter(encoded.Span).BytesField(1, key);
         buffer.Append(revision, isTombstone: true, stored);
         if (old.Lease != 0)
         {
@@ -168,22 +167,32 @@ public sealed partial class MvccStore
 
         if (isObserved)
         {
-            _changes.Add(new KeyChange(revision, IsDelete: true, IsCreate: false, KeyOf(encoded, key.Length), encoded)
-            {
-                Previous = old.Revision,
-            });
+            ObserveDeletion(revision, encoded, key.Length, old.Revision);
         }
+    }
+
+    // This is a separate method so that a deletion without observers does not clear a KeyChange on the stack.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void ObserveDeletion(Revision revision, Memory<byte> encoded, int keyLength, Revision previous)
+    {
+        new ProtoWriter(encoded.Span[ProtoSize.BytesField(1, keyLength)..]).VarintField(3, (ulong)revision.Main);
+        _changes.Add(new KeyChange(revision, IsDelete: true, IsCreate: false, KeyOf(encoded, keyLength), encoded)
+        {
+            Previous = previous,
+        });
     }
 
     private readonly ref struct TombstoneWriter : IKeyVisitor
     {
         private readonly MvccStore _store;
+        private readonly RevisionBuffer _buffer;
         private readonly ref RevisionList _previous;
         private readonly bool _wantPrevious;
 
         public TombstoneWriter(MvccStore store, ref RevisionList previous, bool wantPrevious)
         {
             _store = store;
+            _buffer = store._backend.Revisions;
             _previous = ref previous;
             _wantPrevious = wantPrevious;
         }
@@ -198,7 +207,7 @@ public sealed partial class MvccStore
                 _previous.Add(state.Revision);
             }
 
-            _store.WriteTombstone(key, state, IsSkipped);
+            _store.WriteTombstone(_buffer, key, state, IsSkipped);
         }
     }
 }

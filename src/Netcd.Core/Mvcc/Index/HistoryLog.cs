@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Netcd.Core.Mvcc.Index;
 
 /// <summary>
@@ -26,25 +28,20 @@ internal sealed class HistoryLog(long firstPlace = 1)
 
     /// <summary>Appends the newest change of a key, which a revision supersedes.</summary>
     /// <returns>Its place.</returns>
-    public long Append(in KeyState state, long supersededBy) => Append(new HistoryNode
+    public long Append(in KeyState state, long supersededBy)
     {
-        Main = state.Modified,
-        Sub = state.Sub,
-        IsTombstone = !state.IsLive,
-        SupersededBy = supersededBy,
-        Previous = state.History,
-    });
+        ref HistoryNode node = ref NextNode();
+        (node.Main, node.Sub, node.IsTombstone) = (state.Modified, state.Sub, !state.IsLive);
+        (node.SupersededBy, node.Previous) = (supersededBy, state.History);
+        return _next++;
+    }
 
     /// <summary>Appends a change.</summary>
     /// <returns>Its place.</returns>
     public long Append(in HistoryNode node)
     {
-        long place = _next;
-        long number = place >> HistoryChunk.SizeBits;
-        var chunk = Find(number) ?? AddChunk(number);
-        chunk[place] = node;
-        _next = place + 1;
-        return place;
+        NextNode() = node;
+        return _next++;
     }
 
     /// <summary>Reads a change. Returns false if its place was trimmed.</summary>
@@ -85,6 +82,14 @@ internal sealed class HistoryLog(long firstPlace = 1)
         return limit == 0;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private ref HistoryNode NextNode()
+    {
+        long number = _next >> HistoryChunk.SizeBits;
+        return ref (Find(number) ?? AddChunk(number))[_next];
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private HistoryChunk? Find(long number)
     {
         var table = Volatile.Read(ref _table);

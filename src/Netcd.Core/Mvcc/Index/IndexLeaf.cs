@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Netcd.Core.Mvcc.Index;
 
@@ -66,15 +67,20 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
         Span<int> starts = _page.Starts.Slice(first, states.Length + 1);
         Span<int> ends = stackalloc int[states.Length];
         ReadOnlySpan<byte> body = _page.Body;
+        ReadOnlySpan<long> heads = _page.Heads.Slice(first, states.Length);
         (int start, int oldLength, int length) = (starts[0], starts[^1] - starts[0], 0);
         byte[] entries = ArrayPool<byte>.Shared.Rent(oldLength + (states.Length * StateCodec.MaxSize));
         for (int i = 0; i < states.Length; i++)
         {
             ReadOnlySpan<byte> old = body[starts[i]..starts[i + 1]];
-            ReadOnlySpan<byte> tail = old[StateCodec.SizeOf(old)..];
             length += StateCodec.Write(states[i], entries.AsSpan(length)).Length;
-            tail.CopyTo(entries.AsSpan(length));
-            length += tail.Length;
+            if (KeyHead.HasTail(heads[i]))
+            {
+                ReadOnlySpan<byte> tail = old[StateCodec.SizeOf(old)..];
+                tail.CopyTo(entries.AsSpan(length));
+                length += tail.Length;
+            }
+
             ends[i] = start + length;
             LiveCount -= StateCodec.IsLive(old) ? 1 : 0;
             AddToTotals(states[i]);
@@ -234,6 +240,7 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void AddToTotals(in KeyState state)
     {
         LiveCount += state.IsLive ? 1 : 0;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Netcd.Core.Backend;
 using Netcd.Primitives;
 
@@ -114,30 +115,7 @@ internal sealed partial class KeyIndex
             var view = leaf.View;
             int first = view.LowerBound(start, out bool found);
             int end = range.IsSingle ? first + (found ? 1 : 0) : range.IsOpen ? view.Count : view.LowerBound(range.End, out _);
-            _keys.Clear();
-            view.CopyKeys(first, end, _keys);
-            Span<KeyState> states = _states.AsSpan(0, end - first);
-            int firstSub = sub;
-            for (int i = 0; i < states.Length; i++)
-            {
-                ref KeyState state = ref states[i];
-                state = view[first + i];
-                if (state.IsLive)
-                {
-                    visitor.Visit(_keys[i], state);
-                    state = new KeyState { Modified = main, Sub = sub++, History = _history.Append(state, main) };
-                }
-            }
-
-            if (sub > firstSub)
-            {
-                Changes += sub - firstSub;
-                leaf.Version.Begin();
-                leaf.Replace(first, states);
-                leaf.Version.End();
-                Volatile.Write(ref _liveKeys, _liveKeys - (sub - firstSub));
-            }
-
+            sub += DeleteInLeaf(leaf, first, end, new Revision(main, sub), ref visitor);
             if (range.IsSingle || upper is null || !range.IsBeforeEnd(upper))
             {
                 return;
@@ -145,6 +123,42 @@ internal sealed partial class KeyIndex
 
             start = upper;
         }
+    }
+
+    // Returns the number of deleted keys, whose revisions begin at next.
+    private int DeleteInLeaf<TVisitor>(IndexLeaf leaf, int first, int end, Revision next, ref TVisitor visitor)
+        where TVisitor : IKeyVisitor, allows ref struct
+    {
+        LeafView view = leaf.View;
+        Span<KeyState> states = _states.AsSpan(0, end - first);
+        byte[] keyBuffer = view.RentKeyBuffer();
+        int deleted = 0;
+        for (int i = 0; i < states.Length; i++)
+        {
+            // Copying a whole state just after its fields were written would stall the processor, so the state is
+            // decoded and changed in place.
+            ref KeyState state = ref states[i];
+            StateCodec.Read(view.EncodedState(first + i), out state);
+            if (state.IsLive)
+            {
+                visitor.Visit(view.KeyAt(first + i, keyBuffer), state);
+                state.History = _history.Append(state, next.Main);
+                (state.Modified, state.Sub) = (next.Main, (int)next.Sub + deleted++);
+                (state.Created, state.Version, state.Lease) = (0, 0, 0);
+            }
+        }
+
+        ArrayPool<byte>.Shared.Return(keyBuffer);
+        if (deleted > 0)
+        {
+            Changes += deleted;
+            leaf.Version.Begin();
+            leaf.Replace(first, states);
+            leaf.Version.End();
+            Volatile.Write(ref _liveKeys, _liveKeys - deleted);
+        }
+
+        return deleted;
     }
 
     // A transaction usually writes the key that it has just compared, or one of its neighbors.

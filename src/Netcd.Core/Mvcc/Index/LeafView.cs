@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 
 namespace Netcd.Core.Mvcc.Index;
@@ -43,6 +44,29 @@ internal readonly ref struct LeafView
         {
             keys.Add(_prefix, _heads[i], KeyHead.HasTail(_heads[i]) ? Tail(i) : default);
         }
+    }
+
+    /// <summary>Rents an array from the shared pool for <see cref="KeyAt"/>, and copies the prefix into it.</summary>
+    public byte[] RentKeyBuffer()
+    {
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(_body.Length + sizeof(long));
+        _prefix.CopyTo(buffer);
+        return buffer;
+    }
+
+    /// <summary>Writer: assembles the key at a position in an array from <see cref="RentKeyBuffer"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public ReadOnlySpan<byte> KeyAt(int position, Span<byte> buffer)
+    {
+        int length = _prefix.Length + KeyHead.Write(_heads[position], buffer[_prefix.Length..]);
+        if (KeyHead.HasTail(_heads[position]))
+        {
+            ReadOnlySpan<byte> tail = Tail(position);
+            tail.CopyTo(buffer[length..]);
+            length += tail.Length;
+        }
+
+        return buffer[..length];
     }
 
     /// <summary>Returns the position of the first key that is not less than <paramref name="key"/>.</summary>

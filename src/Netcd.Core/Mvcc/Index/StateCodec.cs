@@ -50,16 +50,21 @@ internal static class StateCodec
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static KeyState Read(ReadOnlySpan<byte> bytes)
     {
+        Read(bytes, out KeyState state);
+        return state;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Read(ReadOnlySpan<byte> bytes, out KeyState state)
+    {
         int codes = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
         int at = sizeof(ushort);
-        KeyState state;
         state.Modified = Next(bytes, ref at, ref codes);
         state.Sub = (int)Next(bytes, ref at, ref codes);
         state.Version = Next(bytes, ref at, ref codes);
         state.History = Next(bytes, ref at, ref codes);
         state.Created = state.Modified - Next(bytes, ref at, ref codes);
         state.Lease = codes == 0 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[at..]);
-        return state;
     }
 
     /// <summary>Decodes only <see cref="KeyState.Revision"/>, which is all that most scans need.</summary>
