@@ -13,7 +13,7 @@ public sealed class RealWorld : IWorld, IDisposable
 
     private readonly LoopThreads? _threads;
     private readonly HeapShrinker _heap = new(TimeProvider.System);
-    private readonly SurvivorCollector _survivors = new();
+    private readonly SurvivorCollector _survivors = new(TimeProvider.System);
 
     /// <summary>Creates the world over a disk.</summary>
     public RealWorld(IDisk disk)
