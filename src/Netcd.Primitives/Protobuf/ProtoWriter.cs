@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 
 namespace Netcd.Primitives.Protobuf;
@@ -90,6 +91,16 @@ ref partial struct ProtoWriter(Span<byte> target)
     private void LongVarint(ulong value)
     {
         int at = Written;
+        if (value >= 1UL << 56)
+        {
+            // Every response has two random IDs, so their first eight groups of seven bits are spread out together.
+            ulong groups = (value & 0x0FFF_FFFF) | ((value & 0x00FF_FFFF_F000_0000) << 4);
+            groups = (groups & 0x0000_3FFF_0000_3FFF) | ((groups & 0x0FFF_C000_0FFF_C000) << 2);
+            groups = (groups & 0x007F_007F_007F_007F) | ((groups & 0x3F80_3F80_3F80_3F80) << 1);
+            BinaryPrimitives.WriteUInt64LittleEndian(_target[at..], groups | 0x8080_8080_8080_8080);
+            (at, value) = (at + sizeof(ulong), value >> 56);
+        }
+
         for (; value >= 0x80; value >>= 7)
         {
             _target[at++] = (byte)(value | 0x80);

@@ -13,7 +13,7 @@ internal sealed class DynamicTable
 
     public int Count { get; private set; }
 
-    public HeaderField this[int index] => _ring[(_newest - index + _ring.Length) % _ring.Length];
+    public HeaderField this[int index] => _ring[SlotOf(index)];
 
     /// <summary>Sets how much the table may hold.</summary>
     /// <returns>False when that is above what we allowed the peer.</returns>
@@ -43,18 +43,21 @@ internal sealed class DynamicTable
             Grow();
         }
 
-        _newest = (_newest + 1) % _ring.Length;
+        _newest = SlotOf(-1);
         _ring[_newest] = field;
         _size += field.Size;
         Count++;
     }
+
+    // The length of the ring is a power of two, which saves a division for each header.
+    private int SlotOf(int index) => (_newest - index) & (_ring.Length - 1);
 
     private void EvictTo(int size)
     {
         while (_size > size)
         {
             _size -= this[Count - 1].Size;
-            _ring[(_newest - Count + 1 + _ring.Length) % _ring.Length] = default;
+            _ring[SlotOf(Count - 1)] = default;
             Count--;
         }
     }

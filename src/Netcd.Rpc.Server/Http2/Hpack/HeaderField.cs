@@ -10,7 +10,8 @@ internal readonly record struct HeaderField(string Name, string Value, HeaderKin
 
     private static readonly SearchValues<char> NameCharacters = SearchValues.Create("!#$%&'*+-.^_`|~0123456789abcdefghijklmnopqrstuvwxyz");
 
-    public int Size => Name.Length + Value.Length + Overhead;
+    /// <summary>The size in a table. It is stored, because reading the strings often misses the cache.</summary>
+    public int Size { get; } = Name.Length + Value.Length + Overhead;
 
     public static HeaderField Of(string name, string value) => new(name, value, KindOf(name, value));
 

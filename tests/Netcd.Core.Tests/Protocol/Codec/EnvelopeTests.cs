@@ -87,6 +87,20 @@ public class EnvelopeTests
     }
 
     [Fact]
+    public void Varint_of_every_length_is_correct_and_fits_into_its_exact_size()
+    {
+        var random = new Random(1);
+        for (int i = 0; i < 64 * 20; i++)
+        {
+            ulong value = ((ulong)random.NextInt64() | (1UL << 63)) >> (i % 64);
+            byte[] expected = new ResponseHeader { ClusterId = value }.ToByteArray();
+            var actual = new byte[expected.Length];
+            new Primitives.Protobuf.ProtoWriter(actual).VarintField(1, value);
+            Assert.Equal(expected, actual);
+        }
+    }
+
+    [Fact]
     public void A_buffer_wraps_what_was_written_into_a_nested_message()
     {
         foreach (int length in new[] { 0, 1, 127, 128, 20_000 })
