@@ -101,7 +101,7 @@ internal sealed class KvReader(
         {
             AuthCaller caller = default;
             error = error == EtcdError.None ? Authorize(request, credentials, out caller) : error;
-            result = error == EtcdError.None ? Range(request, caller, scan: null) : ApplyResult.Failed(error);
+            result = error == EtcdError.None ? LightRange(request, caller) : ApplyResult.Failed(error);
         }
         catch (InvalidDatabaseException)
         {
@@ -235,6 +235,22 @@ internal sealed class KvReader(
     {
         EtcdError error = auth.Identify(credentials, out caller);
         return error == EtcdError.None ? RequestPermissions.Txn(auth.PermitOf(caller), request, lessor) : error;
+    }
+
+    private ApplyResult LightRange(in RangeRequestView request, in AuthCaller caller)
+    {
+        if (!SingleKeyRead.TryRun(store, request, UsualBody, out PooledBuffer? body, out long revision))
+        {
+            return Range(request, caller, scan: null);
+        }
+
+        if (auth.IsStale(caller))
+        {
+            body.Dispose();
+            return ApplyResult.Failed(EtcdError.AuthOldRevision, revision);
+        }
+
+        return new(EtcdError.None, revision, body);
     }
 
     /// <remarks>With a <c>scan</c>, a sorted or large result has a rest that the caller must prepare.</remarks>

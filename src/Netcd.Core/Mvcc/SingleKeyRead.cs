@@ -1,0 +1,70 @@
+using System.Diagnostics.CodeAnalysis;
+using Netcd.Core.Mvcc.Index;
+using Netcd.Primitives.Protobuf;
+using Netcd.Protocol.Codec;
+
+namespace Netcd.Core.Mvcc;
+
+/// <summary>
+/// Serves the most common range, which gets the current value of one key, without the lists that a
+/// <see cref="RangeRead"/> needs. Thread-safe.
+/// </summary>
+internal static class SingleKeyRead
+{
+    private const int PairsField = 2;
+
+    // Larger values are rare, and a RangeRead can stream them.
+    private const int MaxPairBytes = 128 << 10;
+
+    /// <summary>Encodes the fields of <c>RangeResponse</c> that follow the header.</summary>
+    /// <param name="store">The store to read.</param>
+    /// <param name="request">Any range request.</param>
+    /// <param name="capacity">The initial size of the body.</param>
+    /// <param name="body">The fields. The caller must dispose it.</param>
+    /// <param name="revision">The store revision at the time of the read.</param>
+    /// <returns>False if the request needs a <see cref="RangeRead"/>. It has not been counted then.</returns>
+    public static bool TryRun(
+        MvccStore store, in RangeRequestView request, int capacity, [NotNullWhen(true)] out PooledBuffer? body,
+        out long revision)
+    {
+        (body, revision) = (null, 0);
+        if (!request.RangeEnd.IsEmpty || request.Revision > 0 || request.KeysOnly || request.CountOnly
+            || !RangeOrder.IsKeyOrder(request))
+        {
+            return false;
+        }
+
+        MvccView view = store.AcquireView();
+        try
+        {
+            revision = view.Revision;
+            KeyAt key = view.State.Index.Find(request.Key, revision);
+            if (!view.State.Index.IsReliable(revision))
+            {
+                return false;
+            }
+
+            ReadOnlySpan<byte> pair = key.Exists ? view.State.Pair(key.Revision) : default;
+            if (pair.Length > MaxPairBytes)
+            {
+                return false;
+            }
+
+            body = new PooledBuffer(capacity);
+            if (key.Exists)
+            {
+                var writer = new ProtoWriter(body.GetSpan(ProtoSize.Message(PairsField, pair.Length)));
+                writer.Message(PairsField, pair);
+                body.Advance(writer.Written);
+                RangePairs.WriteTail(body, more: false, count: 1);
+            }
+
+            store.Metrics.CountTxn(ranges: 1, changes: 0);
+            return true;
+        }
+        finally
+        {
+            view.Release();
+        }
+    }
+}
