@@ -50,6 +50,15 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
     /// <summary>Writer: the state at a position.</summary>
     public KeyState this[int position] => StateCodec.Read(EntryAt(position));
 
+    /// <summary>Writer: copies the contents to a reusable page, which is replaced if it is too small.</summary>
+    public LeafPage CopyPage(ref LeafPage? reusable)
+    {
+        LeafPage copy = reusable?.Capacity >= _page.Capacity ? reusable.Value : new(_page.Capacity, isPinned: false);
+        _page.CopyTo(copy);
+        reusable = copy;
+        return copy;
+    }
+
     /// <summary>Writer: replaces the state of a key.</summary>
     public void Replace(int position, in KeyState state)
     {

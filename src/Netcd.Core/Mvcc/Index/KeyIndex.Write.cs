@@ -108,14 +108,17 @@ internal sealed partial class KeyIndex
             return;
         }
 
+        // The GC resolves each span into the pinned heap by walking that heap, which takes milliseconds in a large
+        // index. A mass deletion causes several collections, so it reads the leaves after the first from a copy.
+        LeafPage? copy = null;
         var start = range.Key;
-        while (true)
+        for (bool isFirst = true; ; isFirst = false)
         {
             var leaf = Descend(start, out _, out byte[]? upper);
-            var view = leaf.View;
+            LeafView view = isFirst ? leaf.View : new(leaf.CopyPage(ref copy), leaf.Count);
             int first = view.LowerBound(start, out bool found);
             int end = range.IsSingle ? first + (found ? 1 : 0) : range.IsOpen ? view.Count : view.LowerBound(range.End, out _);
-            sub += DeleteInLeaf(leaf, first, end, new Revision(main, sub), ref visitor);
+            sub += DeleteInLeaf(leaf, view, first..end, new Revision(main, sub), ref visitor);
             if (range.IsSingle || upper is null || !range.IsBeforeEnd(upper))
             {
                 return;
@@ -126,11 +129,12 @@ internal sealed partial class KeyIndex
     }
 
     // Returns the number of deleted keys, whose revisions begin at next.
-    private int DeleteInLeaf<TVisitor>(IndexLeaf leaf, int first, int end, Revision next, ref TVisitor visitor)
+    private int DeleteInLeaf<TVisitor>(
+        IndexLeaf leaf, LeafView view, Range positions, Revision next, ref TVisitor visitor)
         where TVisitor : IKeyVisitor, allows ref struct
     {
-        LeafView view = leaf.View;
-        Span<KeyState> states = _states.AsSpan(0, end - first);
+        (int first, int count) = positions.GetOffsetAndLength(view.Count);
+        Span<KeyState> states = _states.AsSpan(0, count);
         byte[] keyBuffer = view.RentKeyBuffer();
         int deleted = 0;
         for (int i = 0; i < states.Length; i++)
