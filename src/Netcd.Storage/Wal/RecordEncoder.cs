@@ -106,7 +106,9 @@ internal sealed class RecordEncoder
         if (needed > _buffer.Length)
         {
             Invariant.That(needed <= Array.MaxLength, "a WAL batch exceeds 2 GiB");
-            Array.Resize(ref _buffer, (int)Math.Min(Array.MaxLength, Math.Max(needed, _buffer.Length * 2L)));
+            byte[] larger = RetainedBytes.Allocate((int)Math.Clamp(_buffer.Length * 2L, needed, Array.MaxLength));
+            Pending.CopyTo(larger);
+            _buffer = larger;
         }
     }
 }

@@ -31,4 +31,23 @@ public class RevisionBufferTests
         Assert.False(buffer.TryGet(new Revision(1, 0), out _));
         Assert.False(buffer.TryGet(new Revision(5, 1), out _));
     }
+
+    [Fact]
+    public void Records_at_the_end_of_a_chunk_keep_their_values()
+    {
+        var buffer = new RevisionBuffer();
+        int[] lengths = [16_384, 16_384, 16_384, 16_383, 1, 0, 1];
+        for (int i = 0; i < lengths.Length; i++)
+        {
+            buffer.Allocate(lengths[i]).Span.Fill((byte)i);
+            buffer.Append(new Revision(long.MaxValue, int.MaxValue - 10 + i), isTombstone: i % 2 == 1, lengths[i]);
+        }
+
+        Assert.All(lengths, (length, i) =>
+        {
+            Assert.Equal(Enumerable.Repeat((byte)i, length), buffer.Value(i).ToArray());
+            Assert.Equal(new Revision(long.MaxValue, int.MaxValue - 10 + i), buffer[i].Revision);
+            Assert.Equal(i % 2 == 1, buffer[i].IsTombstone);
+        });
+    }
 }
