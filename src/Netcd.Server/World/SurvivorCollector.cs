@@ -6,7 +6,7 @@ namespace Netcd.Server.World;
 /// <remarks>
 /// A garbage collection stops all threads for a time that is proportional to the young objects that survive. The
 /// runtime would wait until generation 0 is full, and then handle all the objects of a burst in one long pause.
-/// Clients decide how fast such objects arrive, so these collections take at most a third of the time.
+/// Clients decide how fast such objects arrive, so these collections take at most about a third of the time.
 /// </remarks>
 internal sealed class SurvivorCollector(TimeProvider clock)
 {
