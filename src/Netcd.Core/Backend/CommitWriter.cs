@@ -22,22 +22,8 @@ internal static class CommitWriter
         write.SyncsInSlices = bytes > frozen.Revisions.Count * LargeValueBytes && bytes < maxSlicedBytes;
         WriteBucket bucket = write.GetOrCreateBucket(BucketNames.Of(BucketId.Key));
         bucket.FillPercent = 0.9;
+        bucket.PutAll(new RevisionRecords(frozen.Revisions));
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
-        for (int i = 0; i < frozen.Revisions.Count; i++)
-        {
-            ref readonly RevisionEntry entry = ref frozen.Revisions[i];
-            int length = RevisionKey.Write(key, entry.Revision, entry.IsTombstone);
-            if (frozen.Revisions.OwnArrayOf(entry) is { } record)
-            {
-                key[..length].CopyTo(record);
-                bucket.PutWithoutCopy(record, length);
-            }
-            else
-            {
-                bucket.Put(key[..length], frozen.Revisions.Value(i));
-            }
-        }
-
         foreach ((Revision revision, bool isTombstone) in jobWrites.Deletions)
         {
             int length = RevisionKey.Write(key, revision, isTombstone);

@@ -37,8 +37,8 @@ internal sealed class RevisionBuffer
         Bytes += size;
         if (size > ChunkSize / 4)
         {
-            _allocated = (AddChunk(RevisionKey.Length + size), RevisionKey.Length, size);
-            return _chunks[_allocated.Chunk].AsMemory(RevisionKey.Length);
+            _allocated = (AddChunk(size), 0, size);
+            return _chunks[_allocated.Chunk];
         }
 
         if (_open < 0 || size > ChunkSize - _openUsed)
@@ -78,13 +78,6 @@ internal sealed class RevisionBuffer
         ref readonly var entry = ref this[index];
         return Volatile.Read(ref _chunks)[entry.Chunk].AsSpan(entry.Offset, entry.Length);
     }
-
-    /// <summary>
-    /// Returns the array of a large put, which consists of room for its revision key and its value, or else null.
-    /// </summary>
-    public byte[]? OwnArrayOf(in RevisionEntry entry) =>
-        entry is { IsTombstone: false, Length: > ChunkSize } && _chunks[entry.Chunk] is var chunk
-        && entry.Offset == RevisionKey.Length && entry.Offset + entry.Length == chunk.Length ? chunk : null;
 
     public bool TryGet(Revision revision, out ReadOnlySpan<byte> value)
     {

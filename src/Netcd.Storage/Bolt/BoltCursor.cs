@@ -270,6 +270,7 @@ public sealed class BoltCursor
             return;
         }
 
+        _bucket.CopyTail();
         _version = _bucket.Version;
         if (_bucket.RootNode is { } node)
         {

@@ -56,7 +56,7 @@ public sealed partial class WriteBucket
     public WriteBucket CreateBucket(ReadOnlySpan<byte> name)
     {
         CheckUsable();
-        CheckKey(name);
+        CheckSizes(name.Length, 0);
         if (TryFind(name, out Entry entry))
         {
             throw new InvalidOperationException(entry.IsBucket ? "a bucket with this name already exists"
@@ -115,14 +115,15 @@ public sealed partial class WriteBucket
             }
         }
 
-        if (RootNode is null)
+        if (RootNode is null && _tail is null)
         {
             return _sequence != StoredRoot.Sequence;
         }
 
         long began = plan.Begin();
-        RootNode = TreeBalancer.Balance(DirtyPages, RootNode, (int)(plan.PageSize * Fill) / 2, out ulong rootPage);
+        RootNode = TreeBalancer.Balance(DirtyPages, ChangeableRoot(), (int)(plan.PageSize * Fill) / 2, out ulong rootPage);
         plan.EndRebalance(began);
+        _tail?.AttachTo(RootNode ??= DirtyPages.Load(rootPage));
         if (RootNode is not null && IsInlineable(plan.PageSize))
         {
             DirtyPages.Free(RootNode);
@@ -146,7 +147,7 @@ public sealed partial class WriteBucket
     /// </summary>
     private bool IsInlineable(int pageSize)
     {
-        if (_parent is null || !RootNode!.IsLeaf || RootNode.Size > pageSize / 4)
+        if (_parent is null || _tail is not null || !RootNode!.IsLeaf || RootNode.Size > pageSize / 4)
         {
             return false;
         }

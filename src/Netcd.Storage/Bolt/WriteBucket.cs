@@ -14,6 +14,7 @@ public sealed partial class WriteBucket
     private readonly int _level;
     private Node? _lastLeaf;
     private Node? _leafOfLastRemoval;
+    private RecordTail? _tail;
     private bool _deleted;
 
     internal WriteBucket(WriteTransaction transaction, WriteBucket? parent, byte[] name, BucketRoot root, double fillPercent)
@@ -70,26 +71,43 @@ public sealed partial class WriteBucket
     /// <param name="value">Up to about 2 GiB.</param>
     /// <exception cref="ArgumentException">A length is out of range.</exception>
     /// <exception cref="InvalidOperationException">The key names a nested bucket, or this is the root bucket.</exception>
-    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Put(key, value, record: null);
-
-    /// <summary>Sets a value from an array, which must not change until the transaction ends.</summary>
-    /// <param name="record">The key, followed by the value.</param>
-    /// <param name="keyLength">1 to 32768.</param>
-    /// <inheritdoc cref="Put(ReadOnlySpan{byte}, ReadOnlySpan{byte})" path="/exception"/>
-    public void PutWithoutCopy(byte[] record, int keyLength) =>
-        Put(record.AsSpan(0, keyLength), record.AsSpan(keyLength), record);
-
-    private void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, byte[]? record)
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         CheckUsable();
         CheckHoldsKeys();
-        CheckKey(key);
-        if (value.Length > PageLayout.MaxValueSize)
+        CheckSizes(key.Length, value.Length);
+        Set(key, value, 0);
+    }
+
+    /// <summary>
+    /// Puts several records, which must not change until the transaction ends. If they follow all existing keys, the
+    /// commit writes them straight to their pages, so that they need no memory in the transaction.
+    /// </summary>
+    /// <inheritdoc cref="Put" path="/exception"/>
+    public void PutAll(ISortedRecords records)
+    {
+        CheckUsable();
+        CheckHoldsKeys();
+        var tail = new RecordTail(records);
+        long bytes = 0;
+        for (int i = 0; i < tail.Count; i++)
         {
-            throw new ArgumentException($"value of {value.Length} bytes is too large, the limit is {PageLayout.MaxValueSize}", nameof(value));
+            (int key, int value) = records.SizesOf(i);
+            CheckSizes(key, value);
+            bytes += (long)key + value;
         }
 
-        Set(key, value, 0, record);
+        // Less than a page is copied, because the bucket may then be stored inline.
+        if (bytes >= DirtyPages.Base.PageSize && OpenCursor() is var cursor
+            && (!cursor.Last() || tail.IsAfter(cursor.Key)))
+        {
+            _tail = tail;
+            Version++;
+        }
+        else
+        {
+            tail.CopyTo(this);
+        }
     }
 
     /// <summary>Deletes a key. Returns false if it does not exist.</summary>
@@ -131,20 +149,38 @@ public sealed partial class WriteBucket
     /// <summary>Visits every entry in key order. The visitor must not change the bucket.</summary>
     public void ForEach(BoltVisitor visit) => OpenCursor().ForEach(visit);
 
+    /// <summary>Makes the records of <see cref="PutAll"/> ordinary entries, so that they can be found.</summary>
+    internal void CopyTail()
+    {
+        RecordTail? tail = _tail;
+        _tail = null;
+        tail?.CopyTo(this);
+    }
+
     /// <summary>Adds an entry whose key the caller has checked to be valid and greater than all other keys.</summary>
     /// <param name="keyAndValue">The key followed by its value. They are copied.</param>
     /// <param name="keySize">The length of the key.</param>
     internal void Append(ReadOnlySpan<byte> keyAndValue, int keySize)
     {
+        CopyTail();
         Node leaf = _lastLeaf ?? ChangeableLeaf(keyAndValue[..keySize]);
         keyAndValue.CopyTo(DirtyPages.Arena.Reserve(keyAndValue.Length, out long at));
         leaf.Add(new Entry { At = at, KeySize = keySize, ValueSize = keyAndValue.Length - keySize });
         Version++;
     }
 
+    private void CopyTailIfReached(ReadOnlySpan<byte> key)
+    {
+        if (_tail?.IsAfter(key) == false)
+        {
+            CopyTail();
+        }
+    }
+
     private bool TryFind(ReadOnlySpan<byte> key, out Entry entry)
     {
         CheckUsable();
+        CopyTailIfReached(key);
         if (RootNode is not { } node)
         {
             return TreeSearch.TryFind(DirtyPages.Base, StoredRoot.Open(DirtyPages.Base), key, out entry);
@@ -166,8 +202,9 @@ public sealed partial class WriteBucket
         return exact;
     }
 
-    private void Set(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, uint flags, byte[]? record = null)
+    private void Set(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, uint flags)
     {
+        CopyTailIfReached(key);
         Node? leaf = _lastLeaf;
         int index;
         bool exact = false;
@@ -186,7 +223,7 @@ public sealed partial class WriteBucket
             throw new InvalidOperationException("the key refers to a bucket");
         }
 
-        Entry entry = record is null ? DirtyPages.Store(key, value, flags) : DirtyPages.Borrow(record, key.Length);
+        Entry entry = DirtyPages.Store(key, value, flags);
         if (exact)
         {
             leaf.Replace(index, entry);
@@ -255,13 +292,19 @@ public sealed partial class WriteBucket
         Version++;
     }
 
-    private static void CheckKey(ReadOnlySpan<byte> key)
+    private static void CheckSizes(int key, int value)
     {
-        if (key.IsEmpty || key.Length > PageLayout.MaxKeySize)
+        if (key is <= 0 or > PageLayout.MaxKeySize)
         {
             throw new ArgumentException(
-                $"key of {key.Length} bytes is invalid; the length must be between 1 and {PageLayout.MaxKeySize}",
+                $"key of {key} bytes is invalid; the length must be between 1 and {PageLayout.MaxKeySize}",
                 nameof(key));
+        }
+
+        if (value > PageLayout.MaxValueSize)
+        {
+            throw new ArgumentException(
+                $"value of {value} bytes is too large, the limit is {PageLayout.MaxValueSize}", nameof(value));
         }
     }
 

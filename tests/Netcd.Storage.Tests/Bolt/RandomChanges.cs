@@ -37,6 +37,10 @@ internal sealed class RandomChanges(Random random, int maxDepth = 3, int largest
         {
             ChangeBuckets(bucket, model);
         }
+        else if (choice < 9)
+        {
+            PutAll(bucket, model);
+        }
         else if (choice < 50)
         {
             Put(bucket, model, choice < 15 ? 60 : 1);
@@ -93,6 +97,20 @@ internal sealed class RandomChanges(Random random, int maxDepth = 3, int largest
             bucket.Put(key, value);
             model.Values[key] = value;
         }
+    }
+
+    private void PutAll(WriteBucket bucket, ModelBucket model)
+    {
+        // Only keys with the prefix 0xff follow all others.
+        byte[] prefix = random.Next(4) == 0 ? [] : [0xff];
+        List<(byte[] Key, byte[] Value)> records = [];
+        for (int count = random.Next(80); count > 0; count--)
+        {
+            records.Add(([.. prefix, .. Ascending()], Value()));
+            model.Values[records[^1].Key] = records[^1].Value;
+        }
+
+        bucket.PutAll(new ListedRecords(records));
     }
 
     private void Delete(WriteBucket bucket, ModelBucket model, int count)

@@ -25,7 +25,8 @@ internal sealed class Arena
         {
             // A large value gets its own chunk, which is dropped after the transaction. The current chunk continues to
             // be filled.
-            at = Borrow(GC.AllocateUninitializedArray<byte>(size));
+            _chunks.Add(GC.AllocateUninitializedArray<byte>(size));
+            at = Position(_chunks.Count - 1, 0);
             return _chunks[^1];
         }
 
@@ -38,13 +39,6 @@ internal sealed class Arena
         Span<byte> room = _chunks[_current].AsSpan(_used, size);
         _used += size;
         return room;
-    }
-
-    /// <summary>Gives an array a position until <see cref="Reset"/>. The arena never reuses it.</summary>
-    public long Borrow(byte[] bytes)
-    {
-        _chunks.Add(bytes);
-        return Position(_chunks.Count - 1, 0);
     }
 
     public ReadOnlySpan<byte> Bytes(long at, int length) => _chunks[(int)((at & long.MaxValue) >> 32)].AsSpan((int)(uint)at, length);

@@ -43,10 +43,6 @@ internal sealed class DirtyPages(Snapshot @base, Arena arena, EntrySlab slab)
         return new Entry { At = at, KeySize = key.Length, ValueSize = value.Length, Flags = flags };
     }
 
-    /// <summary>Returns an entry that refers to the caller's array of a key and a value.</summary>
-    public Entry Borrow(byte[] record, int keySize) =>
-        new() { At = arena.Borrow(record), KeySize = keySize, ValueSize = record.Length - keySize };
-
     /// <summary>Releases the pages that a node was read from.</summary>
     public void Free(Node node)
     {

@@ -21,6 +21,11 @@ internal sealed class Node(DirtyPages dirty, bool isLeaf, int capacity)
     /// <summary>Whether the node lost entries and may therefore need to be merged.</summary>
     public bool Shrunk { get; private set; }
 
+    /// <summary>The records that follow the entries of a bucket's last leaf. They are attached after merging.</summary>
+    public RecordTail? Tail { get; set; }
+
+    public int CountWithTail => Count + (Tail?.Count ?? 0);
+
     public ref readonly Entry this[int index] => ref _table.Array![_table.Offset + index];
 
     public ReadOnlySpan<Entry> Entries => _table.AsSpan(0, Count);
@@ -38,17 +43,25 @@ internal sealed class Node(DirtyPages dirty, bool isLeaf, int capacity)
         return dirty.Bytes(entry.At + entry.KeySize, entry.ValueSize);
     }
 
-    /// <summary>Returns the size of a range of entries on a page, including their part of the element table.</summary>
+    /// <summary>
+    /// Returns the size of a range of entries on a page, including their part of the element table. The range may reach
+    /// into the <see cref="Tail"/>.
+    /// </summary>
     public long SizeOf(int from, int to)
     {
         long size = (long)(to - from) * PageLayout.ElementSize;
-        foreach (ref readonly Entry entry in _table.AsSpan(from, to - from))
+        for (int i = from; i < to; i++)
         {
-            size += (long)entry.KeySize + entry.ValueSize;
+            (int key, int value) = SizesOf(i);
+            size += (long)key + value;
         }
 
         return size;
     }
+
+    /// <summary>Returns the lengths of the key and value of an entry or of a record of the tail.</summary>
+    public (int Key, int Value) SizesOf(int index) =>
+        index < Count ? (this[index].KeySize, this[index].ValueSize) : Tail!.SizesOf(index - Count);
 
     /// <summary>Returns a child that the transaction has changed, or null if it is unchanged.</summary>
     public Node? ChildNode(int index) => _children?[index];

@@ -14,13 +14,14 @@ internal static class PageEncoder
         long start = (long)page.Page * pageSize;
         writer.Seek(start);
         WriteTable(writer.Reserve(TableSize(page.From, page.To)), page.Node, page.From, page.To, page.Page, page.Pages - 1);
-        for (int i = page.From; i < page.To;)
+        int entriesEnd = Math.Min(page.To, page.Node.Count);
+        for (int i = page.From; i < entriesEnd;)
         {
             // Entries that are adjacent in their old page or in the arena are copied in one piece.
             ref readonly Entry entry = ref page.Node[i];
             long at = entry.At;
             long end = at + entry.KeySize + entry.ValueSize;
-            for (i++; i < page.To && page.Node[i].At == end && end - at < LongestCopy; i++)
+            for (i++; i < entriesEnd && page.Node[i].At == end && end - at < LongestCopy; i++)
             {
                 end += (long)page.Node[i].KeySize + page.Node[i].ValueSize;
             }
@@ -28,6 +29,7 @@ internal static class PageEncoder
             writer.Append(page.Node.Bytes(at, (int)(end - at)));
         }
 
+        page.Node.Tail?.Write(writer, Math.Max(0, page.From - page.Node.Count), page.To - page.Node.Count);
         writer.PadTo(start + ((long)page.Pages * pageSize));
     }
 
@@ -61,22 +63,22 @@ internal static class PageEncoder
         Span<byte> element = table[PageLayout.HeaderSize..];
         for (int i = from; i < to; i++)
         {
-            ref readonly Entry entry = ref node[i];
+            (int keySize, int valueSize) = node.SizesOf(i);
             if (node.IsLeaf)
             {
-                BinaryPrimitives.WriteUInt32LittleEndian(element, entry.Flags);
+                BinaryPrimitives.WriteUInt32LittleEndian(element, i < node.Count ? node[i].Flags : 0);
                 BinaryPrimitives.WriteUInt32LittleEndian(element[4..], position);
-                BinaryPrimitives.WriteInt32LittleEndian(element[8..], entry.KeySize);
-                BinaryPrimitives.WriteInt32LittleEndian(element[12..], entry.ValueSize);
+                BinaryPrimitives.WriteInt32LittleEndian(element[8..], keySize);
+                BinaryPrimitives.WriteInt32LittleEndian(element[12..], valueSize);
             }
             else
             {
                 BinaryPrimitives.WriteUInt32LittleEndian(element, position);
-                BinaryPrimitives.WriteInt32LittleEndian(element[4..], entry.KeySize);
-                BinaryPrimitives.WriteUInt64LittleEndian(element[8..], entry.Child);
+                BinaryPrimitives.WriteInt32LittleEndian(element[4..], keySize);
+                BinaryPrimitives.WriteUInt64LittleEndian(element[8..], node[i].Child);
             }
 
-            position = position + (uint)entry.KeySize + (uint)entry.ValueSize - PageLayout.ElementSize;
+            position = position + (uint)keySize + (uint)valueSize - PageLayout.ElementSize;
             element = element[PageLayout.ElementSize..];
         }
     }

@@ -34,20 +34,21 @@ internal static class TreeWriter
         }
 
         dirty.Free(node);
-        long left = node.SizeOf(0, node.Count);
+        long left = node.SizeOf(0, node.CountWithTail);
         int from = 0;
         do
         {
             int to = PageEnd(node, from, left, plan.PageSize, fill, out long size);
             PageRun run = plan.Allocate(PageLayout.HeaderSize + size);
             plan.Add(new PagePlan(run.Start, run.Length, node, from, to));
-            parent.Add(from < to
-                ? new Entry { At = node[from].At, KeySize = node[from].KeySize, Child = run.Start }
-                : new Entry { Child = run.Start });
+            Entry first = from == to ? default
+                : from < node.Count ? node[from]
+                : node.Tail!.StoreKey(from - node.Count, dirty.Arena);
+            parent.Add(new Entry { At = first.At, KeySize = first.KeySize, Child = run.Start });
             left -= size;
             from = to;
         }
-        while (from < node.Count);
+        while (from < node.CountWithTail);
     }
 
     private static void WriteChildren(DirtyPages dirty, CommitPlan plan, Node branch, double fill)
@@ -75,21 +76,21 @@ internal static class TreeWriter
     private static int PageEnd(Node node, int from, long left, int pageSize, double fill, out long size)
     {
         size = left;
-        int rest = node.Count - from;
+        int rest = node.CountWithTail - from;
         if (PageLayout.HeaderSize + left <= pageSize || (rest <= MinEntriesPerPage * 2 && left <= LargestPage))
         {
-            return node.Count;
+            return node.CountWithTail;
         }
 
         long threshold = (long)(pageSize * fill);
         size = 0;
         int to = from;
-        while (to < node.Count)
+        while (to < node.CountWithTail)
         {
             long next = size + node.SizeOf(to, to + 1);
             bool full = to - from >= MinEntriesPerPage && PageLayout.HeaderSize + next > threshold && left - size > 0;
             bool tooLarge = to > from && next > LargestPage;
-            if (tooLarge || (full && node.Count - to >= MinEntriesPerPage))
+            if (tooLarge || (full && node.CountWithTail - to >= MinEntriesPerPage))
             {
                 break;
             }

@@ -1,0 +1,20 @@
+using System.ComponentModel;
+
+namespace Netcd.Storage.Bolt;
+
+/// <summary>Keys and values for <see cref="WriteBucket.PutAll"/>. The keys must be strictly ascending.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public interface ISortedRecords
+{
+    /// <summary>The number of records.</summary>
+    int Count { get; }
+
+    /// <summary>Returns the lengths of a record's key and value.</summary>
+    (int Key, int Value) SizesOf(int index);
+
+    /// <summary>Writes a record's key to a span of exactly its length.</summary>
+    void WriteKey(int index, Span<byte> destination);
+
+    /// <summary>Returns a record's value.</summary>
+    ReadOnlySpan<byte> Value(int index);
+}
