@@ -237,21 +237,10 @@ internal sealed class KvReader(
         return error == EtcdError.None ? RequestPermissions.Txn(auth.PermitOf(caller), request, lessor) : error;
     }
 
-    private ApplyResult LightRange(in RangeRequestView request, in AuthCaller caller)
-    {
-        if (!SingleKeyRead.TryRun(store, request, UsualBody, out PooledBuffer? body, out long revision))
-        {
-            return Range(request, caller, scan: null);
-        }
-
-        if (auth.IsStale(caller))
-        {
-            body.Dispose();
-            return ApplyResult.Failed(EtcdError.AuthOldRevision, revision);
-        }
-
-        return new(EtcdError.None, revision, body);
-    }
+    private ApplyResult LightRange(in RangeRequestView request, in AuthCaller caller) =>
+        SingleKeyRead.TryRun(store, request, UsualBody, out PooledBuffer? body, out long revision)
+            ? ResultOf(new KvResult(EtcdError.None, revision, body), caller)
+            : Range(request, caller, scan: null);
 
     /// <remarks>With a <c>scan</c>, a sorted or large result has a rest that the caller must prepare.</remarks>
     private ApplyResult Range(in RangeRequestView request, in AuthCaller caller, RangeScan? scan)
