@@ -121,7 +121,8 @@ public sealed partial class WriteBucket
         }
 
         long began = plan.Begin();
-        RootNode = TreeBalancer.Balance(DirtyPages, ChangeableRoot(), (int)(plan.PageSize * Fill) / 2, out ulong rootPage);
+        int threshold = (int)(plan.PageSize * Fill) / 2;
+        RootNode = TreeBalancer.Balance(DirtyPages, ChangeableRoot(), threshold, out ulong rootPage);
         plan.EndRebalance(began);
         _tail?.AttachTo(RootNode ??= DirtyPages.Load(rootPage));
         if (RootNode is not null && IsInlineable(plan.PageSize))

@@ -79,7 +79,8 @@ public sealed class PutAllTests
             switch (operation)
             {
                 case "get":
-                    Assert.True(bucket.TryGet(key, out ReadOnlySpan<byte> value) && value.SequenceEqual(expected[0].Value));
+                    Assert.True(bucket.TryGet(key, out ReadOnlySpan<byte> value));
+                    Assert.Equal(expected[0].Value, value.ToArray());
                     break;
                 case "cursor":
                     Assert.True(cursor.Last() && cursor.Key.SequenceEqual(expected[^1].Key));
@@ -142,7 +143,8 @@ public sealed class PutAllTests
         MemoryDisk disk = BoltTest.NewDisk();
         using (BoltDatabase database = BoltTest.Open(disk))
         {
-            BoltTest.Update(database, write => write.CreateBucket("b"u8).PutAll(new ListedRecords(Records(0, existing))));
+            var old = new ListedRecords(Records(0, existing));
+            BoltTest.Update(database, write => write.CreateBucket("b"u8).PutAll(old));
             BoltTest.Update(database, write => change(write.GetOrCreateBucket("b"u8)));
             Assert.Empty(database.Check());
         }

@@ -2,7 +2,7 @@ using Netcd.Storage.Bolt.Paging;
 
 namespace Netcd.Storage.Bolt.Tree;
 
-/// <summary>Records after the last key of a bucket, which stay in the caller's memory until their pages are written.</summary>
+/// <summary>Records after a bucket's last key, which stay in the caller's memory until the commit.</summary>
 internal sealed class RecordTail(ISortedRecords records)
 {
     private byte[]? _firstKey;
@@ -35,7 +35,7 @@ internal sealed class RecordTail(ISortedRecords records)
         node.Tail = this;
     }
 
-    /// <summary>Returns an entry with a copy of a record's key, which a branch needs for the first record of a page.</summary>
+    /// <summary>Returns an entry with a copy of a record's key, which a branch needs for each page.</summary>
     public Entry StoreKey(int index, Arena arena)
     {
         int size = records.SizesOf(index).Key;
