@@ -21,6 +21,7 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private const int Samples = 8;
     private const int FloodDivisor = 4;
     private const int IdleWritesPerFloodWrite = 4;
+    private const int FastWritesPerSlowWrite = 10;
     private const int LargeCost = 100_000;
     private const int OvertakingCost = 32 * EntryCost;
 
@@ -29,7 +30,7 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A delay this short hardly matters to other clients, so it is not worth any throughput.</summary>
-    private static readonly TimeSpan MinFloodLatency = TimeSpan.FromMilliseconds(8);
+    private static readonly TimeSpan MinFloodLatency = TimeSpan.FromMilliseconds(12);
 
     private readonly long[] _recentTicks = [.. Enumerable.Repeat(long.MaxValue, Samples)];
     private readonly FloodDetector _floods = new(context.Clock);
@@ -55,7 +56,7 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
         get
         {
             long size = Volatile.Read(ref _smallSize);
-            return size - Math.Min(Volatile.Read(ref _cut), size / 2);
+            return size - Math.Min(Volatile.Read(ref _cut), MaxCutOf(size));
         }
     }
 
@@ -147,14 +148,21 @@ internal sealed class WriteWindow(GateContext context, long maxBytes) : FairGate
         base.Run(waiter);
     }
 
+    /// <summary>A quarter always remains, because a smaller window does not help if the disk is erratic.</summary>
+    private static long MaxCutOf(long size) => size - (size / FloodDivisor);
+
     /// <summary>
-    /// Reduces the small window by up to half while a flood's small writes are slow. They then wait for a processor and
-    /// not for the disk or the network, so fewer writes in flight lower the latency more than the throughput.
+    /// Reduces the small window while a flood's small writes are slow. They then wait for a processor and not for the
+    /// disk or the network, so fewer writes in flight lower the latency more than the throughput.
     /// </summary>
+    /// <remarks>
+    /// A few slow writes outweigh many fast ones, because other clients notice the longest delays and not the median.
+    /// </remarks>
     private void Trim(int cost, bool isSlow)
     {
-        long change = (isSlow ? cost : -cost) / FloodDivisor;
-        Volatile.Write(ref _cut, Math.Clamp(Volatile.Read(ref _cut) + change, 0, Volatile.Read(ref _smallSize) / 2));
+        long change = isSlow ? cost : -cost / FastWritesPerSlowWrite;
+        long maxCut = MaxCutOf(Volatile.Read(ref _smallSize));
+        Volatile.Write(ref _cut, Math.Clamp(Volatile.Read(ref _cut) + change, 0, maxCut));
     }
 
     private long Count(int change)

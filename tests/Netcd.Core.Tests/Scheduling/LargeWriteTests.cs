@@ -58,11 +58,11 @@ public sealed class LargeWriteTests
     }
 
     [Theory]
-    [InlineData(1, 5, true, 375)]
-    [InlineData(1, 15, true, 188)]
+    [InlineData(1, 10, true, 375)]
+    [InlineData(1, 15, true, 94)]
     [InlineData(4, 15, true, 375)]
     [InlineData(1, 15, false, 1500)]
-    public void Small_window_is_halved_only_if_the_flood_makes_writes_slow(int idle, int took, bool hasNeighbor, int n)
+    public void Small_window_is_reduced_only_if_the_flood_makes_writes_slow(int idle, int took, bool hasNeighbor, int n)
     {
         WriteWindow window = Flood(took, hasNeighbor, cost: Small, writers: 2000, idle: idle);
 
@@ -71,12 +71,24 @@ public sealed class LargeWriteTests
         Assert.InRange(_applied, 18 * n, 22 * n);
     }
 
+    [Theory]
+    [InlineData(5, 94)]
+    [InlineData(50, 375)]
+    public void Small_window_is_reduced_by_a_minority_of_slow_writes_but_not_by_rare_ones(int slowEvery, int inFlight)
+    {
+        WriteWindow window = Flood(5, hasNeighbor: true, cost: Small, writers: 2000, idle: 1, slowEvery: slowEvery);
+
+        Assert.InRange(window.Used / Small, inFlight - 10, inFlight + 10);
+    }
+
     private WriteWindow Flood(
-        int took, bool hasNeighbor, bool isFair = true, int cost = Large, int writers = 9, int idle = 0)
+        int took, bool hasNeighbor, bool isFair = true, int cost = Large, int writers = 9, int idle = 0,
+        int slowEvery = int.MaxValue)
     {
         var world = new SimWorld(_schedule, new());
         GateContext context = TestGates.Context(world.Clock, isFair, _clients);
         var window = new WriteWindow(context, 3 * Large);
+        int writes = 0;
         window.OnIdleWrite(TimeSpan.FromMilliseconds(idle));
         world.After(
             TimeSpan.Zero, () => _clients.AddRange([NeighborAsync(), .. new int[writers].Select(_ => WriteAsync())]));
@@ -98,7 +110,7 @@ public sealed class LargeWriteTests
             {
                 long start = world.Clock.GetTimestamp();
                 window.Enter(cost);
-                await Task.Delay(TimeSpan.FromMilliseconds(took), world.Clock);
+                await Task.Delay(TimeSpan.FromMilliseconds(++writes % slowEvery == 0 ? 4 * took : took), world.Clock);
                 window.OnEnded(cost, start);
                 _applied++;
             }
