@@ -106,7 +106,7 @@ public sealed partial class WriteBucket
         }
         else
         {
-            tail.CopyTo(this);
+            PutEach(tail);
         }
     }
 
@@ -152,9 +152,11 @@ public sealed partial class WriteBucket
     /// <summary>Makes the records of <see cref="PutAll"/> ordinary entries, so that they can be found.</summary>
     internal void CopyTail()
     {
-        RecordTail? tail = _tail;
-        _tail = null;
-        tail?.CopyTo(this);
+        if (_tail is { } tail)
+        {
+            _tail = null;
+            PutEach(tail);
+        }
     }
 
     /// <summary>Adds an entry whose key the caller has checked to be valid and greater than all other keys.</summary>
@@ -167,6 +169,14 @@ public sealed partial class WriteBucket
         keyAndValue.CopyTo(DirtyPages.Arena.Reserve(keyAndValue.Length, out long at));
         leaf.Add(new Entry { At = at, KeySize = keySize, ValueSize = keyAndValue.Length - keySize });
         Version++;
+    }
+
+    private void PutEach(RecordTail records)
+    {
+        for (int i = 0; i < records.Count; i++)
+        {
+            Set(records.KeyOf(i), records.ValueOf(i), 0);
+        }
     }
 
     private void CopyTailIfReached(ReadOnlySpan<byte> key)

@@ -1,4 +1,4 @@
-using Netcd.Storage.Bolt;
+using Netcd.Storage.Bolt.Tree;
 
 namespace Netcd.Storage.Tests.Bolt;
 

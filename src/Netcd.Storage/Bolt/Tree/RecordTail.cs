@@ -11,17 +11,17 @@ internal sealed class RecordTail(ISortedRecords records)
 
     public (int Key, int Value) SizesOf(int index) => records.SizesOf(index);
 
+    public byte[] KeyOf(int index)
+    {
+        byte[] key = new byte[records.SizesOf(index).Key];
+        records.WriteKey(index, key);
+        return key;
+    }
+
+    public ReadOnlySpan<byte> ValueOf(int index) => records.Value(index);
+
     /// <summary>Returns whether all records have greater keys. There must be at least one.</summary>
     public bool IsAfter(ReadOnlySpan<byte> key) => key.SequenceCompareTo(_firstKey ??= KeyOf(0)) < 0;
-
-    /// <summary>Puts the records one by one.</summary>
-    public void CopyTo(WriteBucket bucket)
-    {
-        for (int i = 0; i < Count; i++)
-        {
-            bucket.Put(KeyOf(i), records.Value(i));
-        }
-    }
 
     /// <summary>Makes the records follow the last leaf of a tree whose shape is final.</summary>
     public void AttachTo(Node root)
@@ -51,12 +51,5 @@ internal sealed class RecordTail(ISortedRecords records)
             records.WriteKey(i, writer.Reserve(records.SizesOf(i).Key));
             writer.Append(records.Value(i));
         }
-    }
-
-    private byte[] KeyOf(int index)
-    {
-        byte[] key = new byte[records.SizesOf(index).Key];
-        records.WriteKey(index, key);
-        return key;
     }
 }

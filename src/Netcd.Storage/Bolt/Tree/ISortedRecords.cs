@@ -1,8 +1,8 @@
 using System.ComponentModel;
 
-namespace Netcd.Storage.Bolt;
+namespace Netcd.Storage.Bolt.Tree;
 
-/// <summary>Keys and values for <see cref="WriteBucket.PutAll"/>. The keys must be strictly ascending.</summary>
+/// <summary>Keys and values that are put together. The keys must be strictly ascending.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ISortedRecords
 {
