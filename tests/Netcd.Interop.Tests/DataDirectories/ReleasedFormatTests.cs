@@ -33,6 +33,7 @@ public sealed class ReleasedFormatTests
     [LinuxTheory]
     [InlineData("format2")]
     [InlineData("format3")]
+    [InlineData("format4")]
     public async Task Directory_opens_with_its_saved_key_index(string format)
     {
         using var folder = new TempFolder();
@@ -47,6 +48,8 @@ public sealed class ReleasedFormatTests
     [InlineData("format2", "backup-encrypted", true)]
     [InlineData("format3", "backup-plain", false)]
     [InlineData("format3", "backup-encrypted", true)]
+    [InlineData("format4", "backup-plain", false)]
+    [InlineData("format4", "backup-encrypted", true)]
     public async Task Backups_restore_to_each_recorded_revision(string format, string name, bool isEncrypted)
     {
         using var folder = new TempFolder();
