@@ -4,4 +4,7 @@ namespace Netcd.Rpc.Calls;
 internal sealed class AbortReason(RpcStatus status)
 {
     public RpcStatus Status { get; } = status;
+
+    /// <summary>Whether all calls of the connection end, so that it may be closed.</summary>
+    public bool EndsConnection { get; init; }
 }

@@ -111,9 +111,9 @@ internal sealed class CallLifetime(RpcCall call, Http2Stream stream, CallSetting
     }
 
     /// <summary>Ends the call now, unless it is over.</summary>
-    public void Abort(RpcStatus status)
+    public void Abort(RpcStatus status, bool endsConnection = false)
     {
-        var reason = new AbortReason(status);
+        var reason = new AbortReason(status) { EndsConnection = endsConnection };
         if (!TryEnd(reason))
         {
             // The handler is inside of a message. It ends the call when it leaves; if it has just left, the second attempt does.
@@ -173,7 +173,7 @@ internal sealed class CallLifetime(RpcCall call, Http2Stream stream, CallSetting
         Volatile.Write(ref _state.EndedBy, reason);
         try
         {
-            call.AbortResponse(reason.Status);
+            call.AbortResponse(reason);
 
             // Tokens first, so that whoever wakes up finds its token cancelled. Callbacks run elsewhere: one of them may be the rest of
             // the handler, whose end waits for this method.

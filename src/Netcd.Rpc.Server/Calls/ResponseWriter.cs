@@ -146,7 +146,7 @@ internal sealed partial class ResponseWriter(RpcCall call, Http2Stream stream, C
     {
         if (_state.IsInPieces)
         {
-            stream.Connection.Reset(stream, status.Code == RpcStatusCode.Internal ? Http2Error.InternalError : Http2Error.Cancel);
+            stream.Connection.Reset(stream, ResetCodeOf(status));
             return;
         }
 
@@ -162,18 +162,32 @@ internal sealed partial class ResponseWriter(RpcCall call, Http2Stream stream, C
     }
 
     /// <summary>The same while the handler may still wait for a flush.</summary>
-    public void Abort(RpcStatus status)
+    public void Abort(AbortReason reason)
     {
-        if (_state.IsFlushing)
+        // Trailers cannot pass data that waits for the client's window, or follow a part of a message.
+        if (!_state.IsFlushing && !_state.IsInPieces)
         {
-            // Data waits for the client's window, so trailers could not pass. A reset frees the buffers at once.
-            stream.Connection.Reset(stream, Http2Error.Cancel);
+            End(reason.Status);
+        }
+        else if (reason.EndsConnection)
+        {
+            // Only a closed connection means "unavailable" to a client, which then repeats reads and resumes watches.
+            stream.Connection.Abort();
         }
         else
         {
-            End(status);
+            stream.Connection.Reset(stream, ResetCodeOf(reason.Status));
         }
     }
+
+    /// <summary>
+    /// Clients report CANCEL as "canceled". etcd's Go client then repeats any unary call, even a write, and ends its
+    /// watches for good. After INTERNAL_ERROR, it fails the call and resumes the watches.
+    /// </summary>
+    private static Http2Error ResetCodeOf(RpcStatus status) =>
+        status.Code is RpcStatusCode.Canceled or RpcStatusCode.DeadlineExceeded
+            ? Http2Error.Cancel
+            : Http2Error.InternalError;
 
     private void CheckSize(long size)
     {

@@ -227,6 +227,9 @@ public sealed partial class RpcCall
         {
             case RpcException known:
                 return known.Status.IsOK ? new RpcStatus(RpcStatusCode.Unknown, known.Message) : known.Status;
+            case OperationCanceledException when !IsOver:
+                // "Canceled" would make etcd's Go client repeat a write that may have been applied.
+                return new(RpcStatusCode.Unavailable, "the server canceled the call");
             case OperationCanceledException:
             case Exception when _lifetime.IsOver:
             case IOException or ObjectDisposedException when _stream.IsOver:

@@ -152,8 +152,8 @@ public sealed partial class RpcCall : IStreamHandler
     /// <summary>The client has left: there is nobody to answer.</summary>
     void IStreamHandler.ClientLeft() => _lifetime.Cancel();
 
-    void IStreamHandler.EndCall(RpcStatus status) => _lifetime.Abort(status);
+    void IStreamHandler.EndCall(RpcStatus status) => _lifetime.Abort(status, endsConnection: true);
 
     /// <summary>Ends the response before the handler has. For <see cref="CallLifetime"/>, which has claimed it.</summary>
-    internal void AbortResponse(RpcStatus status) => _response.Abort(status);
+    internal void AbortResponse(AbortReason reason) => _response.Abort(reason);
 }

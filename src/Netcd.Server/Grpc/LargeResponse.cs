@@ -84,7 +84,10 @@ internal sealed class LargeResponse : IMessagePieces, IDisposable
             bool blocksOthers = Interlocked.Increment(ref _idleChecks) > MaxChecks && _rest.Memory?.IsContended == true;
             if (_outdatedChecks > MaxChecks || blocksOthers)
             {
-                _call?.Abort(RpcStatusCode.Canceled, "etcdserver: the client reads a large response too slowly");
+                // etcd's Go client repeats a canceled call, which is right only for a read.
+                _call?.Abort(
+                    _rest.IsOfWrite ? RpcStatusCode.Internal : RpcStatusCode.Canceled,
+                    "etcdserver: the client reads a large response too slowly");
 
                 // The handler may be waiting for a connection that never drains.
                 _rest.Dispose();
