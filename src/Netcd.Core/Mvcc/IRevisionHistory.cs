@@ -31,6 +31,12 @@ public interface IRevisionHistory
     /// </summary>
     byte[]? GetAt(ReadOnlySpan<byte> key, long revision);
 
-    /// <summary>Does the same without an index lookup, given the key's newest change at that revision.</summary>
-    internal byte[]? GetAt(ReadOnlySpan<byte> key, long revision, Revision change) => GetAt(key, revision);
+    /// <summary>Does the same. It needs no index lookup if the key's newest change at that revision is given.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="revision">The revision to read at.</param>
+    /// <param name="change">That change, or the default. A store that can <see cref="Pin"/> then sets it.</param>
+    internal byte[]? GetAt(ReadOnlySpan<byte> key, long revision, ref Revision change) => GetAt(key, revision);
+
+    /// <summary>Keeps the states from a revision on readable until the result is disposed.</summary>
+    internal HistoryPin Pin(long revision) => throw new NotSupportedException("this history cannot be pinned");
 }

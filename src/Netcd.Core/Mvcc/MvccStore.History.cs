@@ -29,6 +29,12 @@ public sealed partial class MvccStore
     /// <inheritdoc/>
     public byte[]? GetAt(ReadOnlySpan<byte> key, long revision)
     {
+        Revision change = default;
+        return ((IRevisionHistory)this).GetAt(key, revision, ref change);
+    }
+
+    byte[]? IRevisionHistory.GetAt(ReadOnlySpan<byte> key, long revision, ref Revision change)
+    {
         while (true)
         {
             var view = AcquireView();
@@ -39,10 +45,15 @@ public sealed partial class MvccStore
                     return null;
                 }
 
+                if (change.Main > 0)
+                {
+                    return view.State.Pair(change).ToArray();
+                }
+
                 var at = view.State.Index.Find(key, revision);
                 if (view.State.Index.IsReliable(revision))
                 {
-                    return at.Exists ? view.State.Pair(at.Revision).ToArray() : null;
+                    return at.Exists ? view.State.Pair(change = at.Revision).ToArray() : null;
                 }
             }
             finally
@@ -52,18 +63,7 @@ public sealed partial class MvccStore
         }
     }
 
-    byte[]? IRevisionHistory.GetAt(ReadOnlySpan<byte> key, long revision, Revision change)
-    {
-        MvccView view = AcquireView();
-        try
-        {
-            return view.State.Check(revision) == EtcdError.None ? view.State.Pair(change).ToArray() : null;
-        }
-        finally
-        {
-            view.Release();
-        }
-    }
+    HistoryPin IRevisionHistory.Pin(long revision) => new(this, revision);
 
     /// <summary>
     /// Hashes the history up to a revision. 0 means the latest revision, and a negative revision hashes an empty

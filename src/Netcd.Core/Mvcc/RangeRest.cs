@@ -178,7 +178,7 @@ public sealed class RangeRest : IDisposable
     {
         lock (_lock)
         {
-            if (_view is null || TryAcquireNewest() is not { } newest)
+            if (_view is null || _store.TryAcquireView() is not { } newest)
             {
                 return _view is null;
             }
@@ -194,18 +194,6 @@ public sealed class RangeRest : IDisposable
             _view.Release();
             _view = newest;
             return true;
-        }
-    }
-
-    private MvccView? TryAcquireNewest()
-    {
-        try
-        {
-            return _store.AcquireView();
-        }
-        catch (ObjectDisposedException)
-        {
-            return null;
         }
     }
 

@@ -37,9 +37,10 @@ internal sealed class SharedEvent(long revision, bool isDelete, bool isCreate, R
     public ReadOnlyMemory<byte> KeyValue { get; } = keyValue;
 
     /// <summary>The encoded size without a previous pair. Queue limits are based on this size.</summary>
-    public int PlainBytes => EncodedBytes(withPrevious: false);
+    public int PlainBytes => EncodedBytes(withPrevious: false, pin: null);
 
-    private int PreviousBytes => _previous is byte[] copy ? copy.Length : (_previous as StoredPair)?.Length ?? 0;
+    /// <summary>Whether the previous pair is only in the store, so that writing it needs a pin.</summary>
+    public bool IsPreviousStored => _previous is StoredPair;
 
     /// <summary>
     /// Looks up the previous pair once for all watchers. There is none if the key was created or its history is
@@ -52,46 +53,49 @@ internal sealed class SharedEvent(long revision, bool isDelete, bool isCreate, R
     {
         if (Volatile.Read(ref _previous) is null)
         {
-            byte[] found = ReadPrevious(history) ?? [];
-            object kept = keepsCopy || found.Length == 0 ? found : new StoredPair(history, found.Length);
-            Interlocked.CompareExchange(ref _previous, kept, null);
+            // The previous pair is the one before the whole transaction, even if that changed the key twice.
+            Revision change = _previousChange.Main < Revision ? _previousChange : default;
+            byte[] found = (isCreate ? null : history.GetAt(Key.Span, Revision - 1, ref change)) ?? [];
+            bool isCopied = keepsCopy || found.Length == 0 || change.Main <= 0;
+            Interlocked.CompareExchange(ref _previous, isCopied ? found : new StoredPair(change, found.Length), null);
         }
 
-        return PreviousBytes;
+        return (_previous as StoredPair)?.Length ?? ((byte[])_previous!).Length;
     }
 
     /// <summary>Returns the encoded size of the event as a field of a response.</summary>
-    public int EncodedBytes(bool withPrevious) => ProtoSize.Message(EventField, BodyBytes(withPrevious));
+    public int EncodedBytes(bool withPrevious, HistoryPin? pin) =>
+        ProtoSize.Message(EventField, BodyBytes(withPrevious, pin));
 
     /// <summary>
     /// Writes the event as a field of a response. A previous pair is written only if <see cref="FindPrevious"/> has
-    /// found one.
+    /// copied one, or has found one that the pin holds.
     /// </summary>
-    public void WriteTo(ref ProtoWriter writer, bool withPrevious)
+    /// <exception cref="WatchResponseLostException">The pin has ended.</exception>
+    public void WriteTo(ref ProtoWriter writer, bool withPrevious, HistoryPin? pin)
     {
-        writer.MessageStart(EventField, BodyBytes(withPrevious));
+        writer.MessageStart(EventField, BodyBytes(withPrevious, pin));
         writer.BoolField(TypeField, IsDelete);
         writer.Message(KeyValueField, KeyValue.Span);
         if (withPrevious)
         {
-            byte[]? previous = _previous is StoredPair stored
-                ? ReadPrevious(stored.History) ?? throw new WatchResponseLostException()
-                : (byte[]?)_previous;
+            byte[]? previous = HeldBy(pin) is { } stored
+                ? pin!.Read(stored.Change) ?? throw new WatchResponseLostException()
+                : _previous as byte[];
             writer.BytesField(PreviousField, previous);
         }
     }
 
-    private int BodyBytes(bool withPrevious)
+    private int BodyBytes(bool withPrevious, HistoryPin? pin)
     {
         int bytes = (IsDelete ? 2 : 0) + ProtoSize.Message(KeyValueField, KeyValue.Length);
-        return withPrevious ? bytes + ProtoSize.BytesField(PreviousField, PreviousBytes) : bytes;
+        return withPrevious
+            ? bytes + ProtoSize.BytesField(PreviousField, (_previous as byte[])?.Length ?? HeldBy(pin)?.Length ?? 0)
+            : bytes;
     }
 
-    // The previous pair is the one before the whole transaction, even if that changed the key twice.
-    private byte[]? ReadPrevious(IRevisionHistory history) => isCreate ? null
-        : _previousChange.Main > 0 && _previousChange.Main < Revision
-            ? history.GetAt(Key.Span, Revision - 1, _previousChange)
-            : history.GetAt(Key.Span, Revision - 1);
+    // Another stream may have found the pair before a compaction. This one then leaves it out, as etcd would.
+    private StoredPair? HeldBy(HistoryPin? pin) => Revision > pin?.Oldest ? _previous as StoredPair : null;
 
-    private sealed record StoredPair(IRevisionHistory History, int Length);
+    private sealed record StoredPair(Revision Change, int Length);
 }

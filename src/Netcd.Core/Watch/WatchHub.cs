@@ -271,13 +271,18 @@ public sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposabl
     /// <summary>Adds the previous pairs, the IDs and the term to a response that has left its queue.</summary>
     internal WatchMessage Complete(in WatchMessage message)
     {
+        HistoryPin? pin = null;
         if (message.WithPrevious)
         {
             long copied = 0;
+            long? oldest = null;
             foreach (SharedEvent e in message.Events)
             {
                 copied += e.FindPrevious(_history, keepsCopy: copied < MaxCopiedPreviousBytes);
+                oldest ??= e.IsPreviousStored ? e.Revision - 1 : null;
             }
+
+            pin = oldest is { } revision ? _history.Pin(revision) : null;
         }
 
         if (message.EventCount > 0)
@@ -285,7 +290,7 @@ public sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposabl
             _metrics.Events.Add(message.EventCount * message.Responses);
         }
 
-        return message.WithIds(_header.Current);
+        return message.WithIds(_header.Current) with { Pin = pin };
     }
 
     /// <summary>Signals that a client has read enough for its watchers to catch up.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.ComponentModel;
 using System.Text;
+using Netcd.Core.Mvcc;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Core.Watch;
@@ -93,6 +94,9 @@ public readonly struct WatchMessage
     /// <summary>The history that the events were copied for, or null if they come from the apply loop.</summary>
     internal HistorySlice? Slice { get; init; }
 
+    /// <summary>Holds the previous pairs that were not copied, until the stream's next response is read.</summary>
+    internal HistoryPin? Pin { get; init; }
+
     /// <summary>The same as <see cref="ByteCount"/>, also beyond the largest message that can be sent.</summary>
     internal long Size
     {
@@ -101,7 +105,7 @@ public readonly struct WatchMessage
             long bytes = HeadBytes();
             foreach (SharedEvent e in Events)
             {
-                bytes += e.EncodedBytes(WithPrevious);
+                bytes += e.EncodedBytes(WithPrevious, Pin);
             }
 
             return bytes;
@@ -180,7 +184,7 @@ public readonly struct WatchMessage
         WriteHead(ref writer);
         foreach (SharedEvent e in Events)
         {
-            e.WriteTo(ref writer, WithPrevious);
+            e.WriteTo(ref writer, WithPrevious, Pin);
         }
     }
 
@@ -190,9 +194,9 @@ public readonly struct WatchMessage
     {
         int size = first == 0 ? HeadBytes() : 0;
         int end = first;
-        while (end < EventCount && (end == first || size + Events[end].EncodedBytes(WithPrevious) <= limit))
+        while (end < EventCount && (end == first || size + Events[end].EncodedBytes(WithPrevious, Pin) <= limit))
         {
-            size += Events[end++].EncodedBytes(WithPrevious);
+            size += Events[end++].EncodedBytes(WithPrevious, Pin);
         }
 
         var writer = new ProtoWriter(output.GetSpan(size));
@@ -203,7 +207,7 @@ public readonly struct WatchMessage
 
         foreach (SharedEvent e in Events[first..end])
         {
-            e.WriteTo(ref writer, WithPrevious);
+            e.WriteTo(ref writer, WithPrevious, Pin);
         }
 
         output.Advance(size);
@@ -227,11 +231,11 @@ public readonly struct WatchMessage
         }
 
         var open = new WatchMessage(this, _kind | WatchMessageKind.Fragment, _ids, _first, EventCount);
-        int bytes = open.HeadBytes() + Events[0].EncodedBytes(WithPrevious);
+        int bytes = open.HeadBytes() + Events[0].EncodedBytes(WithPrevious, Pin);
         int count = 1;
         while (count < EventCount)
         {
-            bytes += Events[count].EncodedBytes(WithPrevious);
+            bytes += Events[count].EncodedBytes(WithPrevious, Pin);
             if (bytes >= limit)
             {
                 break;

@@ -1,3 +1,5 @@
+using Netcd.Core.Mvcc;
+
 namespace Netcd.Core.Watch;
 
 /// <content>The queue of responses.</content>
@@ -24,6 +26,7 @@ public sealed partial class WatchStream
 
     // The history behind the response that was read last. It is in use until the next one is requested.
     private HistorySlice? _sending;
+    private HistoryPin? _pin;
 
     /// <summary>
     /// Whether this stream's watchers are parked until the client has read enough. Only a rejected offer sets it.
@@ -248,6 +251,18 @@ public sealed partial class WatchStream
         }
 
         message = _hub.Complete(message);
+        if (message.Pin is { } pin)
+        {
+            lock (Lock)
+            {
+                _pin = pin;
+                if (IsClosed)
+                {
+                    Sending(null);
+                }
+            }
+        }
+
         return true;
     }
 
@@ -258,7 +273,8 @@ public sealed partial class WatchStream
             _hub.Memory.Release(this, _sending);
         }
 
-        _sending = slice;
+        _pin?.Dispose();
+        (_sending, _pin) = (slice, null);
     }
 
     private void DropOutput()
