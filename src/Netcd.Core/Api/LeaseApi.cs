@@ -90,7 +90,8 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
             request.ID = (long)(_ids.Next() & long.MaxValue);
         }
 
-        return _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, request, caller);
+        byte[] grant = FinalTtl.Encode(request, Lessor.Options.MinTtlSeconds);
+        return _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller);
     }
 
     /// <summary>Revokes a lease and deletes its keys.</summary>
@@ -221,7 +222,15 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
 
         if (!Lessor.TryGet(request.ID, out LeaseTimeToLive status))
         {
-            return PeerResult<LeaseTimeToLiveResponse>.Failed(EtcdError.LeaseNotFound);
+            if (!await CatchUpWithClusterAsync())
+            {
+                return PeerResult<LeaseTimeToLiveResponse>.NoAnswer("not primary lessor");
+            }
+
+            if (!Lessor.TryGet(request.ID, out status))
+            {
+                return PeerResult<LeaseTimeToLiveResponse>.Failed(EtcdError.LeaseNotFound);
+            }
         }
 
         if (!status.IsPrimary)
@@ -289,6 +298,13 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         }
 
         LeaseRenewal renewal = await Lessor.RenewAsync(leaseId, this, cancellation);
+        if (renewal.Status == LeaseRenewalStatus.NotFound)
+        {
+            renewal = await CatchUpWithClusterAsync()
+                ? await Lessor.RenewAsync(leaseId, this, cancellation)
+                : new LeaseRenewal(LeaseRenewalStatus.NotPrimary, 0);
+        }
+
         return renewal.Status switch
         {
             LeaseRenewalStatus.Renewed => PeerResult<long>.Of(renewal.Ttl),
@@ -296,6 +312,12 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
             _ => PeerResult<long>.NoAnswer("not primary lessor"),
         };
     }
+
+    /// <summary>
+    /// A client gives up its locks when it hears that its lease is gone. A leader must therefore ask a quorum before it
+    /// says so, because it may have a successor that has granted the lease.
+    /// </summary>
+    private async ValueTask<bool> CatchUpWithClusterAsync() => await _raft.Reads.WaitAsync() == EtcdError.None;
 
     private async ValueTask<PeerResult<long>> CountAsWaitingAsync(ValueTask<PeerResult<long>> renewal)
     {

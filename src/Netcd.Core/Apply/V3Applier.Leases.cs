@@ -11,7 +11,7 @@ public sealed partial class V3Applier
     private ApplyResult GrantLease(ReadOnlySpan<byte> body)
     {
         LeaseGrantRequest request = LeaseGrantRequest.Parser.ParseFrom(body);
-        LeaseGrant grant = _lessor.Grant(request.ID, request.TTL, _backend);
+        LeaseGrant grant = _lessor.Grant(request.ID, request.TTL, FinalTtl.IsMarked(body), _backend);
         return new(grant.Error, Revision, null, new LeaseGrantResponse { ID = request.ID, TTL = grant.Ttl });
     }
 

@@ -17,6 +17,12 @@ namespace Netcd.Core.Consensus;
 /// </remarks>
 internal sealed class RenewalWindow(RaftLoopOptions options, TurnClock clock)
 {
+    /// <summary>
+    /// The election timeout of a voter that has not reported its own, because it runs etcd or is down. It is etcd's
+    /// default, and every netcd leader of several voters extends leases by at least this much.
+    /// </summary>
+    public static readonly TimeSpan AssumedTimeout = TimeSpan.FromSeconds(1);
+
     // The rest of the election timeout allows for clocks that run at different rates.
     private const double UsableShare = 0.9;
 
@@ -50,8 +56,10 @@ internal sealed class RenewalWindow(RaftLoopOptions options, TurnClock clock)
         for (int i = 0; i < voters.Length; i++)
         {
             FollowerReport report = followers.Of(voters[i]);
-            confirmed[i] = (voters[i] == options.MemberId ? clock.Now : report.ConfirmedAt)?.Ticks ?? long.MinValue;
-            timeout = report.ElectionTimeout < timeout ? report.ElectionTimeout.Value : timeout;
+            bool isSelf = voters[i] == options.MemberId;
+            confirmed[i] = (isSelf ? clock.Now : report.ConfirmedAt)?.Ticks ?? long.MinValue;
+            TimeSpan other = isSelf ? timeout : report.ElectionTimeout ?? AssumedTimeout;
+            timeout = other < timeout ? other : timeout;
         }
 
         confirmed.Sort();

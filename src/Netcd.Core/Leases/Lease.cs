@@ -21,6 +21,8 @@ internal sealed class Lease(long id, long ttl, long remainingTtl)
     private readonly List<LeasedKey> _keys = [];
     private long _deadline = Forever;
     private long _remainingTtl = remainingTtl;
+    private int _checkpointsTaken;
+    private int _checkpointsCleared;
     private TaskCompletionSource? _settled;
 
     public long Id { get; } = id;
@@ -45,8 +47,24 @@ internal sealed class Lease(long id, long ttl, long remainingTtl)
     /// </summary>
     public bool HasCheckpoint { get; set; }
 
+    /// <summary>The number of checkpoints that this member has computed for the lease.</summary>
+    public int CheckpointsTaken => Volatile.Read(ref _checkpointsTaken);
+
+    /// <summary>Whether a checkpoint is in force, or may still be on its way into the log.</summary>
+    public bool MayHaveCheckpoint => CheckpointsTaken != Volatile.Read(ref _checkpointsCleared) || RemainingTtl > 0;
+
     /// <summary>The deadline in ticks of the lessor's time, or one of the special values above.</summary>
     public long Deadline => Volatile.Read(ref _deadline);
+
+    /// <summary>Counts a checkpoint, and returns the deadline that it must be computed from.</summary>
+    public long TakeCheckpoint()
+    {
+        Interlocked.Increment(ref _checkpointsTaken);
+        return Deadline;
+    }
+
+    /// <summary>Notes that an applied entry has cleared the first checkpoints.</summary>
+    public void OnCheckpointsCleared(int count) => Volatile.Write(ref _checkpointsCleared, count);
 
     public bool TryMoveDeadline(long from, long to) => Interlocked.CompareExchange(ref _deadline, to, from) == from;
 

@@ -186,9 +186,10 @@ public sealed class LeaseClock : IDisposable
         try
         {
             // This is etcd's limit of 1000 requests per second.
-            for (int i = 0; i < 500 && _lessor.TakeCheckpoints(MaxCheckpointsPerRequest) is { } request; i++)
+            for (int i = 0; i < 500; i++)
             {
-                if (!await _proposer.CheckpointAsync(request) || request.Checkpoints.Count < MaxCheckpointsPerRequest)
+                int applied = await _lessor.ProposeCheckpointsAsync(MaxCheckpointsPerRequest, _proposer);
+                if (applied < MaxCheckpointsPerRequest)
                 {
                     break;
                 }

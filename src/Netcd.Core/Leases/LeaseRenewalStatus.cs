@@ -17,6 +17,6 @@ public enum LeaseRenewalStatus
     /// </summary>
     NotPrimary,
 
-    /// <summary>The lease was not renewed, because its checkpoint could not be cleared through Raft.</summary>
+    /// <summary>The renewal is not confirmed, because its checkpoint could not be cleared through Raft.</summary>
     CheckpointFailed,
 }

@@ -139,8 +139,9 @@ public sealed partial class Lessor
                     continue;
                 }
 
-                long remaining = (deadline - now + TimeSpan.TicksPerSecond - 1) / TimeSpan.TicksPerSecond;
-                if (remaining >= lease.Ttl)
+                // The second check sees a renewal that did not see this checkpoint.
+                long remaining = SecondsBetween(now, deadline);
+                if (remaining >= lease.Ttl || (remaining = SecondsBetween(now, lease.TakeCheckpoint())) >= lease.Ttl)
                 {
                     // The lease was just renewed, so there is nothing to store yet. Check it again later.
                     ScheduleCheckpoint(lease, now);
@@ -154,6 +155,13 @@ public sealed partial class Lessor
 
         return request;
     }
+
+    /// <inheritdoc cref="CheckpointOrder.ProposeAsync"/>
+    internal ValueTask<int> ProposeCheckpointsAsync(int max, ILeaseProposer proposer) =>
+        _checkpointOrder.ProposeAsync(() => TakeCheckpoints(max), proposer);
+
+    private static long SecondsBetween(long from, long to) =>
+        Math.Max(1, (to - from + TimeSpan.TicksPerSecond - 1) / TimeSpan.TicksPerSecond);
 
     private static long DeadlineAfter(long from, long seconds) =>
         from + (Math.Clamp(seconds, 1, LessorOptions.MaxTtlSeconds) * TimeSpan.TicksPerSecond);

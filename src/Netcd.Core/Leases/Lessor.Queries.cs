@@ -6,8 +6,8 @@ namespace Netcd.Core.Leases;
 public sealed partial class Lessor
 {
     /// <summary>
-    /// Resets a lease to its full TTL. This normally completes immediately. It waits if a checkpoint must be cleared
-    /// first. For an expired lease, it waits until the revocation is applied or this member stops being the primary.
+    /// Resets a lease to its full TTL. This normally completes immediately. It waits if a checkpoint must be cleared.
+    /// For an expired lease, it waits until the revocation is applied or this member stops being the primary.
     /// Thread-safe.
     /// </summary>
     /// <param name="id">Lease id.</param>
@@ -26,8 +26,9 @@ public sealed partial class Lessor
             return new(new LeaseRenewal(LeaseRenewalStatus.NotFound, 0));
         }
 
-        bool mustClear = lease.RemainingTtl > 0 && _options.Checkpoints;
-        return !mustClear && TryRenew(lease, out LeaseRenewal renewal) ? new(renewal) : RenewSlowlyAsync(lease, proposer, cancellation);
+        return TryRenew(lease, out LeaseRenewal renewal)
+            ? ConfirmAsync(lease, renewal, proposer)
+            : RenewSlowlyAsync(lease, proposer, cancellation);
     }
 
     /// <summary>Gets the TTL of a lease. Returns false if the lease does not exist. Thread-safe.</summary>
@@ -99,7 +100,8 @@ public sealed partial class Lessor
                 return false;
             }
 
-            if (lease.TryMoveDeadline(seen, DeadlineAfter(now, lease.Ttl)))
+            // A later deadline covers the renewals that the previous leader may have confirmed.
+            if (lease.TryMoveDeadline(seen, Math.Max(seen, DeadlineAfter(now, lease.Ttl))))
             {
                 _metrics.Renewed.Add();
                 renewal = new LeaseRenewal(LeaseRenewalStatus.Renewed, lease.Ttl);
@@ -113,24 +115,19 @@ public sealed partial class Lessor
         while (true)
         {
             Task settled = lease.WhenSettled();
-            long deadline = lease.Deadline;
-            bool isAlive = deadline > Now && deadline != Lease.Forever;
-            if (isAlive && lease.RemainingTtl > 0 && _options.Checkpoints && !await ClearCheckpointAsync(proposer, lease))
-            {
-                return new LeaseRenewal(_isPrimary ? LeaseRenewalStatus.CheckpointFailed : LeaseRenewalStatus.NotPrimary, 0);
-            }
-
             if (TryRenew(lease, out LeaseRenewal renewal))
             {
-                return renewal;
+                return await ConfirmAsync(lease, renewal, proposer);
             }
 
             await settled.WaitOrCancelAsync(cancellation);
         }
     }
 
-    // This costs at most one entry per lease and checkpoint interval, because nothing is stored again until the next
-    // checkpoint.
-    private static ValueTask<bool> ClearCheckpointAsync(ILeaseProposer proposer, Lease lease) =>
-        proposer.CheckpointAsync(new() { Checkpoints = { new Protocol.Rpc.LeaseCheckpoint { ID = lease.Id, RemainingTTL = 0 } } });
+    // The next primary would continue from a checkpoint, also from one that a primary with other settings has left.
+    private async ValueTask<LeaseRenewal> ConfirmAsync(Lease lease, LeaseRenewal renewal, ILeaseProposer proposer) =>
+        renewal.Status != LeaseRenewalStatus.Renewed || !lease.MayHaveCheckpoint
+        || await _checkpointOrder.ClearAsync(lease, proposer)
+            ? renewal
+            : new LeaseRenewal(_isPrimary ? LeaseRenewalStatus.CheckpointFailed : LeaseRenewalStatus.NotPrimary, 0);
 }

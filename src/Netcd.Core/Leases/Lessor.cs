@@ -27,6 +27,7 @@ public sealed partial class Lessor
     private readonly LessorOptions _options;
     private readonly LessorMetrics _metrics;
     private readonly ILog _log;
+    private readonly CheckpointOrder _checkpointOrder = new();
 
     // The apply loop is the only writer, so one lock stripe is enough. That also makes the enumeration order the same
     // on every machine.
@@ -58,7 +59,10 @@ public sealed partial class Lessor
     /// <see cref="LessorOptions.MaxTtlSeconds"/>.
     /// </param>
     /// <param name="writer">Receives the lease's record.</param>
-    public LeaseGrant Grant(long id, long ttl, IBackendWriter writer)
+    public LeaseGrant Grant(long id, long ttl, IBackendWriter writer) => Grant(id, ttl, isFinal: false, writer);
+
+    /// <summary>Applies a grant whose TTL may have been raised by its proposer (see <see cref="FinalTtl"/>).</summary>
+    internal LeaseGrant Grant(long id, long ttl, bool isFinal, IBackendWriter writer)
     {
         if (id == 0)
         {
@@ -75,7 +79,7 @@ public sealed partial class Lessor
             return new LeaseGrant(EtcdError.LeaseExists, 0);
         }
 
-        var lease = new Lease(id, Math.Max(ttl, _options.MinTtlSeconds), remainingTtl: 0);
+        var lease = new Lease(id, Math.Max(ttl, isFinal ? 1 : _options.MinTtlSeconds), remainingTtl: 0);
         _leases[id] = lease;
         Persist(lease, writer);
         StartClock(lease);
@@ -160,7 +164,8 @@ public sealed partial class Lessor
         reader.ForEach(BucketId.Lease, (_, value) =>
         {
             Record record = Parse(value);
-            _leases[record.ID] = new Lease(record.ID, Math.Clamp(record.TTL, _options.MinTtlSeconds, LessorOptions.MaxTtlSeconds), record.RemainingTTL);
+            long ttl = Math.Clamp(record.TTL, 1, LessorOptions.MaxTtlSeconds);
+            _leases[record.ID] = new Lease(record.ID, ttl, record.RemainingTTL);
             return true;
         });
     }

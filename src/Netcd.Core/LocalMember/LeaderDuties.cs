@@ -19,9 +19,21 @@ internal sealed class LeaderDuties(RaftLoop raft, Lessor lessor, AutoCompactor[]
     /// detect. In etcd the election itself takes one of those timeouts. An early election takes no time, so the
     /// extension then covers both.
     /// </summary>
-    private TimeSpan LeaseExtension => timing.FastFailover && raft.Membership.View.Voters().Length > 1
-        ? (2 * timing.ElectionTimeout) + (3 * timing.TickInterval)
-        : timing.ElectionTimeout;
+    private TimeSpan LeaseExtension
+    {
+        get
+        {
+            if (raft.Membership.View.Voters().Length <= 1)
+            {
+                return timing.ElectionTimeout;
+            }
+
+            TimeSpan own = timing.FastFailover
+                ? (2 * timing.ElectionTimeout) + (3 * timing.TickInterval)
+                : timing.ElectionTimeout;
+            return own > RenewalWindow.AssumedTimeout ? own : RenewalWindow.AssumedTimeout;
+        }
+    }
 
     /// <summary>Raft loop: this member began or ceased to lead.</summary>
     public void OnViewChanged(RaftView view)

@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.Raft;
 
 namespace Netcd.Core.Tests.Clusters;
 
@@ -8,7 +9,7 @@ namespace Netcd.Core.Tests.Clusters;
 public sealed class DistantMemberTests
 {
     private const long Lease = 1;
-    private const int Ttl = 5;
+    private const int Ttl = 15;
 
     [Fact]
     public void Read_finishes_although_its_confirmation_takes_longer_than_the_retry_interval()
@@ -71,10 +72,16 @@ public sealed class DistantMemberTests
             cluster, old, () => old.Member!.Raft.Run(node => node.TransferLeader(followers[moves++ % 2].Id)));
     }
 
-    [Fact]
-    public void Leader_with_a_longer_election_timeout_confirms_renewals_only_as_long_as_its_successor_allows()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Leader_with_a_longer_election_timeout_confirms_renewals_only_as_long_as_its_successor_allows(
+        bool followersReportTimeouts)
     {
-        TestCluster cluster = Start(WithLongTimeoutAt(0));
+        TestCluster cluster = Start(WithLongTimeoutAt(0, seconds: 10));
+        cluster.Network.Rewrite = message => followersReportTimeouts || message.Type != MessageType.MsgHeartbeatResp
+            ? message
+            : message with { RejectHint = 0 };
         MoveLeader(cluster, cluster.Members[0]);
         TestMember old = GrantAtLeader(cluster);
         cluster.Network.Isolate(old.Url, Followers(cluster).Select(static member => member.Url));
@@ -128,7 +135,7 @@ public sealed class DistantMemberTests
     private static void AssertLeaseOutlivesConfirmedRenewals(TestCluster cluster, TestMember old, Action meanwhile)
     {
         TestMember other = cluster.Members.First(member => member != old);
-        (long confirmed, long end) = (0, cluster.Schedule.Now + TimeSpan.FromSeconds(30).Ticks);
+        (long confirmed, long end) = (0, cluster.Schedule.Now + TimeSpan.FromSeconds(40).Ticks);
         while (other.Member!.Lessor.TryGet(Lease, out _))
         {
             Assert.True(cluster.Schedule.Now < end, "the lease did not expire");
@@ -180,9 +187,9 @@ public sealed class DistantMemberTests
         cluster.RunFor(TimeSpan.FromMilliseconds(700));
     }
 
-    private static Func<MemberOptions, MemberOptions> WithLongTimeoutAt(int member) => options =>
+    private static Func<MemberOptions, MemberOptions> WithLongTimeoutAt(int member, int seconds = 3) => options =>
         options.Name == $"n{member}"
-            ? options with { ElectionTimeout = TimeSpan.FromSeconds(3), AdaptiveElectionTimeout = false }
+            ? options with { ElectionTimeout = TimeSpan.FromSeconds(seconds), AdaptiveElectionTimeout = false }
             : options;
 
     private static TestMember[] Followers(TestCluster cluster) =>

@@ -14,6 +14,12 @@ internal sealed class TestNetwork(SimSchedule schedule)
     /// <summary>Returns the additional one-way delay from one URL to another.</summary>
     public Func<string, string, TimeSpan> Delay { get; set; } = static (_, _) => TimeSpan.Zero;
 
+    /// <summary>Changes each message before it is sent.</summary>
+    public Func<Raft.Message, Raft.Message> Rewrite { get; set; } = static message => message;
+
+    /// <summary>Whether snapshots carry the digest of their pages, as those of netcd do.</summary>
+    public bool SendsDigests { get; set; }
+
     /// <summary>Snapshots that arrived.</summary>
     public int Snapshots { get; set; }
 

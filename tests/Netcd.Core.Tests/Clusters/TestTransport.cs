@@ -26,7 +26,7 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
 
     public void Send(in Message message)
     {
-        Message sent = Copy(message);
+        Message sent = Copy(network.Rewrite(message));
         if (Target(message.To) is not { } target)
         {
             Handler!.ReportUnreachable(message.To);
@@ -42,7 +42,8 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
         Message message = Copy(snapshot.Message);
         try
         {
-            Assert.Equal(database.Length, snapshot.Database.ReadAt(0, database));
+            int read = network.SendsDigests ? snapshot.ReadAt(0, database) : snapshot.Database.ReadAt(0, database);
+            Assert.Equal(database.Length, read);
         }
         catch (Storage.InvalidDatabaseException)
         {

@@ -70,7 +70,50 @@ public sealed class LeaseCheckpointTests : IDisposable
         _fixture.Advance(310);
         _fixture.RefusesCheckpoints = true;
         Assert.Equal(LeaseRenewalStatus.CheckpointFailed, _fixture.Renew(1).Status);
-        Assert.Equal(690, _fixture.Remaining(1));
+        Lessor.Promote(TimeSpan.Zero);
+        Assert.Equal(700, _fixture.Remaining(1));
+    }
+
+    [Fact]
+    public async Task Renewal_clears_a_checkpoint_that_is_proposed_but_not_applied()
+    {
+        Lessor.Promote(TimeSpan.Zero);
+        _fixture.Grant(1, 1000);
+        var commit = new TaskCompletionSource();
+        _fixture.CheckpointCommit = commit.Task;
+        _fixture.Advance(310);
+
+        ValueTask<LeaseRenewal> renewal = Lessor.RenewAsync(1, _fixture);
+        Assert.False(renewal.IsCompleted);
+        commit.SetResult();
+
+        Assert.Equal(LeaseRenewalStatus.Renewed, (await renewal).Status);
+        Assert.Equal([700, 0], _fixture.Checkpoints.Select(static r => r.Checkpoints.Single().RemainingTTL));
+    }
+
+    [Fact]
+    public void Renewal_clears_the_checkpoint_of_an_earlier_leader_although_checkpoints_are_off()
+    {
+        using var off = new LessorFixture();
+        off.Grant(1, 1000);
+        off.Lessor.Checkpoint(1, 10, persist: true, off.Backend);
+        off.Lessor.Promote(TimeSpan.Zero);
+
+        Assert.Equal(LeaseRenewalStatus.Renewed, off.Renew(1).Status);
+
+        off.Lessor.Promote(TimeSpan.Zero);
+        Assert.Equal(1000, off.Remaining(1));
+    }
+
+    [Fact]
+    public void Renewal_keeps_the_extension_that_covers_the_previous_leader()
+    {
+        _fixture.Grant(1, 6);
+        Lessor.Promote(TimeSpan.FromSeconds(3));
+
+        _fixture.Renew(1);
+
+        Assert.Equal(9, _fixture.Remaining(1));
     }
 
     [Fact]

@@ -36,6 +36,9 @@ public sealed class LessorFixture : ILeaseProposer, IDisposable
     /// <summary>When set, checkpoints fail.</summary>
     public bool RefusesCheckpoints { get; set; }
 
+    /// <summary>Checkpoints are applied when this task completes.</summary>
+    public Task CheckpointCommit { get; set; } = Task.CompletedTask;
+
     public bool PersistsCheckpoints { get; set; } = true;
 
     /// <summary>Revocations that were proposed.</summary>
@@ -88,20 +91,21 @@ public sealed class LessorFixture : ILeaseProposer, IDisposable
         return new(true);
     }
 
-    public ValueTask<bool> CheckpointAsync(LeaseCheckpointRequest request)
+    public async ValueTask<bool> CheckpointAsync(LeaseCheckpointRequest request)
     {
         if (RefusesCheckpoints)
         {
-            return new(false);
+            return false;
         }
 
         Checkpoints.Add(request);
+        await CheckpointCommit;
         foreach (LeaseCheckpoint checkpoint in request.Checkpoints)
         {
             Lessor.Checkpoint(checkpoint.ID, checkpoint.RemainingTTL, PersistsCheckpoints, Backend);
         }
 
-        return new(true);
+        return true;
     }
 
     public void Dispose() => _clock.Dispose();

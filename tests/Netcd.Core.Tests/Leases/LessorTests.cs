@@ -141,7 +141,7 @@ public sealed class LessorTests : IDisposable
     }
 
     [Fact]
-    public void A_restored_lessor_knows_the_leases_of_the_backend_and_raises_short_ones()
+    public void Restored_lessor_has_the_leases_of_the_backend_with_their_granted_ttls()
     {
         _fixture.Grant(1, 100);
         _fixture.Grant(2, 2);
@@ -153,7 +153,7 @@ public sealed class LessorTests : IDisposable
         Assert.Equal(2, other.Count);
         Assert.Equal(0, other.LeaseOf("x"u8));
         Assert.True(other.TryGet(2, out LeaseTimeToLive status));
-        Assert.Equal(new LeaseTimeToLive(2, 5, long.MaxValue, IsPrimary: false), status);
+        Assert.Equal(new LeaseTimeToLive(2, 2, long.MaxValue, IsPrimary: false), status);
         other.Promote(TimeSpan.Zero);
         Assert.True(other.TryGet(1, out status));
         Assert.Equal(40, status.RemainingTtl);
