@@ -91,18 +91,16 @@ public sealed partial class V3Applier
     };
 
     /// <summary>
-    /// Keeps a write that exceeded the quota, as etcd does, but returns an error to the caller and raises the alarm.
+    /// Raises the alarm if a write exceeded the quota. etcd keeps such a write too, but reports it as rejected.
     /// </summary>
     private ApplyResult Guarded(in InternalRequestView request, in ApplyResult applied)
     {
-        if (applied.Error != EtcdError.None || !_guards.ExceedsQuota(request))
+        if (applied.Error == EtcdError.None && _guards.ExceedsQuota(request))
         {
-            return applied;
+            SpaceAlarm.Raise();
         }
 
-        SpaceAlarm.Raise();
-        applied.Discard();
-        return ApplyResult.Failed(EtcdError.NoSpace, applied.Revision);
+        return applied;
     }
 
     private ApplyResult ApplyMembership(in InternalRequestView request)
