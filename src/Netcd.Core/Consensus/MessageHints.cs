@@ -50,7 +50,14 @@ internal static class MessageHints
         heartbeat with { Index = (ulong)(timeout?.TotalMilliseconds ?? 0) };
 
     /// <summary>Returns the shortest election timeout of the other followers, or null if it is not known.</summary>
-    public static TimeSpan? RivalTimeoutOf(in Message heartbeat) => ToDuration(heartbeat.Index);
+    public static TimeSpan? RivalTimeoutOf(in Message heartbeat) => ToDuration((uint)heartbeat.Index);
+
+    /// <summary>Adds to a heartbeat the members that the leader does not reach, as bits in the order of IDs.</summary>
+    public static Message WithUnreached(in Message heartbeat, uint members) =>
+        heartbeat with { Index = ((ulong)members << 32) | (uint)heartbeat.Index };
+
+    /// <summary>Returns the members that the sender of a heartbeat does not reach, or 0 if it does not say.</summary>
+    public static uint UnreachedOf(in Message heartbeat) => (uint)(heartbeat.Index >> 32);
 
     /// <summary>
     /// Appends the time at which a heartbeat is sent to its context. Every follower, including etcd, returns the
@@ -80,6 +87,12 @@ internal static class MessageHints
 
     /// <summary>Returns the state of the sender's database in a heartbeat or a heartbeat response.</summary>
     public static DatabaseState DatabaseStateOf(in Message heartbeat) => (DatabaseState)heartbeat.LogTerm;
+
+    /// <summary>Adds to a heartbeat whether members have different keys, and no majority decides the case.</summary>
+    public static Message WithDispute(in Message heartbeat, bool isDisputed) => heartbeat with { Reject = isDisputed };
+
+    /// <summary>Returns whether the sender of a heartbeat knows of such a dispute.</summary>
+    public static bool HasDispute(in Message heartbeat) => heartbeat.Reject;
 
     /// <summary>
     /// Turns an append response that waits for the WAL into a receipt. A receipt says that the entries arrived, not

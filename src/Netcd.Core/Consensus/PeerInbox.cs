@@ -54,7 +54,7 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
         Election.Detector.OnMessage(message, isRelayed, clock.Now);
         switch (message.Type)
         {
-            case MessageType.MsgProp when message.Term != 0:
+            case MessageType.MsgProp:
                 Proposals.TakeForwarded(message);
                 return;
             case MessageType.MsgHeartbeatResp when node.Leads(message.Term):
@@ -78,6 +78,7 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
                 Election.OnHeartbeat(message);
                 Proposals.OnHeartbeat(message);
                 Repairs.OnHeartbeat(message);
+                Outbox.Preference.OnHeartbeat(message);
                 break;
             default:
                 break;

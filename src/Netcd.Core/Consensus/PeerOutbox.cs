@@ -55,6 +55,8 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
                 Heartbeats.OnSend(message.To);
                 Message heartbeat = MessageHints.Marked(Renewals.Stamp(message));
                 heartbeat = MessageHints.WithRivalTimeout(heartbeat, Followers.RivalTimeoutOf(message.To));
+                heartbeat = MessageHints.WithUnreached(heartbeat, Preference.Unreached);
+                heartbeat = MessageHints.WithDispute(heartbeat, Repairs.KnowsDispute());
                 Transmit(MessageHints.WithDatabaseState(heartbeat, Repairs.OwnDatabase));
                 break;
             case MessageType.MsgHeartbeatResp:

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Netcd.Core.Membership;
+using Netcd.Core.Peers;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -9,6 +11,10 @@ namespace Netcd.Core.Consensus;
 /// Leadership only ever moves to a higher priority, so this mechanism alone cannot go round in circles. Two pauses keep
 /// it from fighting other causes. A leader that was handed its leadership keeps it for a while. A member that loses
 /// leadership soon after gaining it reports no priority for a time that doubles with each repetition.
+/// <para>
+/// A member also reports no priority while it cannot reach one that the leader reaches. As the leader, it would cut
+/// that member off, because etcd does not take messages through a third member.
+/// </para>
 /// </remarks>
 internal sealed class PreferredLeader(RawNode node, RaftLoopOptions options, TurnClock clock, ILog log)
 {
@@ -23,12 +29,25 @@ internal sealed class PreferredLeader(RawNode node, RaftLoopOptions options, Tur
     private TimeSpan _keepsUntil;
     private TimeSpan _abstainsFor;
     private TimeSpan _abstainsUntil;
+    private uint _unreachedByLeader;
+
+    /// <summary>The members of the cluster.</summary>
+    public required ClusterMembership Membership { get; init; }
+
+    /// <summary>Knows which members this one reaches directly.</summary>
+    public required PeerConnections Connections { get; init; }
+
+    /// <summary>The members that this one does not reach, as bits in the order of their IDs.</summary>
+    public uint Unreached { get; private set; }
 
     /// <summary>The priority that this member reports to the leader, which is 0 while it should not lead.</summary>
     public int Reported { get; private set; }
 
     /// <summary>Notes that the leader asks this member to take over, which it must have had a reason for.</summary>
     public void OnHandover() => _keepsUntil = clock.Now + Pause;
+
+    /// <summary>Notes the members that the leader does not reach.</summary>
+    public void OnHeartbeat(in Message heartbeat) => _unreachedByLeader = MessageHints.UnreachedOf(heartbeat);
 
     /// <summary>Starts a transfer if one is due.</summary>
     /// <param name="followers">What the followers have reported.</param>
@@ -53,7 +72,21 @@ internal sealed class PreferredLeader(RawNode node, RaftLoopOptions options, Tur
             _fitSince.Clear();
         }
 
-        Reported = isHealthy && now >= _abstainsUntil ? options.LeaderPriority : 0;
+        Unreached = FindUnreached();
+        bool reachesAll = (Unreached & ~_unreachedByLeader) == 0;
+        Reported = isHealthy && reachesAll && now >= _abstainsUntil ? options.LeaderPriority : 0;
+    }
+
+    private uint FindUnreached()
+    {
+        ImmutableArray<Member> members = Membership.View.Members;
+        uint unreached = 0;
+        for (int i = 0; i < members.Length; i++)
+        {
+            unreached |= members[i].Id == options.MemberId || Connections.IsConnected(members[i].Id) ? 0 : 1u << i;
+        }
+
+        return unreached;
     }
 
     private void Check(FollowerReports followers, TimeSpan now)

@@ -132,6 +132,15 @@ public sealed partial class RaftLoop : ILogObserver
         init => _repairs.IsDivergent = value;
     }
 
+    /// <inheritdoc cref="RepairSnapshots.KnowsDispute"/>
+    internal Func<bool> KnowsDispute
+    {
+        init => _repairs.KnowsDispute = value;
+    }
+
+    /// <inheritdoc cref="RepairSnapshots.IsDisputed"/>
+    internal bool AreKeysDisputed => _repairs.IsDisputed;
+
     /// <inheritdoc cref="RepairSnapshots.Request"/>
     internal SnapshotRequest? Repair
     {
@@ -178,17 +187,17 @@ public sealed partial class RaftLoop : ILogObserver
     }
 
     /// <summary>Proposes an encoded entry. Its result goes to the waiter of <paramref name="requestId"/>.</summary>
-    public void Propose(ulong requestId, ReadOnlyMemory<byte> data) => Add(new Proposal(requestId, data));
+    public void Propose(ulong requestId, ReadOnlyMemory<byte> data) => Propose(new Proposal(requestId, data));
 
     /// <summary>Proposes a configuration change, whose ID is that of the waiting request.</summary>
-    public void Propose(ConfChange change) => Add(new Proposal(change.Id, default, change));
+    public void Propose(ConfChange change) => Propose(new Proposal(change.Id, default, change));
 
     /// <summary>
     /// Proposes an encoded entry that only the leader of a term may propose. It is never forwarded. Its waiter gets
     /// "not leader" if this member no longer leads that term.
     /// </summary>
     public void ProposeAsLeader(ulong requestId, ReadOnlyMemory<byte> data, ulong term) =>
-        Add(new Proposal(requestId, data, LeaderTerm: term));
+        Propose(new Proposal(requestId, data, LeaderTerm: term));
 
     /// <summary>
     /// Returns whether this member leads. Unless a quorum has responded to a recent heartbeat, it first asks one,
@@ -290,7 +299,8 @@ public sealed partial class RaftLoop : ILogObserver
     /// <summary>Returns the applied index that a follower last reported, or null. Raft loop only.</summary>
     internal ulong? AppliedIndexOf(ulong member) => _incoming.Followers.Of(member).AppliedIndex;
 
-    private void Add(in Proposal proposal)
+    /// <summary>Queues a proposal for the next turn.</summary>
+    internal void Propose(in Proposal proposal)
     {
         if (_inbox.Proposals.Add(proposal))
         {
@@ -310,7 +320,11 @@ public sealed partial class RaftLoop : ILogObserver
             Heartbeats = new LateHeartbeatDetector(_world.Clock, _options.TickInterval, _metrics, _diagnostics),
             Followers = followers,
             Renewals = _renewals,
-            Preference = new PreferredLeader(_node, _options, _clock, _diagnostics),
+            Preference = new PreferredLeader(_node, _options, _clock, _diagnostics)
+            {
+                Membership = Membership,
+                Connections = Connections,
+            },
         };
         _storage = new StorageExchange(_node, _log, _options.MemberId, _clock)
         {

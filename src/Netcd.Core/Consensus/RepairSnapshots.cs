@@ -31,6 +31,13 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     private TimeSpan _nextHandover;
     private ulong _termOfIntactLeader;
     private volatile bool _isLeaderEtcd;
+    private volatile bool _leaderKnowsDispute;
+
+    /// <summary>Returns whether this member has found different keys, and no majority that agrees.</summary>
+    public Func<bool> KnowsDispute { get; set; } = static () => false;
+
+    /// <summary>Whether this member or its last leader knows of such a dispute. Thread-safe.</summary>
+    public bool IsDisputed => _leaderKnowsDispute || KnowsDispute();
 
     /// <summary>Returns whether a member's keys are known to differ from those of the majority.</summary>
     public Func<ulong, bool> IsDivergent { get; set; } = static _ => false;
@@ -89,6 +96,7 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     {
         bool isIntact = MessageHints.DatabaseStateOf(heartbeat) == DatabaseState.Intact;
         Volatile.Write(ref _termOfIntactLeader, isIntact ? heartbeat.Term : 0);
+        _leaderKnowsDispute = MessageHints.HasDispute(heartbeat);
         _isLeaderEtcd = !MessageHints.IsMarked(heartbeat);
         if (_isLeaderEtcd)
         {

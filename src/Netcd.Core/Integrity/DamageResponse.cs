@@ -48,7 +48,7 @@ internal sealed class DamageResponse(
 
             if (obstacle is null)
             {
-                obstacle = FindObstacle(await IsLeaderVerifiedAsync(cancellation));
+                obstacle = await VerifyLeaderAsync(cancellation);
                 cancellation.ThrowIfCancellationRequested();
                 if (obstacle is null)
                 {
@@ -77,19 +77,16 @@ internal sealed class DamageResponse(
 
     private RepairObstacle? FindObstacle(bool hasSource) => Context.Policy.FindObstacle(hasSource, store.Backend.Size);
 
-    /// <summary>
-    /// A leader may not have noticed its own damage yet, so it is asked for a hash, for which it reads all its keys. If
-    /// it was named as divergent, another member must also have the same hash now.
-    /// </summary>
-    private async Task<bool> IsLeaderVerifiedAsync(CancellationToken cancellation)
+    /// <summary>A leader may have damage that it has not noticed yet, or wrong keys under valid checksums.</summary>
+    private async Task<RepairObstacle?> VerifyLeaderAsync(CancellationToken cancellation)
     {
         ulong leader = raft.View.Leader;
-        bool isSuspect = Context.Divergent.Contains(leader);
-        var answers = await Context.Peers.AskAsync(
-            isSuspect ? store.CurrentRevision : 0, store.Backend.Size, cancellation, isSuspect ? null : leader);
-        return raft.View.Leader == leader && raft.HasIntactLeader
-            && answers.Any(source => source.Id == leader && source.Answer.Succeeded && answers.Any(witness =>
-                !Context.Divergent.Contains(witness.Id) && witness.Answer.Value?.Hash == source.Answer.Value!.Hash));
+        SourceVerdict verdict = await Context.Sources.RunAsync(leader, store.Backend.Size, cancellation);
+        return verdict == SourceVerdict.Contradicted
+            ? new RepairObstacle(
+                "the other members to have the same keys: compare them with `etcdctl endpoint hashkv --cluster`, and "
+                + "replace the one that is wrong")
+            : FindObstacle(verdict == SourceVerdict.Trusted && raft.View.Leader == leader && raft.HasIntactLeader);
     }
 
     private async Task ReportKeysAsync()

@@ -22,6 +22,9 @@ internal sealed class DatabaseRepair(
     // An obstacle that lasts for this many election timeouts is more than a change of leader.
     private const int ObstacleLimit = 5;
 
+    // A comparison fails if a compaction runs meanwhile, or if a witness is behind.
+    private const int SourceAttempts = 3;
+
     // A leader whose data differs would send the same again, and each attempt is expensive.
     private static readonly TimeSpan PauseAfterMismatch = TimeSpan.FromMinutes(1);
 
@@ -29,6 +32,7 @@ internal sealed class DatabaseRepair(
     private ReceivedDatabase? _newest;
     private bool _isDecided;
     private int _transfers;
+    private long _bytes;
 
     /// <summary>The policy and its helpers.</summary>
     public required RepairContext Context { get; init; }
@@ -38,6 +42,7 @@ internal sealed class DatabaseRepair(
     /// <exception cref="IOException">There is no room for it.</exception>
     public Action BeginTransfer(long bytes)
     {
+        Volatile.Write(ref _bytes, bytes);
         Context.Policy.OnLeaderSize(bytes);
         if (Context.Policy.FindObstacle(hasSource: true) is { } obstacle)
         {
@@ -139,14 +144,25 @@ internal sealed class DatabaseRepair(
     }
 
     /// <summary>
-    /// A digest proves that the file holds what the sender once wrote. etcd sends none and does not notice its own
-    /// damage, so another member must have the same keys. The same goes for a sender that was named as divergent.
+    /// A digest proves that the file holds what the sender once wrote, so it is enough to compare the sender with the
+    /// other members. etcd sends none and does not notice its own damage, so another member must have the same keys as
+    /// the file. The same goes for a sender that is in doubt, or that cannot be compared.
     /// </summary>
     private async Task<string?> FindObjectionAsync(ReceivedDatabase received, CancellationToken cancellation)
     {
-        if (received.HadDigest && !Context.Divergent.Contains(received.Sender))
+        bool isSealed = received.HadDigest && !Context.Sources.IsInDoubt(received.Sender);
+        for (int attempt = 0; isSealed && attempt < SourceAttempts; attempt++)
         {
-            return null;
+            switch (await Context.Sources.RunAsync(received.Sender, Volatile.Read(ref _bytes), cancellation))
+            {
+                case SourceVerdict.Trusted:
+                    return null;
+                case SourceVerdict.Contradicted:
+                    return await RejectDifferentKeysAsync(received, cancellation);
+                default:
+                    await world.Clock.DelayAsync(options.HeartbeatInterval, cancellation);
+                    break;
+            }
         }
 
         HashKvResult own;
@@ -181,10 +197,7 @@ internal sealed class DatabaseRepair(
 
             if (hashes.Length > 0)
             {
-                string sender = MemberIds.ToText(received.Sender);
-                log.Error("not using the leader's database, because its keys differ", [("leader-id", sender)]);
-                await world.Clock.DelayAsync(PauseAfterMismatch, cancellation);
-                return $"member {sender} has different keys than the other members";
+                return await RejectDifferentKeysAsync(received, cancellation);
             }
 
             if (witnesses.Any(peer => peer.Answer.Error == EtcdError.Compacted
@@ -197,6 +210,14 @@ internal sealed class DatabaseRepair(
             log.Warn("waiting for another member to confirm the received database", [("revision", own.HashRevision)]);
             await world.Clock.DelayAsync(options.ElectionTimeout, cancellation);
         }
+    }
+
+    private async Task<string> RejectDifferentKeysAsync(ReceivedDatabase received, CancellationToken cancellation)
+    {
+        string sender = MemberIds.ToText(received.Sender);
+        log.Error("not using the leader's database, because its keys differ", [("leader-id", sender)]);
+        await world.Clock.DelayAsync(PauseAfterMismatch, cancellation);
+        return $"member {sender} has different keys than the other members";
     }
 
     private (HashKvResult Hash, long Size) PrepareAndHash(ReceivedDatabase received)

@@ -28,6 +28,9 @@ internal sealed class DivergentMembers
     /// <summary>The hexadecimal IDs, or <see cref="Unknown"/>.</summary>
     public IReadOnlyList<string> Ids => _ids;
 
+    /// <summary>Whether members are known to differ, but no majority has agreed.</summary>
+    public bool IsUndecided => _ids is [Unknown];
+
     /// <summary>Returns whether a member is known to differ.</summary>
     public bool Contains(ulong id) => _ids is { Length: > 0 } ids && ids.Contains(MemberIds.ToText(id));
 

@@ -10,14 +10,14 @@ internal sealed class PeerHashes(ClusterMembership membership, IPeerCalls calls)
     /// <param name="revision">The last revision to hash, or 0 for the newest.</param>
     /// <param name="size">The bytes of the database, all of which a member reads to answer.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    /// <param name="only">The one member to ask, or null to ask all.</param>
+    /// <param name="isAsked">Selects the members to ask by their IDs, or is null to ask all.</param>
     public Task<(ulong Id, PeerResult<PeerHash> Answer)[]> AskAsync(
-        long revision, long size, CancellationToken cancellation, ulong? only = null)
+        long revision, long size, CancellationToken cancellation, Func<ulong, bool>? isAsked = null)
     {
         const double SlowBytesPerSecond = 10 << 20;
         TimeSpan limit = TimeSpan.FromSeconds(5 + (size / SlowBytesPerSecond));
         IEnumerable<Member> others = membership.View.Members
-            .Where(member => member.Id != membership.LocalId && member.Id == (only ?? member.Id));
+            .Where(member => member.Id != membership.LocalId && isAsked?.Invoke(member.Id) != false);
         return Task.WhenAll(others.Select(async member => (member.Id, await PeerSurvey.AskAsync(
             member, url => calls.GetHashKvAsync(url, membership.ClusterId, revision, limit, cancellation)))));
     }

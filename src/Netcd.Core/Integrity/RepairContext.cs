@@ -7,5 +7,6 @@ namespace Netcd.Core.Integrity;
 /// <param name="Status">Reports what the repair waits for.</param>
 /// <param name="Peers">Asks other members to confirm a source.</param>
 /// <param name="Divergent">The members that must not be a source unless they are confirmed.</param>
+/// <param name="Sources">Compares a source with the other members.</param>
 internal sealed record RepairContext(
-    RepairPolicy Policy, RepairStatus Status, PeerHashes Peers, DivergentMembers Divergent);
+    RepairPolicy Policy, RepairStatus Status, PeerHashes Peers, DivergentMembers Divergent, SourceCheck Sources);

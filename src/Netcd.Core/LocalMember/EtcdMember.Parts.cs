@@ -64,6 +64,7 @@ public sealed partial class EtcdMember
             DatabaseCommitTime = () => Backend.CommitTime,
             IsDatabaseDamaged = () => Backend.Damage.IsFound,
             IsDivergent = divergent.Contains,
+            KnowsDispute = () => divergent.IsUndecided,
             Repair = IsRepairing ? new SnapshotRequest(Membership, Connections, options, world.Random, log) : null,
         };
     }

@@ -43,7 +43,7 @@ internal sealed class IntegrityTasks
         };
         _policy = files.Repairs ?? new RepairPolicy(world.Disk, options, log);
         Status = new RepairStatus(metrics, world.Clock, log);
-        var context = new RepairContext(_policy, Status, peers, divergent);
+        var context = new RepairContext(_policy, Status, peers, divergent, new SourceCheck(peers, divergent, raft));
         _response = new DamageResponse(options, store, files.Membership, raft, world, log) { Context = context };
         Repair = files.IsRepairing ? new(options, files, raft, wal, world, log) { Context = context } : null;
         metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);

@@ -59,6 +59,31 @@ public sealed class PreferredLeaderTests
         }
     }
 
+    [Fact]
+    public void Member_that_cannot_reach_a_third_one_is_not_chosen()
+    {
+        TestMember first = _cluster.Leader!;
+        TestMember preferred = Prefer(0, priority: 1);
+        TestMember third = _cluster.Members.Single(member => member != first && member != preferred);
+
+        _cluster.Network.Isolate(preferred.Url, [third.Url]);
+        Assert.Same(first, LeaderAfter(60));
+
+        _cluster.Network.HealAll();
+        Assert.Same(preferred, LeaderAfter(35));
+    }
+
+    [Fact]
+    public void Member_that_is_down_does_not_prevent_the_transfer()
+    {
+        TestMember first = _cluster.Leader!;
+        TestMember preferred = Prefer(0, priority: 1);
+
+        _cluster.Members.Single(member => member != first && member != preferred).Crash();
+
+        Assert.Same(preferred, LeaderAfter(35));
+    }
+
     private TestMember Prefer(int follower, int priority)
     {
         TestMember member = _cluster.Members.Where(other => other != _cluster.Leader).ElementAt(follower);

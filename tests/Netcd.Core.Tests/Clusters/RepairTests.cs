@@ -117,6 +117,59 @@ public sealed class RepairTests
     }
 
     [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void Leader_whose_keys_are_disputed_is_no_source_for_a_repair(bool isDatabaseUsable, bool isWitnessUp)
+    {
+        _cluster.Network.SendsDigests = true;
+        _follower.Stop();
+        _leader.Stop();
+        _leader.RewriteValue("k30", "wrong");
+        _leader.Start();
+        Pass(10);
+        _cluster.Do(() => _cluster.Leader!.Member!.Transfer.MoveAsync(_leader.Id, default));
+        Assert.True(_leader.Log.Has("no majority agrees"));
+        Flip(_follower, "k10");
+        if (!isDatabaseUsable)
+        {
+            _follower.Disk.WriteFile(Database, _earlyDatabase.AsSpan(0, 1 << 20));
+        }
+
+        if (!isWitnessUp)
+        {
+            _cluster.Network.Isolate(_follower.Url, [_third.Url]);
+        }
+
+        _follower.Start();
+        Pass(20);
+
+        Assert.Same(_leader, _cluster.Leader);
+        Assert.False(_follower.Log.Has(Replaced));
+        Assert.Equal(isDatabaseUsable, !_follower.Member!.IsRepairing);
+        Assert.False(_leader.Log.Has($"divergent-member-ids={_third.Id:x}"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Leader_that_no_member_contradicts_is_a_source_for_a_repair(bool isWitnessUp)
+    {
+        _cluster.Network.SendsDigests = true;
+        if (!isWitnessUp)
+        {
+            _third.Stop();
+        }
+
+        Flip(_follower, "k10");
+        Pass(15);
+
+        Assert.True(_follower.Log.Has(Replaced));
+        Assert.Equal(ValueOf("k10"), _follower.Local("k10"));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_divergent_member_updates_a_lagging_one_only_if_no_other_can(bool hasBetterSource)
