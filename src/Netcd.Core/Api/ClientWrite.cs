@@ -1,5 +1,6 @@
 using Netcd.Core.Auth;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
 
@@ -9,10 +10,9 @@ namespace Netcd.Core.Api;
 /// <param name="Kind">The type of the request.</param>
 /// <param name="Request">The encoded request, which stays valid until the write has its result.</param>
 /// <param name="Caller">The authenticated user.</param>
-/// <param name="Weight">The cost of applying it, which counts against the write window in addition to its size.</param>
+/// <param name="Terms">Its weight, its call and the start of its timeout.</param>
 internal readonly record struct ClientWrite(
-    InternalRequestKind Kind, ReadOnlyMemory<byte> Request, AuthCaller Caller, int Weight)
+    InternalRequestKind Kind, ReadOnlyMemory<byte> Request, AuthCaller Caller, ProposalTerms Terms)
 {
-    public Flow FlowOf(in RequestOrigin origin) =>
-        origin.FlowOf(RequestCost.FirstKey(Request.Span, Kind == InternalRequestKind.Txn));
+    public Flow Flow => Terms.Origin.FlowOf(RequestCost.FirstKey(Request.Span, Kind == InternalRequestKind.Txn));
 }

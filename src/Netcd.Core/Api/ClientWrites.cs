@@ -35,30 +35,42 @@ internal sealed class ClientWrites(Proposer proposer, RequestScheduler? schedule
         }
 
         Task? reader = origin.WaitForReader();
+        var terms = new ProposalTerms(WeightOf(cost), origin);
         if (reader is null && !cost.IsHeavy && scheduler.Writes.IsOpen)
         {
-            return proposer.ProposeDeferredAsync(kind, request, caller, WeightOf(cost));
+            return proposer.ProposeDeferredAsync(kind, request, caller, terms);
         }
 
-        var write = new ClientWrite(kind, origin.Keep(request), caller, WeightOf(cost));
+        var write = new ClientWrite(kind, origin.Keep(request), caller, terms);
         return reader is null && !cost.IsHeavy
-            ? ProposeInTurnAsync(write, origin)
-            : ReserveAndProposeAsync(write, cost, origin, reader ?? Task.CompletedTask);
+            ? ProposeInTurnAsync(StartTimeout(write))
+            : ReserveAndProposeAsync(write, cost, reader ?? Task.CompletedTask);
     }
 
     private static int WeightOf(RequestCost cost) => (int)Math.Min(cost.Work * BytesPerListedKey, MaxWeight);
 
-    private ValueTask<ApplyResult> ProposeInTurnAsync(in ClientWrite write, in RequestOrigin origin) =>
-        scheduler!.Writes.IsOpen
-            ? proposer.ProposeDeferredAsync(write.Kind, write.Request.Span, write.Caller, write.Weight)
-            : (_idle.TryRent() ?? new QueuedWrite(proposer, _idle)).RunAsync(scheduler.Writes, write, origin);
+    private ClientWrite StartTimeout(in ClientWrite write) =>
+        write with { Terms = write.Terms with { Since = scheduler!.World.Clock.GetTimestamp() } };
 
-    private async ValueTask<ApplyResult> ReserveAndProposeAsync(
-        ClientWrite write, RequestCost cost, RequestOrigin origin, Task reader)
+    private ValueTask<ApplyResult> ProposeInTurnAsync(in ClientWrite write) =>
+        scheduler!.Writes.IsOpen
+            ? proposer.ProposeDeferredAsync(write.Kind, write.Request.Span, write.Caller, write.Terms)
+            : (_idle.TryRent() ?? new QueuedWrite(proposer, _idle)).RunAsync(scheduler.Writes, write);
+
+    private async ValueTask<ApplyResult> ReserveAndProposeAsync(ClientWrite write, RequestCost cost, Task reader)
     {
+        // A client that is slow to read its earlier responses delays only itself, so its timeout begins afterward.
         await reader;
+        RequestOrigin origin = write.Terms.Origin;
+        if (origin.IsGone)
+        {
+            return ApplyResult.Failed(EtcdError.RequestCanceled);
+        }
+
+        write = StartTimeout(write);
         ResourcePool.Reservation? memory = cost.IsHeavy
-            ? await scheduler!.Responses.ReserveAsync(origin, write.FlowOf(origin), cost.Memory, write.Request.Length)
+            ? await scheduler!.Responses.ReserveAsync(
+                origin, write.Flow, cost.Memory, write.Request.Length, write.Terms.Since)
             : null;
         try
         {
@@ -67,7 +79,7 @@ internal sealed class ClientWrites(Proposer proposer, RequestScheduler? schedule
                 return ApplyResult.Failed(memory.Error);
             }
 
-            ApplyResult result = await ProposeInTurnAsync(write, origin);
+            ApplyResult result = await ProposeInTurnAsync(write);
             if (result.Response is RangeRest rest)
             {
                 (rest.Memory, memory) = (memory, null);

@@ -25,11 +25,11 @@ internal sealed class QueuedWrite(Proposer proposer, ObjectPool<QueuedWrite> poo
     private ClientWrite _write;
 
     /// <summary>Queues a write. Await the result exactly once.</summary>
-    public ValueTask<ApplyResult> RunAsync(WriteWindow window, in ClientWrite write, in RequestOrigin origin)
+    public ValueTask<ApplyResult> RunAsync(WriteWindow window, in ClientWrite write)
     {
-        (_write, Origin, Flow) = (write, origin, write.FlowOf(origin));
+        (_write, Origin, Flow, WriteSince) = (write, write.Terms.Origin, write.Flow, write.Terms.Since);
         RequestBytes = write.Request.Length;
-        Cost = WriteWindow.CostOf(RequestBytes + write.Weight);
+        Cost = WriteWindow.CostOf(RequestBytes + write.Terms.Weight);
         if (window.TryOvertake(Flow.Client, Cost))
         {
             Resume(EtcdError.None);
@@ -77,7 +77,7 @@ internal sealed class QueuedWrite(Proposer proposer, ObjectPool<QueuedWrite> poo
     {
         try
         {
-            return proposer.ProposeDeferredAsync(_write.Kind, _write.Request.Span, _write.Caller, _write.Weight);
+            return proposer.ProposeDeferredAsync(_write.Kind, _write.Request.Span, _write.Caller, _write.Terms);
         }
         catch (Exception e)
         {

@@ -1,3 +1,4 @@
+using Netcd.Core.Scheduling;
 using Netcd.Raft;
 
 namespace Netcd.Core.Consensus;
@@ -9,4 +10,8 @@ namespace Netcd.Core.Consensus;
 /// <param name="LeaderTerm">
 /// The term in which this member must be the leader, or 0 if any leader may accept the proposal.
 /// </param>
-internal readonly record struct Proposal(ulong RequestId, ReadOnlyMemory<byte> Data, ConfChange? Change = null, ulong LeaderTerm = 0);
+internal readonly record struct Proposal(ulong RequestId, ReadOnlyMemory<byte> Data, ConfChange? Change = null, ulong LeaderTerm = 0)
+{
+    /// <summary>The call that waits for the result.</summary>
+    public RequestOrigin Origin { get; init; }
+}

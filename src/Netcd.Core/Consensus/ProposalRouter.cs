@@ -26,12 +26,14 @@ internal sealed class ProposalRouter(
     RawNode node, RaftLoopOptions options, IWorld world, TurnClock clock, PendingRequests pending, RaftMetrics metrics)
 {
     private readonly ProposalDeduplicator _deduplicator = new();
+    private readonly HeldConfChange _heldChange = new(node);
     private readonly ulong _senderId = (ulong)world.Random.NextInt64();
     private ulong _sequence;
     private ulong _deduplicatingTerm;
     private ulong _leaderRelay;
     private LeaderPath _path;
     private TimeSpan? _leaderAwaySince;
+    private bool _wasBlocked;
 
     /// <summary>The proposals of this member's callers that no leader has yet.</summary>
     public required ProposalQueue Queue { get; init; }
@@ -55,10 +57,12 @@ internal sealed class ProposalRouter(
     /// <param name="isRefusing">Whether this member's disk keeps it from serving requests.</param>
     public void TakeQueued(bool isRefusing)
     {
+        _heldChange.ReleaseIfDue();
         Queue.BeginTaking();
 
         // Raft drops proposals without a leader and during a transfer, so they wait in the queue for the next leader.
         bool takes = FollowLeader() && node.BasicStatus.LeadTransferee == RaftId.None && !isRefusing;
+        (bool haveWaited, _wasBlocked) = (_wasBlocked, !takes);
         bool drops = !Queue.IsEmpty && world.Buggify(BuggifyPoint.ProposalsDropped);
         ulong term = node.Term;
         bool leads = node.Leads(term);
@@ -70,9 +74,18 @@ internal sealed class ProposalRouter(
                 continue;
             }
 
-            if (proposal.LeaderTerm != 0 && !node.Leads(proposal.LeaderTerm))
+            if (haveWaited && proposal.Origin.IsGone)
+            {
+                // The client may have written a newer value through another member since it left.
+                pending.Complete(proposal.RequestId, ApplyResult.Failed(EtcdError.RequestCanceled));
+            }
+            else if (proposal.LeaderTerm != 0 && !node.Leads(proposal.LeaderTerm))
             {
                 pending.Complete(proposal.RequestId, ApplyResult.Failed(EtcdError.NotLeader));
+            }
+            else if (proposal.Change is not null && _heldChange.MustHold)
+            {
+                Hold(proposal);
             }
             else if (drops || (leads && Append(proposal) != RaftError.None))
             {
@@ -95,11 +108,19 @@ internal sealed class ProposalRouter(
     public void Forward(in Message proposal) =>
         Send(proposal, new ProposalIdentity(_senderId, ++_sequence, IsCopy: false));
 
-    /// <summary>At the leader, appends a proposal that a follower has bound to a term.</summary>
+    /// <summary>At the leader, appends the proposal of a follower. Only netcd binds its proposals to a term.</summary>
     public void TakeForwarded(in Message proposal)
     {
         ProposalIdentity identity = MessageHints.IdentityOf(proposal);
-        if (node.Leads(proposal.Term) && !proposal.Entries.IsEmpty && _deduplicator.IsNew(identity, proposal.Term)
+        if (proposal.Entries.Span is [{ Type: EntryType.ConfChange }] && _heldChange.MustHold)
+        {
+            Hold(proposal, node.Term);
+        }
+        else if (proposal.Term == 0)
+        {
+            node.Step(proposal);
+        }
+        else if (node.Leads(proposal.Term) && !proposal.Entries.IsEmpty && _deduplicator.IsNew(identity, proposal.Term)
             && node.Step(proposal) == RaftError.None)
         {
             _deduplicator.OnAppended(identity);
@@ -109,6 +130,17 @@ internal sealed class ProposalRouter(
     /// <summary>At a follower, notes whether the leader promises to discard second copies.</summary>
     public void OnHeartbeat(in Message heartbeat) =>
         _deduplicatingTerm = Math.Max(_deduplicatingTerm, MessageHints.IsMarked(heartbeat) ? heartbeat.Term : 0);
+
+    // These are separate methods so that their callers do not allocate a closure for every proposal.
+    private void Hold(Proposal own) => _heldChange.Hold(() => Queue.Add(own));
+
+    private void Hold(Message forwarded, ulong term) => _heldChange.Hold(() =>
+    {
+        if (node.Leads(term))
+        {
+            TakeForwarded(forwarded);
+        }
+    });
 
     private RaftError Append(in Proposal proposal) =>
         proposal.Change is { } change ? node.ProposeConfChange(change) : node.Propose(proposal.Data);

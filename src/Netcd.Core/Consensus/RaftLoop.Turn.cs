@@ -96,6 +96,7 @@ public sealed partial class RaftLoop
 
         Reads.OnTick(_node);
         TimeSpan limit = _world.Buggify(BuggifyPoint.RequestsTimeOut) ? TimeSpan.Zero : _options.RequestTimeLimit;
+        ExpireQueued(_options.RequestTimeLimit, _node.Leader != RaftId.None);
         _metrics.ProposalsFailed.Add(_pending.Expire(limit, TimeoutErrorOf));
         _metrics.ProposalsPending.Set(_pending.Count);
     }

@@ -141,6 +141,9 @@ public sealed partial class RaftLoop : ILogObserver
     /// <inheritdoc cref="RepairSnapshots.IsDisputed"/>
     internal bool AreKeysDisputed => _repairs.IsDisputed;
 
+    /// <summary>Is called at each tick, with the request timeout and with whether a leader is known.</summary>
+    internal Action<TimeSpan, bool> ExpireQueued { get; init; } = static (_, _) => { };
+
     /// <inheritdoc cref="RepairSnapshots.Request"/>
     internal SnapshotRequest? Repair
     {

@@ -59,6 +59,10 @@ internal sealed class SentProposals(PendingRequests pending)
             {
                 pending.Complete(sent.Proposal.RequestId, ApplyResult.Failed(EtcdError.TimeoutLeaderFailure));
             }
+            else if (sent.Term < term && sent.Proposal.Origin.IsGone)
+            {
+                pending.Complete(sent.Proposal.RequestId, ApplyResult.Failed(EtcdError.RequestCanceled));
+            }
             else if (sent.Term < term)
             {
                 // The queue skips proposals whose callers have a result.

@@ -65,6 +65,9 @@ public sealed partial class EtcdMember
             IsDatabaseDamaged = () => Backend.Damage.IsFound,
             IsDivergent = divergent.Contains,
             KnowsDispute = () => divergent.IsUndecided,
+
+            // A write that leaves its queue needs time to be committed, or a long queue would complete no write at all.
+            ExpireQueued = (limit, hasLeader) => Scheduler.Expire(limit - options.ElectionTimeout, hasLeader),
             Repair = IsRepairing ? new SnapshotRequest(Membership, Connections, options, world.Random, log) : null,
         };
     }

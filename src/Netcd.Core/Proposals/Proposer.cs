@@ -64,18 +64,15 @@ public sealed class Proposer
     /// <param name="caller">On whose behalf; checked here, and again when the entry is applied.</param>
     public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller = default)
     {
-        ValueTask<ApplyResult> applied = ProposeDeferredAsync(kind, body, caller, weight: 0);
+        ValueTask<ApplyResult> applied = ProposeDeferredAsync(kind, body, caller, default);
         bool hasPairs = kind is InternalRequestKind.Range or InternalRequestKind.Put or InternalRequestKind.DeleteRange;
         return hasPairs || kind == InternalRequestKind.Txn ? ExpandAsync(applied, isTxn: !hasPairs) : applied;
     }
 
-    /// <summary>
-    /// Proposes a request whose response may be an outline with a <see cref="RangeRest"/>. It counts against the write
-    /// window with its size plus <paramref name="weight"/>.
-    /// </summary>
+    /// <summary>Proposes a request whose response may be an outline with a <see cref="RangeRest"/>.</summary>
     internal ValueTask<ApplyResult> ProposeDeferredAsync(
-        InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, int weight) =>
-        CheckAndPropose(kind, body, caller, isCaughtUp: false, weight);
+        InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, in ProposalTerms terms) =>
+        CheckAndPropose(kind, body, caller, isCaughtUp: false, terms);
 
     /// <summary>Proposes a v2 request of a client, within the limits of every client's request.</summary>
     public ValueTask<ApplyResult> ProposeAsync(V2Request request)
@@ -134,21 +131,24 @@ public sealed class Proposer
     }
 
     private ValueTask<ApplyResult> CheckAndPropose(
-        InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, bool isCaughtUp, int weight = 0)
+        InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, bool isCaughtUp,
+        in ProposalTerms terms)
     {
         ulong id = _ids.Next();
         byte[] entry = Encode(kind, body, id, caller);
         EtcdError error = Check(new ProposalRequest(kind, body, caller), entry, out bool isFinal);
-        return !isFinal && !isCaughtUp ? CatchUpAndProposeAsync(kind, body.ToArray(), caller)
-            : error == EtcdError.None ? Propose(id, entry, kind, weight)
+        return !isFinal && !isCaughtUp ? CatchUpAndProposeAsync(kind, body.ToArray(), caller, terms)
+            : error == EtcdError.None ? Propose(id, entry, kind, terms)
             : new(ApplyResult.Failed(error));
     }
 
-    private async ValueTask<ApplyResult> CatchUpAndProposeAsync(InternalRequestKind kind, byte[] body, AuthCaller caller)
+    private async ValueTask<ApplyResult> CatchUpAndProposeAsync(
+        InternalRequestKind kind, byte[] body, AuthCaller caller, ProposalTerms terms)
     {
+        terms = terms with { Since = terms.Since ?? _pending.Clock.GetTimestamp() };
         EtcdError error = await _raft.Reads.WaitAsync();
         return error == EtcdError.None
-            ? await CheckAndPropose(kind, body, caller, isCaughtUp: true)
+            ? await CheckAndPropose(kind, body, caller, isCaughtUp: true, terms)
             : ApplyResult.Failed(error);
     }
 
@@ -174,10 +174,10 @@ public sealed class Proposer
     }
 
     private ValueTask<ApplyResult> Propose(
-        ulong id, byte[] entry, InternalRequestKind kind = InternalRequestKind.None, int weight = 0)
+        ulong id, byte[] entry, InternalRequestKind kind = InternalRequestKind.None, in ProposalTerms terms = default)
     {
-        ValueTask<ApplyResult> result = _pending.Register(id, kind, entry.Length + weight);
-        _raft.Propose(id, entry);
+        ValueTask<ApplyResult> result = _pending.Register(id, kind, entry.Length, terms);
+        _raft.Propose(new Proposal(id, entry) { Origin = terms.Origin });
         return result;
     }
 }

@@ -23,6 +23,9 @@ public sealed class PendingRequests(IWorld world)
     /// <summary>Counts the proposals in flight, or null if they are not limited.</summary>
     internal WriteWindow? Window { get; init; }
 
+    /// <summary>The clock that timeouts are measured with.</summary>
+    internal TimeProvider Clock => world.Clock;
+
     /// <summary>How many callers wait.</summary>
     public int Count => _waiting.ToList().Count;
 
@@ -30,10 +33,10 @@ public sealed class PendingRequests(IWorld world)
     /// <param name="id">The id.</param>
     /// <param name="kind">What is asked for, if it is a request of the v3 API.</param>
     public ValueTask<ApplyResult> Register(ulong id, InternalRequestKind kind = InternalRequestKind.None) =>
-        Register(id, kind, bytes: 0);
+        Register(id, kind, bytes: 0, default);
 
     /// <summary>Starts waiting for an entry that counts against <see cref="Window"/> with a size.</summary>
-    internal ValueTask<ApplyResult> Register(ulong id, InternalRequestKind kind, int bytes)
+    internal ValueTask<ApplyResult> Register(ulong id, InternalRequestKind kind, int bytes, in ProposalTerms terms)
     {
         if (_stopped)
         {
@@ -42,7 +45,8 @@ public sealed class PendingRequests(IWorld world)
 
         Completion<ApplyResult> request = _pool.Rent();
         request.Tag = (int)kind;
-        int cost = WriteWindow.CostOf(bytes);
+        request.TimeoutSince = terms.Since ?? request.StartedAt;
+        int cost = WriteWindow.CostOf(bytes + terms.Weight);
         request.Share = (cost, Window?.Enter(cost) == true);
         ValueTask<ApplyResult> task = request.Task;
         _waiting.Add(id, request);
@@ -73,7 +77,7 @@ public sealed class PendingRequests(IWorld world)
         int expired = 0;
         foreach (KeyValuePair<ulong, Completion<ApplyResult>> waiting in _waiting.ToList())
         {
-            long startedAt = waiting.Value.StartedAt;
+            long startedAt = waiting.Value.TimeoutSince;
             if (world.Clock.GetElapsedTime(startedAt, now) > limit)
             {
                 Complete(waiting.Key, ApplyResult.Failed(errorOf(startedAt)), isApplied: false);

@@ -24,6 +24,9 @@ internal abstract class FairGate(GateContext context)
     private int _waiting;
     private int _workers;
 
+    // No request has waited since before this timestamp, which spares most calls of Expire a scan of the queue.
+    private long _oldest = long.MaxValue;
+
     /// <summary>The number of waiting requests.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
@@ -77,6 +80,7 @@ internal abstract class FairGate(GateContext context)
         {
             isNewFlow = _queue.Enqueue(context.QueueOf(waiter.Flow), waiter, waiter.Cost, waiter.HasBegun) == 1;
             _waitingBytes += waiter.Bytes;
+            _oldest = Math.Min(_oldest, waiter.WriteSince ?? waiter.QueuedAt);
             while (_waitingBytes > context.MaxWaitingBytes && _queue.Count > 1)
             {
                 (refused ??= []).Add(_queue.DropFromLongest());
@@ -89,6 +93,57 @@ internal abstract class FairGate(GateContext context)
 
         StartWorker(isNewFlow);
         refused?.ForEach(Refuse);
+    }
+
+    /// <summary>Ends the requests that have waited for longer than a limit with a timeout.</summary>
+    /// <param name="limit">The longest wait.</param>
+    /// <param name="onlyWrites">Whether the requests without a <see cref="Waiter.WriteSince"/> keep waiting.</param>
+    public void Expire(TimeSpan limit, bool onlyWrites)
+    {
+        if (Waiting == 0)
+        {
+            return;
+        }
+
+        long cutoff = context.Clock.GetTimestamp() - (long)(limit.TotalSeconds * context.Clock.TimestampFrequency);
+        List<Waiter> expired;
+        lock (_lock)
+        {
+            if (_oldest >= cutoff)
+            {
+                return;
+            }
+
+            _oldest = long.MaxValue;
+            expired = _queue.RemoveAll(waiter =>
+            {
+                long since = waiter.WriteSince ?? (onlyWrites ? long.MaxValue : waiter.QueuedAt);
+                _oldest = since < cutoff ? _oldest : Math.Min(_oldest, since);
+                return since < cutoff;
+            });
+            _waitingBytes -= expired.Sum(static waiter => (long)waiter.Bytes);
+            Volatile.Write(ref _waiting, _queue.Count);
+        }
+
+        _ = TimeOutAsync(expired);
+    }
+
+    private async Task TimeOutAsync(List<Waiter> expired)
+    {
+        // The requests must not continue on the caller's loop.
+        await Task.Yield();
+        try
+        {
+            foreach (Waiter waiter in expired)
+            {
+                context.OnWaited(waiter.Flow, waiter.QueuedAt);
+                waiter.Resume(EtcdError.Timeout);
+            }
+        }
+        catch (Exception e)
+        {
+            context.OnFault(e);
+        }
     }
 
     private void Refuse(Waiter waiter)

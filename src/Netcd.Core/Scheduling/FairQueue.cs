@@ -71,6 +71,14 @@ internal sealed class FairQueue<T>
         return node.Items.TakeLast().Item;
     }
 
+    /// <summary>Takes the items that match, without charging their flows.</summary>
+    public List<T> RemoveAll(Func<T, bool> matches)
+    {
+        List<T> removed = [];
+        RemoveAll(_root, 0, matches, removed);
+        return removed;
+    }
+
     /// <summary>Charges a flow for a cost that became known after its item was taken.</summary>
     public void Charge(in Flow flow, long cost)
     {
@@ -90,6 +98,42 @@ internal sealed class FairQueue<T>
 
     private static string KeyOf(in Flow flow, int level) =>
         level == 0 ? flow.Client : level == 1 ? flow.Connection : flow.Prefix;
+
+    private static void RemoveAll(Node node, int level, Func<T, bool> matches, List<T> removed)
+    {
+        int before = removed.Count;
+        for (int left = level == Levels ? node.Count : 0; left > 0; left--)
+        {
+            (T Item, long Cost) entry = node.Items.TakeFirst();
+            if (matches(entry.Item))
+            {
+                removed.Add(entry.Item);
+            }
+            else
+            {
+                node.Items.Add(entry);
+            }
+        }
+
+        if (level < Levels)
+        {
+            node.Order.Clear();
+            foreach (Node child in node.Children.Values)
+            {
+                RemoveAll(child, level + 1, matches, removed);
+                if (child.Count == 0)
+                {
+                    node.Children.Remove(child.Key);
+                }
+                else
+                {
+                    node.Order.Enqueue(child, child.Rank);
+                }
+            }
+        }
+
+        node.Count -= removed.Count - before;
+    }
 
     private static (T Item, long Cost) Dequeue(Node node, int level)
     {

@@ -95,4 +95,20 @@ internal sealed class RequestScheduler
 
     /// <inheritdoc cref="MemoryBudget.Responses"/>
     public ResourcePool Responses { get; }
+
+    /// <summary>Ends the writes that have waited for longer than a limit with a timeout.</summary>
+    /// <remarks>
+    /// A request that waits to be received may not be a write, and its timeout has not begun. Without a leader, such
+    /// requests time out too, because each batch of them would hold the memory for one more timeout.
+    /// </remarks>
+    public void Expire(TimeSpan limit, bool hasLeader)
+    {
+        Writes.Expire(limit, onlyWrites: true);
+        Responses.Expire(limit, onlyWrites: true);
+        if (!hasLeader)
+        {
+            Uploads.Expire(limit, onlyWrites: false);
+            Bodies.Expire(limit, onlyWrites: false);
+        }
+    }
 }

@@ -36,7 +36,8 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
     protected override bool HasRoom => Used < Math.Min(SharedCapacity, Volatile.Read(ref _allowance));
 
     /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
-    public async ValueTask<Reservation> ReserveAsync(RequestOrigin origin, Flow flow, long amount, int requestBytes = 0)
+    public async ValueTask<Reservation> ReserveAsync(
+        RequestOrigin origin, Flow flow, long amount, int requestBytes = 0, long? writeSince = null)
     {
         lock (_lock)
         {
@@ -54,7 +55,9 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
             }
         }
 
-        EtcdError error = await WaitAsync(origin, flow, amount, requestBytes);
+        Ticket ticket = WaitAsync(origin, flow, amount, requestBytes);
+        ticket.WriteSince = writeSince;
+        EtcdError error = await ticket;
         amount = error == EtcdError.None ? amount : 0;
         Interlocked.Add(ref _used, amount);
         return new Reservation(this, flow, amount, error);

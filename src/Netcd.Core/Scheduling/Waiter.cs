@@ -26,10 +26,13 @@ internal abstract class Waiter
 
     public long QueuedAt { get; set; }
 
+    /// <summary>The timestamp at which the timeout of a write began, or null if the request is not a write.</summary>
+    public long? WriteSince { get; set; }
+
     /// <summary>The memory that counts against the bound of the queue.</summary>
     public int Bytes => CallBytes + Math.Min(RequestBytes, MaxRequestBytes);
 
     /// <summary>Runs the request until its next wait. The object may serve another request afterwards.</summary>
-    /// <param name="result">An error if the request was refused or its caller has left.</param>
+    /// <param name="result">An error if the request was refused, has timed out, or has lost its caller.</param>
     public abstract void Resume(EtcdError result);
 }

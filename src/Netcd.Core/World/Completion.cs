@@ -14,6 +14,9 @@ internal sealed class Completion<T>(CompletionPool<T> pool) : IValueTaskSource<T
     /// <summary>Clock timestamp at which the wait began.</summary>
     public long StartedAt { get; set; }
 
+    /// <summary>The timestamp from which the timeout counts. It is earlier if the caller waited in a queue.</summary>
+    public long TimeoutSince { get; set; }
+
     /// <summary>Whatever its owner wants to know when it ends.</summary>
     public int Tag { get; set; }
 

@@ -5,6 +5,10 @@ internal sealed partial class RaftNode
     /// <summary>The latest index that may hold a conf change that is not applied; another one is refused until it is.</summary>
     private ulong _pendingConfIndex;
 
+    /// <inheritdoc cref="RawNode.MustApplyBeforeConfChange"/>
+    public bool MustApplyBeforeConfChange => Role == RaftRole.Leader && _pendingConfIndex > Log.Applied
+        && (_pendingConfIndex <= Log.Committed || !HasCommittedInTerm);
+
     /// <summary>Bytes of payload that this leader has proposed and that are not applied.</summary>
     private ulong _uncommittedSize;
 

@@ -58,6 +58,12 @@ public sealed partial class RawNode
     public bool HasCommittedInTerm => _raft.HasCommittedInTerm;
 
     /// <summary>
+    /// Whether this leader would ignore a conf change only because it has not yet applied a committed one, or the
+    /// entries of earlier terms.
+    /// </summary>
+    public bool MustApplyBeforeConfChange => _raft.MustApplyBeforeConfChange;
+
+    /// <summary>
     /// Returns whether this member and another one are a majority of the voters. It is false in a joint configuration.
     /// </summary>
     public bool FormsQuorumWith(ulong other) =>

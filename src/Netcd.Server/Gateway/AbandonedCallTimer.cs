@@ -7,13 +7,18 @@ namespace Netcd.Server.Gateway;
 /// </remarks>
 /// <param name="call">Cancels the call. It must outlive this object.</param>
 /// <param name="closed">Signals that the client has closed its side.</param>
-internal sealed class AbandonedCallTimer(CancellationTokenSource call, CancellationToken closed) : IDisposable
+/// <param name="isWrite">Returns whether the call changes keys. It is asked only if the client closes.</param>
+internal sealed class AbandonedCallTimer(CancellationTokenSource call, CancellationToken closed, Func<bool> isWrite)
+    : IDisposable
 {
-    /// <summary>This is longer than the default timeout of a request, so ordinary calls end first.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(8);
+    /// <summary>This is longer than the default timeout of a request, so ordinary reads end first.</summary>
+    private static readonly TimeSpan ReadGrace = TimeSpan.FromSeconds(8);
+
+    /// <summary>An abandoned write that still waits could replace a value that its client has written since.</summary>
+    private static readonly TimeSpan WriteGrace = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenRegistration _onClosed =
-        closed.UnsafeRegister(static call => ((CancellationTokenSource)call!).CancelAfter(Grace), call);
+        closed.UnsafeRegister(_ => call.CancelAfter(isWrite() ? WriteGrace : ReadGrace), null);
 
     /// <summary>Stops the timer. Call it when the response begins.</summary>
     public void Dispose()

@@ -1,4 +1,6 @@
 using Google.Protobuf.Reflection;
+using Netcd.Core.Mvcc;
+using Netcd.Protocol.Codec;
 
 namespace Netcd.Server.Gateway;
 
@@ -13,6 +15,14 @@ internal sealed record GatewayRoute(
     string Method, MessageDescriptor Request, MessageDescriptor Response, bool TakesStream, bool GivesStream,
     bool Waits)
 {
-    /// <summary>Whether the call may be a heavy read, which is not worth finishing without its caller.</summary>
-    public bool MayScan => Method is "/etcdserverpb.KV/Range" or "/etcdserverpb.KV/Txn";
+    private const string Put = "/etcdserverpb.KV/Put";
+    private const string DeleteRange = "/etcdserverpb.KV/DeleteRange";
+    private const string Txn = "/etcdserverpb.KV/Txn";
+
+    /// <summary>Whether the call may wait in a queue or scan many keys, and so should end with its caller.</summary>
+    public bool MayQueue => Method is "/etcdserverpb.KV/Range" or Put or DeleteRange or Txn;
+
+    /// <summary>Returns whether an encoded request of this route can change keys.</summary>
+    public bool IsWrite(byte[] request) => Method is Put or DeleteRange
+        || (Method == Txn && TxnRequestView.TryParse(request, out TxnRequestView txn) && !TxnFacts.IsReadOnly(txn));
 }

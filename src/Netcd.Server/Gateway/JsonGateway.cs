@@ -91,7 +91,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         // A client that has closed its side gets the answer all the same, unless that may take for ever.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(route.Waits ? peer.Aborted : CancellationToken.None);
         await using RpcClientStream call = channel.OpenStream(route.Method, new RpcCallOptions { Metadata = metadata, Cancellation = cancellation.Token, Timeout = timeout });
-        using AbandonedCallTimer? timer = route.MayScan ? new(cancellation, peer.Aborted) : null;
+        AbandonedCallTimer? timer = null;
         Task sending = Task.CompletedTask;
         try
         {
@@ -102,6 +102,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
             else
             {
                 byte[] request = new JsonToProto(await peer.ReadAsync(CancellationToken.None) ?? "{}"u8.ToArray()).Encode(route.Request);
+                timer = route.MayQueue ? WatchClient(route, request, cancellation, peer) : null;
                 await SendOneAsync(call, request);
             }
 
@@ -117,10 +118,15 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         }
         finally
         {
+            timer?.Dispose();
             await cancellation.CancelAsync();
             await sending.ContinueWith(static _ => { }, TaskScheduler.Default);
         }
     }
+
+    private static AbandonedCallTimer WatchClient(
+        GatewayRoute route, byte[] request, CancellationTokenSource call, IGatewayPeer peer) =>
+        new(call, peer.Aborted, () => route.IsWrite(request));
 
     private static async ValueTask SendOneAsync(RpcClientStream call, byte[] request)
     {

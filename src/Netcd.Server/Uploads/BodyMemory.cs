@@ -23,7 +23,7 @@ internal sealed class BodyMemory(HttpExchange exchange, ResourcePool pool) : IDi
     /// <summary>Waits for memory once a body turns out to be large. Call it before each read of the body.</summary>
     /// <param name="exchange">The request.</param>
     /// <param name="buffered">The bytes of the body that the caller holds.</param>
-    /// <exception cref="BadHttpRequestException">Too many requests are waiting.</exception>
+    /// <exception cref="BadHttpRequestException">Too many requests are waiting, or the wait timed out.</exception>
     public static ValueTask ReserveAsync(HttpExchange exchange, long buffered) =>
         exchange.Features.Get<BodyMemory>()?.ReserveAsync(buffered) ?? default;
 
@@ -49,7 +49,11 @@ internal sealed class BodyMemory(HttpExchange exchange, ResourcePool pool) : IDi
         _memory = new UploadReservation(memory, () => Volatile.Read(ref _buffered), exchange.Abort);
         if (memory.Error != EtcdError.None)
         {
-            throw new BadHttpRequestException(memory.Error.Message(), StatusCodes.Status429TooManyRequests);
+            throw new BadHttpRequestException(
+                memory.Error.Message(),
+                memory.Error == EtcdError.Timeout
+                    ? StatusCodes.Status503ServiceUnavailable
+                    : StatusCodes.Status429TooManyRequests);
         }
     }
 }

@@ -9,26 +9,28 @@ namespace Netcd.Server.Tests.Gateway;
 
 public sealed class AbandonedCallTests
 {
-    private const string Txn = """{"success":[{"request_put":{"key":"YQ=="}}]}""";
-
-    [Fact]
-    public async Task Half_closed_client_gets_a_prompt_response_but_its_stalled_call_is_dropped()
+    [Theory]
+    [InlineData("put", """{"key":"YQ=="}""")]
+    [InlineData("deleterange", """{"key":"YQ=="}""")]
+    [InlineData("txn", """{"success":[{"request_put":{"key":"YQ=="}}]}""")]
+    public async Task Half_closed_client_gets_a_prompt_response_but_its_stalled_write_is_dropped(
+        string call, string body)
     {
         await using RunningServer server = await RunningServer.StartAsync(EtcdRelease.Parse("3.6")!);
-        Assert.Contains("\"revision\":\"2\"", await Soon.Async(SendAndCloseAsync(server)));
+        Assert.Contains("\"revision\":\"1\"", await Soon.Async(SendAndCloseAsync(server, "txn", "{}")));
 
         server.Scheduler.Writes.Enter(int.MaxValue);
-        Assert.Contains("context canceled", await Soon.Async(SendAndCloseAsync(server)));
+        Assert.Contains("context canceled", await Soon.Async(SendAndCloseAsync(server, call, body)));
         server.Scheduler.Writes.Leave(int.MaxValue);
     }
 
-    private static async Task<string> SendAndCloseAsync(RunningServer server)
+    private static async Task<string> SendAndCloseAsync(RunningServer server, string call, string body)
     {
         using var client = new TcpClient();
         await client.ConnectAsync(IPAddress.Loopback, server.Http.BaseAddress!.Port);
         using var response = new StreamReader(client.GetStream());
         await client.Client.SendAsync(Encoding.ASCII.GetBytes(
-            $"POST /v3/kv/txn HTTP/1.1\r\nHost: localhost\r\nContent-Length: {Txn.Length}\r\n\r\n{Txn}"));
+            $"POST /v3/kv/{call} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
         client.Client.Shutdown(SocketShutdown.Send);
         return await response.ReadToEndAsync();
     }

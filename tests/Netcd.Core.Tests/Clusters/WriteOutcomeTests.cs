@@ -1,0 +1,122 @@
+using System.Buffers;
+using Google.Protobuf;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
+
+namespace Netcd.Core.Tests.Clusters;
+
+/// <summary>The response to a write comes in time and says what happened. All times are simulated.</summary>
+public sealed class WriteOutcomeTests
+{
+    [Theory]
+    [InlineData(20, 1_000_000)]
+    [InlineData(5000, 1)]
+    public void Queued_writes_end_within_the_request_timeout_without_a_quorum(int count, int bytes)
+    {
+        (TestCluster cluster, TestMember member) = StartAndIsolate();
+        long sent = cluster.Schedule.Now;
+
+        EtcdError[] errors = cluster.Do(() =>
+            Task.WhenAll(Enumerable.Range(0, count).Select(i => PutAsync(member, $"k{i}", bytes, new Call()))));
+
+        Assert.InRange(TimeSpan.FromTicks(cluster.Schedule.Now - sent).TotalSeconds, 6, 7.3);
+        Assert.All(errors, static error => Assert.Equal(EtcdError.Timeout, error));
+        Assert.Equal((0, 0), (member.Member!.Scheduler.Writes.Waiting, member.Member.Scheduler.Writes.Used));
+    }
+
+    [Fact]
+    public void Time_in_the_queue_counts_toward_the_timeout_of_the_proposal()
+    {
+        (TestCluster cluster, TestMember member) = StartAndIsolate();
+        WriteWindow window = member.Member!.Scheduler.Writes;
+        long sent = cluster.Schedule.Now;
+        window.Enter(int.MaxValue);
+        cluster.Schedule.Add(TimeSpan.FromSeconds(5), () => window.Leave(int.MaxValue));
+
+        Assert.Equal(EtcdError.Timeout, cluster.Do(() => PutAsync(member, "k", 1, new Call())));
+
+        Assert.InRange(TimeSpan.FromTicks(cluster.Schedule.Now - sent).TotalSeconds, 7, 7.3);
+    }
+
+    [Fact]
+    public void Upload_that_waits_for_memory_times_out_without_a_quorum()
+    {
+        (TestCluster cluster, TestMember member) = StartAndIsolate();
+        ResourcePool uploads = member.Member!.Scheduler.Uploads;
+        var flow = new Flow("client", "", "");
+        using var held = cluster.Do(() => uploads.ReserveAsync(default, flow, uploads.SharedCapacity).AsTask());
+
+        using var waiting = cluster.Do(() => uploads.ReserveAsync(default, flow, 1).AsTask());
+
+        Assert.Equal(EtcdError.Timeout, waiting.Error);
+    }
+
+    [Fact]
+    public void Write_that_waits_for_a_leader_is_dropped_when_its_client_leaves()
+    {
+        (TestCluster cluster, TestMember member) = StartAndIsolate();
+        var call = new Call();
+        Task<EtcdError> put = cluster.Do(() => Task.FromResult(PutAsync(member, "k", 1, call)));
+
+        call.HasLeft = true;
+        cluster.RunFor(TimeSpan.FromSeconds(1));
+        cluster.Network.HealAll();
+
+        Assert.Equal(EtcdError.RequestCanceled, cluster.Do(() => put));
+        cluster.Agree();
+        Assert.Null(cluster.Do(() => member.GetAsync("k")));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Write_is_stored_exactly_if_it_succeeds_while_the_database_fills_up(int members)
+    {
+        TestCluster cluster = new TestCluster(1, members, static o => o with { QuotaBackendBytes = 300_000 }).Start();
+        TestMember member = cluster.Leader!;
+        member.SlowLoop = ("apply", TimeSpan.FromMilliseconds(150));
+        var results = new Dictionary<string, EtcdError>();
+
+        cluster.Do(() => Task.WhenAll(Enumerable.Range(0, 5).Select(async writer =>
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(40 * writer), cluster.Clock);
+            for (int i = 0; !results.ContainsValue(EtcdError.NoSpace); i++)
+            {
+                results[$"{writer}-{i}"] = await PutAsync(member, $"{writer}-{i}", 20_000, new Call());
+            }
+
+            return true;
+        })));
+
+        Assert.All(results, put => Assert.Equal(put.Value == EtcdError.None, member.Local(put.Key) is not null));
+        cluster.Run(() => member.Member!.Alarms.IsActive(AlarmType.Nospace));
+    }
+
+    private static (TestCluster Cluster, TestMember Member) StartAndIsolate()
+    {
+        TestCluster cluster = new TestCluster(1, 3).Start();
+        TestMember member = cluster.Members.First(other => other != cluster.Leader);
+        cluster.Network.Isolate(member.Url, cluster.Members.Select(static other => other.Url));
+        cluster.RunFor(TimeSpan.FromSeconds(3));
+        return (cluster, member);
+    }
+
+    private static async Task<EtcdError> PutAsync(TestMember member, string key, int bytes, Call call)
+    {
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(new byte[bytes]) };
+        var request = new ReadOnlySequence<byte>(put.ToByteArray());
+        return (await member.Member!.Kv.PutAsync(default, request, new RequestOrigin(call, call))).Error;
+    }
+
+    private sealed class Call : ICallInspector
+    {
+        public bool HasLeft { get; set; }
+
+        public Flow FlowOf(object call) => new("client", "", "");
+
+        public bool IsGone(object call) => HasLeft;
+
+        public Task? WaitForReader(object call) => null;
+    }
+}
