@@ -26,6 +26,7 @@ internal static class Api
         OperationKind.Grant => GrantAsync(member, user, ((LeaseGrantRequest)request).Clone()),
         OperationKind.Revoke => RevokeAsync(member, user, (LeaseRevokeRequest)request),
         OperationKind.KeepAlive => KeepAliveAsync(member, ((LeaseKeepAliveRequest)request).ID),
+        OperationKind.TimeToLive => TimeToLiveAsync(member, user, (LeaseTimeToLiveRequest)request),
         _ => DefragmentAsync(member),
     };
 
@@ -60,6 +61,12 @@ internal static class Api
     {
         (EtcdError error, long ttl) = await member.Leases.KeepAliveAsync(lease, CancellationToken.None);
         return new Answer(error, 0, new LeaseKeepAliveResponse { ID = lease, TTL = ttl });
+    }
+
+    private static async ValueTask<Answer> TimeToLiveAsync(EtcdMember member, string user, LeaseTimeToLiveRequest query)
+    {
+        ApplyResult result = await member.Leases.TimeToLiveAsync(Credentials(user), query, CancellationToken.None);
+        return new Answer(result.Error, result.Revision, (IMessage?)result.Response);
     }
 
     private static async ValueTask<Answer> DefragmentAsync(EtcdMember member)

@@ -72,6 +72,10 @@ public class Client
     public Task<(CallStatus Status, Answer Answer)> KeepAliveAsync(long lease) =>
         Connection.CallAsync(PickMember(), User, OperationKind.KeepAlive, new LeaseKeepAliveRequest { ID = lease }, Timeout);
 
+    /// <summary>Asks for the remaining TTL of a lease. Not part of the recorded history.</summary>
+    public Task<(CallStatus Status, Answer Answer)> TimeToLiveAsync(long lease) => Connection.CallAsync(
+        PickMember(), User, OperationKind.TimeToLive, new LeaseTimeToLiveRequest { ID = lease }, Timeout);
+
     /// <summary>Defragments a member. Not part of the recorded history.</summary>
     public Task<(CallStatus Status, Answer Answer)> DefragmentAsync() =>
         Connection.CallAsync(PickMember(), User, OperationKind.Defragment, new DefragmentRequest(), Timeout);

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.Rpc;
 
 namespace Netcd.Simulation.Clients;
 
@@ -40,11 +41,10 @@ public sealed class Operation
     /// <summary>Whether it was answered without an error.</summary>
     public bool Succeeded => Status == CallStatus.Answered && Answer.Error == EtcdError.None;
 
-    /// <summary>Whether it certainly changed nothing and never will.</summary>
+    /// <summary>Whether it certainly changed nothing and never will, according to the manual.</summary>
     public bool CertainlyFailed => Status == CallStatus.Refused
-        || (Status == CallStatus.Answered && Answer.Error is EtcdError.Compacted or EtcdError.FutureRevision or EtcdError.LeaseNotFound
-            or EtcdError.KeyNotFound or EtcdError.LeaseExists or EtcdError.DuplicateKey or EtcdError.EmptyKey or EtcdError.TooManyOps
-            or EtcdError.PermissionDenied or EtcdError.AuthOldRevision or EtcdError.UserEmpty or EtcdError.TooManyRequests);
+        || (Status == CallStatus.Answered && (RpcStatusCode)Answer.Error.Code() is not (RpcStatusCode.OK
+            or RpcStatusCode.Unavailable or RpcStatusCode.DeadlineExceeded or RpcStatusCode.Canceled));
 
     /// <summary>Whether it may see an old state: a serializable range, or a transaction of nothing else.</summary>
     public bool IsSerializable => Request switch

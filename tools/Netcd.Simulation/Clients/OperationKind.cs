@@ -27,6 +27,9 @@ public enum OperationKind
     /// <summary>Renewal of a lease; not part of the recorded history.</summary>
     KeepAlive,
 
+    /// <summary>A query for the remaining TTL of a lease, which is not part of the recorded history.</summary>
+    TimeToLive,
+
     /// <summary>Defragmentation; not part of the recorded history.</summary>
     Defragment,
 }

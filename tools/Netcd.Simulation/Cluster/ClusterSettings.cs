@@ -18,6 +18,15 @@ public sealed record ClusterSettings
     /// <summary>Shortest time without a leader before an election.</summary>
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>How many of the last members have a longer election timeout, as distant members should.</summary>
+    public int MembersWithLongTimeout { get; init; }
+
+    /// <summary>Whether followers hide their election timeouts from the leader, as etcd does.</summary>
+    public bool HidesTimeouts { get; init; }
+
+    /// <summary>The election timeout of <see cref="MembersWithLongTimeout"/>.</summary>
+    public TimeSpan LongTimeout => 5 * ElectionTimeout;
+
     /// <summary>Applied entries between two raft snapshots.</summary>
     public ulong SnapshotCount { get; init; } = 100;
 

@@ -164,6 +164,9 @@ public sealed class SimCluster : ITarget
     internal MemberOptions OptionsOf(int index, ClusterSettings settings) =>
         settings.For(NameOf(index), UrlOf(index), _initialCluster) with
         {
+            ElectionTimeout = index >= settings.Members - settings.MembersWithLongTimeout
+                ? settings.LongTimeout
+                : settings.ElectionTimeout,
             FastFailover = index >= settings.MembersWithEtcdTiming,
         };
 

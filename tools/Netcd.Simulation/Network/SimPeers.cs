@@ -230,7 +230,9 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
         _cluster.Settings.RepairsAsWithEtcd && message.Entries.IsEmpty
         && message.Type is MessageType.MsgHeartbeat or MessageType.MsgHeartbeatResp
             ? message with { RejectHint = 0, LogTerm = 0 }
-            : message;
+            : _cluster.Settings.HidesTimeouts && message.Type == MessageType.MsgHeartbeatResp
+                ? message with { RejectHint = 0 }
+                : message;
 
     private string? UrlOf(ulong id) => _peers.GetValueOrDefault(id) ?? _remotes.GetValueOrDefault(id);
 

@@ -118,7 +118,16 @@ BUGS = [
 
     # Leases
     ("lease-not-extended", "a renewal is confirmed but the deadline is not extended", "lease,calm", [
-        (CORE + "Leases/Lessor.Queries.cs", "lease.TryMoveDeadline(seen, DeadlineAfter(now, lease.Ttl))", "lease.TryMoveDeadline(seen, $BUG ? seen : DeadlineAfter(now, lease.Ttl))")]),
+        (CORE + "Leases/Lessor.Queries.cs", "Math.Max(seen, DeadlineAfter(", "$BUG ? seen : Math.Max(seen, DeadlineAfter(")]),
+    ("lease-ttl-differs", "each member raises a short TTL to its own minimum", "uneven", [
+        (CORE + "Apply/V3Applier.Leases.cs", "FinalTtl.IsMarked(body)", "!$BUG && FinalTtl.IsMarked(body)")]),
+    ("lease-denied-without-quorum", "a deposed leader says that a lease is gone", "uneven,lease", [
+        (CORE + "Api/LeaseApi.cs", "CatchUpWithClusterAsync() => await", "CatchUpWithClusterAsync() => $BUG || await")]),
+    ("renewal-trusts-silent-follower", "a leader assumes that etcd members have its own election timeout", "uneven", [
+        (CORE + "Consensus/RenewalWindow.cs", "?? AssumedTimeout;", "?? ($BUG ? timeout : AssumedTimeout);")]),
+    ("refused-write-stored", "a write that exceeds the quota is stored and reported as rejected", "full", [
+        (CORE + "Apply/V3Applier.cs", "SpaceAlarm.Raise();",
+         "SpaceAlarm.Raise(); if ($BUG) { return ApplyResult.Failed(EtcdError.NoSpace, applied.Revision); }")]),
     ("lease-revoked-by-deposed-leader", "a deposed leader keeps revoking leases (#15247)", "lease", [
         (CORE + "Consensus/ProposalRouter.cs", "&& !node.Leads(proposal.LeaderTerm))", "&& !node.Leads(proposal.LeaderTerm) && !$BUG)")]),
     ("lease-immortal", "a new leader never expires existing leases", "lease,crash", [

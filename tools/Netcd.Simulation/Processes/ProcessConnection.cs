@@ -66,6 +66,10 @@ internal sealed class ProcessConnection(ProcessTarget target) : IConnection
                 return Of(revoke.Header, revoke, static r => r.Header = null);
             case OperationKind.KeepAlive:
                 return await KeepAliveAsync(member, (LeaseKeepAliveRequest)request, timeout);
+            case OperationKind.TimeToLive:
+                LeaseTimeToLiveResponse status = await member.CallAsync(
+                    "Lease/LeaseTimeToLive", (LeaseTimeToLiveRequest)request, LeaseTimeToLiveResponse.Parser, timeout);
+                return Of(status.Header, status, static r => r.Header = null);
             default:
                 await member.CallAsync("Maintenance/Defragment", (DefragmentRequest)request, DefragmentResponse.Parser, timeout);
                 return default;

@@ -61,6 +61,12 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Whether the disks of the initial members have the rules of Windows for open files.</summary>
     public bool HasWindowsDisks { get; init; }
 
+    /// <summary>Whether some members have a longer election timeout, and are often made the leader.</summary>
+    public bool HasUnevenTimeouts { get; init; }
+
+    /// <summary>Whether the databases reach their quota, which is raised when the faults end.</summary>
+    public bool FillsDatabase { get; init; }
+
     /// <summary>Whether members back up, and moments of the run are restored.</summary>
     public bool ChecksBackups { get; init; }
 

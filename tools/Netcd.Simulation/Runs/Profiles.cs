@@ -47,6 +47,26 @@ public static class Profiles
         new("disk-errors", "slow, stuck, failing and full disks", Three, [SlowDisk, StuckSync, SlowLoop, FailSync, FailWrite, FullDisk]),
         new("clock", "calendars jump, clocks drift, processes stand still", Three, [ClockJump, ClockRate, Pause, Overload, SlowLoop, Kill]) { LeaseClients = 3 },
         new("lease", "many short leases and locks, with leader changes", Many, [Isolate, Kill, Pause, StuckSync, SlowLoop]) { LeaseClients = 5, LockClients = 3, KvClients = 1 },
+        new(
+            "uneven",
+            "members have different election timeouts, and leaders fail while short leases are granted and renewed",
+            Many,
+            [Isolate, Isolate, Kill, Pause])
+        {
+            HasUnevenTimeouts = true,
+            LeaseClients = 8,
+            KvClients = 1,
+            RegisterClients = 0,
+            WatchClients = 0,
+        },
+        new("full", "the databases reach their quota while members crash", [1, 3], [Kill, SlowLoop])
+        {
+            FillsDatabase = true,
+            Length = TimeSpan.FromSeconds(4),
+            KvClients = 8,
+            WatchClients = 0,
+            CompactionInterval = TimeSpan.Zero,
+        },
         new("watch", "many watchers, constant compaction, slow readers", Many, [Kill, Isolate, Pause, Overload, SlowLoop]) { WatchClients = 5, CompactionInterval = TimeSpan.FromMilliseconds(200), LeaseClients = 0 },
         new("kubernetes", "list, watch and optimistic updates, compaction, crashes", Many, [Kill, Isolate, PowerLoss]) { KubernetesClients = 5, KvClients = 1, CompactionInterval = TimeSpan.FromMilliseconds(500) },
         new("snapshot", "members fall behind until they need a snapshot", Three, [Isolate, Kill, PowerLossAtEffect, Loss, SlowLoop]) { FaultRate = 1, CompactionInterval = TimeSpan.FromMilliseconds(300) },

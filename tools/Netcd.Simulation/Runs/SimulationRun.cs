@@ -83,6 +83,8 @@ public sealed class SimulationRun
             settings = settings with { ScrubInterval = TimeSpan.FromSeconds(1 + draw.Next(4)), CatchUpEntries = 5000 };
         }
 
+        settings = profile.HasUnevenTimeouts ? UnevenTimeouts.Draw(settings, draw) : settings;
+        settings = profile.FillsDatabase ? FullDatabase.Draw(settings, draw) : settings;
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
         foreach (SimMachine machine in _cluster.Machines)
         {
@@ -141,6 +143,11 @@ public sealed class SimulationRun
 
         new Cast(_options.Profile, _stage).Begin();
         _faults.Begin();
+        if (_options.Profile.HasUnevenTimeouts)
+        {
+            UnevenTimeouts.Begin(_cluster);
+        }
+
         _availability?.Begin();
         _progress?.Begin();
         _backups?.Begin(_length);
@@ -160,6 +167,11 @@ public sealed class SimulationRun
         _faults.Heal();
         _rareBranches.IsOver = true;
         _stage.IsOver = true;
+        if (_options.Profile.FillsDatabase)
+        {
+            FullDatabase.RaiseQuota(_cluster, _stage);
+        }
+
         if (new CalmPhase(_cluster, _stage, Wait).Run() && (_backups is null || Wait(_backups.IsUpToDate, TimeSpan.FromMinutes(2), "backups that are up to date")))
         {
             Judge();

@@ -30,8 +30,18 @@ internal sealed class LeaseWorkload(Stage stage, Client client, double clockErro
 
         var ttl = TimeSpan.FromSeconds(((LeaseGrantResponse)grant.Answer.Body!).TTL);
         var record = new LeaseRecord { Id = id, Key = $"lease/{id}", Ttl = ttl };
-        Extend(record, grant.Invoked);
+        Extend(record, grant.Invoked, ttl);
+        if (client.Random.Next(2) == 0)
+        {
+            // Another member may not have heard of the grant yet.
+            (_, Answer answer) = await (client.Random.Next(2) == 0
+                ? client.TimeToLiveAsync(id)
+                : client.KeepAliveAsync(id));
+            CheckDenial(record, answer);
+        }
+
         Operation put = await client.PutAsync(new PutRequest { Key = Client.Bytes(record.Key), Value = Client.Bytes(stage.NewValue()), Lease = id });
+        CheckDenial(record, put.Answer);
         if (put.Status == CallStatus.Answered && !put.Succeeded)
         {
             return;
@@ -50,7 +60,22 @@ internal sealed class LeaseWorkload(Stage stage, Client client, double clockErro
         if (client.Random.Next(3) == 0)
         {
             record.IsRevoked = true;
-            await client.RevokeAsync(new LeaseRevokeRequest { ID = id });
+            CheckDenial(record, (await client.RevokeAsync(new LeaseRevokeRequest { ID = id })).Answer);
+        }
+    }
+
+    /// <summary>Reports a response which says that a lease is gone while it must still live.</summary>
+    private void CheckDenial(LeaseRecord record, Answer answer)
+    {
+        bool isDenied = answer is { Error: Protocol.Errors.EtcdError.LeaseNotFound }
+            or { Error: Protocol.Errors.EtcdError.None, Body: LeaseKeepAliveResponse { TTL: 0 } }
+            or { Body: LeaseTimeToLiveResponse { TTL: -1 } };
+        if (isDenied && stage.Target.Time.Now < record.LivesUntil)
+        {
+            stage.Target.Violations.Add(
+                "lease denied",
+                $"{client.Name} got {answer} for lease {record.Id}, which lives until "
+                + $"{TimeSpan.FromTicks(record.LivesUntil).TotalSeconds:F3}s");
         }
     }
 
@@ -65,13 +90,15 @@ internal sealed class LeaseWorkload(Stage stage, Client client, double clockErro
             return true;
         }
 
+        CheckDenial(record, answer);
+
         // Only a leader refuses with this error, and it waits first. So the attempt reached it while the lease lived.
         long arrivedBy = stage.Target.Time.Now - (long)(RefusalWait.Ticks * (1 - clockError));
         if (answer.Error == Protocol.Errors.EtcdError.TimeoutWaitAppliedIndex)
         {
             if (term is not null && term == UndisputedTerm() && arrivedBy < record.LivesUntil)
             {
-                Extend(record, asked);
+                Extend(record, asked, record.Ttl);
             }
 
             return true;
@@ -86,7 +113,7 @@ internal sealed class LeaseWorkload(Stage stage, Client client, double clockErro
 
             if (answer.Error == Protocol.Errors.EtcdError.None)
             {
-                Extend(record, asked);
+                Extend(record, asked, TimeSpan.FromSeconds(ttl));
             }
         }
 
@@ -105,6 +132,6 @@ internal sealed class LeaseWorkload(Stage stage, Client client, double clockErro
             ? leader.Term
             : null;
 
-    private void Extend(LeaseRecord record, long from) =>
-        record.LivesUntil = Math.Max(record.LivesUntil, from + (long)(record.Ttl.Ticks * (1 - clockError)));
+    private void Extend(LeaseRecord record, long from, TimeSpan ttl) =>
+        record.LivesUntil = Math.Max(record.LivesUntil, from + (long)(ttl.Ticks * (1 - clockError)));
 }
