@@ -77,6 +77,9 @@ public sealed record BootstrappedMember
     /// <summary>Whether the log names another voter, which could replace a damaged database.</summary>
     internal bool CanBeRepaired { get; init; }
 
+    /// <summary>What this member has recorded about takeovers.</summary>
+    internal TakeoverRecord Takeover { get; init; } = TakeoverRecord.None;
+
     /// <summary>Whether the member had data before this start.</summary>
     public bool IsRestart { get; init; }
 

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
 using Netcd.Core.World;
 using Netcd.Storage.Bolt;
@@ -58,6 +59,18 @@ public sealed class MemberBootstrap
     /// <exception cref="IOException">A file is damaged or the disk fails.</exception>
     public async Task<BootstrappedMember> RunAsync(IPeerCalls calls, CancellationToken cancellation)
     {
+        if (!MemberIds.TryParseAll(_options.TakeOverFrom, out _))
+        {
+            throw new BootstrapException(
+                $"--take-over-from is \"{_options.TakeOverFrom}\", but it takes hexadecimal member IDs, not names. "
+                + "`etcdctl doctor` shows the IDs, and so does the log of a member that has no leader");
+        }
+
+        if (_options.TakeOverFrom.Length > 0 && _options.ForceNewCluster)
+        {
+            throw new BootstrapException("--take-over-from and --force-new-cluster exclude each other; remove one");
+        }
+
         var wait = new DirectoryLockWait(_files, _options.DirectoryPatience, _world, _log);
         var formation = new ClusterFormation(_options, calls, _world.Clock, _log);
         while (true)
@@ -82,7 +95,7 @@ public sealed class MemberBootstrap
                 }
 
                 await AdoptNewDatabaseAsync(member);
-                return member;
+                return member.Takeover.Stage == TakeoverStage.Skipping ? await SkipRevisionsAsync(member) : member;
             }
             catch (Exception e) when (e is DatabaseLockedException or WalException { Failure: WalFailure.Locked })
             {
@@ -124,6 +137,25 @@ public sealed class MemberBootstrap
         await member.Backend.ForceCommitAsync();
     }
 
+    /// <summary>A store continues at the revision of its last compaction if it has no later record.</summary>
+    private async Task<BootstrappedMember> SkipRevisionsAsync(BootstrappedMember member)
+    {
+        long revision = member.Takeover.Revision;
+        using (BackendEntry local = member.Backend.BeginLocal())
+        {
+            member.Backend.Put(BucketId.Meta, CompactionMeta.Scheduled, CompactionMeta.Encode(revision));
+            local.Complete();
+        }
+
+        await member.Backend.ForceCommitAsync();
+        var done = new TakeoverRecord(member.Takeover.Lost, TakeoverStage.Fenced);
+        done.Write(TakeoverRecord.FileIn(_world.Disk, _options.DataDirectory));
+        _log.Warn(
+            "raised the revision and marked the history as compacted, because writes may have been lost",
+            [("revision", revision)]);
+        return member with { Takeover = done };
+    }
+
     private async Task<BootstrappedMember> StartFirstAsync(
         ClusterFormation formation, LostDataVerdict? verdict, CancellationToken cancellation)
     {
@@ -146,6 +178,7 @@ public sealed class MemberBootstrap
         }
 
         StoredBootstrap.FileIn(_world.Disk, _options.DataDirectory).Delete();
+        TakeoverRecord.FileIn(_world.Disk, _options.DataDirectory).Delete();
         WriteAheadLog wal = WriteAheadLog.Create(_world.Disk, _files.WalPath, new WalMetadata(cluster.SelfId, cluster.ClusterId), _files.WalOptions, _log);
         return _options.IsNewCluster && rejoined is null ? Found(wal, cluster) : _first.Join(wal, cluster.Release, cluster.Members, cluster.Remotes);
     }

@@ -58,6 +58,15 @@ public sealed record MemberOptions
     /// <summary><c>--force-new-cluster</c>: existing data becomes a cluster of this member alone.</summary>
     public bool ForceNewCluster { get; init; }
 
+    /// <summary>
+    /// <c>--take-over-from</c>: the hexadecimal IDs of lost members, separated by commas. The other members remove them
+    /// without a quorum, once all of them run with this setting. It has no effect after that.
+    /// </summary>
+    public string TakeOverFrom { get; init; } = "";
+
+    /// <summary><c>--take-over-accept-loss</c>: take over even if acknowledged writes may be missing.</summary>
+    public bool TakeOverAcceptsLoss { get; init; }
+
     /// <summary><c>--strict-reconfig-check</c>.</summary>
     public bool StrictReconfigurationCheck { get; init; } = true;
 

@@ -20,6 +20,8 @@ namespace Netcd.Core.Bootstrap;
 internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld world, ILog log)
 {
     private readonly RepairPolicy _repair = new(world.Disk, options, log);
+    private readonly SideFile _takeoverFile = TakeoverRecord.FileIn(world.Disk, options.DataDirectory);
+    private TakeoverRecord _takeover = TakeoverRecord.None;
     private Entry[] _entries = [];
     private EtcdRelease _release = EtcdRelease.Newest;
     private WalSnapshotMark _start;
@@ -43,6 +45,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     {
         try
         {
+            _takeover = TakeoverRecord.Read(_takeoverFile);
             _repair.BeginStart(files);
             return OpenFiles(out emptyLog);
         }
@@ -138,7 +141,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             HasDatabaseOfNewestFile = world.Disk.FileExists(files.Snapshots.DatabasePath(newestFile)),
             DatabasePath = files.DatabasePath,
             LogPath = files.WalPath,
-            ForcesNewCluster = options.ForceNewCluster,
+            ForcesNewCluster = options.ForceNewCluster || _takeover.HasWon,
             EarlierDamage = _repair.EarlierCause,
             HasLegacyKeys = HasLegacyKeys,
             Releases = new ReleaseChoice(options) { HoldsV2Keys = v2.View.HoldsKeys },
@@ -168,20 +171,22 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             log.Info("recovered v3 backend from snapshot", [("backend-size-bytes", backend.Size), ("backend-size-in-use-bytes", backend.SizeInUse)]);
         }
 
+        WalHardState state = _takeover.HasWon ? TakeOver(wal, content) : content.State;
+
         // Everything in the database was committed, even if a crash lost the commit index that says so.
-        ulong commit = Math.Max(content.State.Commit, backend.ConsistentIndex);
+        ulong commit = Math.Max(state.Commit, backend.ConsistentIndex);
         if (options.ForceNewCluster)
         {
-            commit = StandAlone(wal, content);
+            commit = StandAlone(wal, content, state.Term);
         }
 
         raftLog.Append(_entries);
-        raftLog.SetHardState(new HardState(content.State.Term, content.State.Vote, commit));
-        if (commit > content.State.Commit)
+        raftLog.SetHardState(new HardState(state.Term, state.Vote, commit));
+        if (commit > state.Commit)
         {
             // Raft assumes that the raised commit index is already stored and would not save it until it changes again.
             // Save it now, because snapshots are valid only up to the stored index.
-            wal.AppendState(new WalHardState(content.State.Term, content.State.Vote, commit));
+            wal.AppendState(new WalHardState(state.Term, state.Vote, commit));
             wal.Flush(sync: true);
         }
 
@@ -229,6 +234,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             AppliedTerm = applied.Term,
             ConfState = _confState,
             IsRestart = true,
+            Takeover = _takeover,
             Repairs = _repair,
             RepairCause = repairCause,
             CanBeRepaired = _canBeRepaired && repairCause is null,
@@ -241,19 +247,50 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     /// they may have been acknowledged and no other member is left to ask.
     /// </summary>
     /// <returns>The new commit index.</returns>
-    private ulong StandAlone(WriteAheadLog wal, WalContent content)
+    private ulong StandAlone(WriteAheadLog wal, WalContent content, ulong term)
+    {
+        if (new LogConfiguration(_confState, _entries).Voters.Count > 2)
+        {
+            log.Warn(
+                "--force-new-cluster keeps only this member's log, which may lack acknowledged writes. If other "
+                + "members have survived, use --take-over-from instead, which picks the most complete log");
+        }
+
+        ulong commit = AppendRemovals(wal, content, term, lost: null);
+        log.Info("forcing restart member", [("cluster-id", MemberIds.ToText(content.Metadata.ClusterId)), ("local-member-id", MemberIds.ToText(content.Metadata.NodeId)), ("commit-index", commit)]);
+        return commit;
+    }
+
+    /// <summary>Commits the whole log and the removal of the lost members. It can be repeated after a crash.</summary>
+    private WalHardState TakeOver(WriteAheadLog wal, WalContent content)
+    {
+        // No other survivor has an entry of this term, so Raft replaces whatever they have at these indexes.
+        ulong term = Math.Max(content.State.Term, _entries.Length > 0 ? _entries[^1].Term : _start.Term) + 1;
+        var state = new WalHardState(term, Vote: 0, content.State.Commit);
+        wal.AppendState(state);
+        state = state with { Commit = AppendRemovals(wal, content, term, _takeover.Lost) };
+        wal.AppendState(state);
+        wal.Flush(sync: true);
+
+        // Entries that arrive from now on must not be committed in this way.
+        bool hasLoss = _takeover.Stage == TakeoverStage.WonWithLoss;
+        _takeover = _takeover with { Stage = hasLoss ? TakeoverStage.Snapshotting : TakeoverStage.Fenced };
+        _takeover.Write(_takeoverFile);
+        return state;
+    }
+
+    /// <returns>The last index of the log.</returns>
+    private ulong AppendRemovals(WriteAheadLog wal, WalContent content, ulong term, IReadOnlySet<ulong>? lost)
     {
         ulong last = _entries.Length > 0 ? _entries[^1].Index : content.LastIndex;
-        Entry[] added = StandaloneLog.Additions(_entries, _confState, content.Metadata.NodeId, content.State.Term, last, log);
+        Entry[] added = StandaloneLog.Additions(_entries, _confState, content.Metadata.NodeId, term, last, log, lost);
         foreach (Entry entry in added)
         {
             wal.Append((int)entry.Type, entry.Term, entry.Index, entry.Data.Span);
         }
 
         _entries = [.. _entries, .. added];
-        ulong commit = last + (ulong)added.Length;
-        log.Info("forcing restart member", [("cluster-id", MemberIds.ToText(content.Metadata.ClusterId)), ("local-member-id", MemberIds.ToText(content.Metadata.NodeId)), ("commit-index", commit)]);
-        return commit;
+        return last + (ulong)added.Length;
     }
 
     private BackendStore OpenPlaceholder(string cause)

@@ -5,8 +5,8 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>
-/// <c>--force-new-cluster</c>: the log that leaves this member alone. Entries that were not committed are dropped, then conf
-/// changes follow that make this member a voter and remove everybody else. They count as committed.
+/// The conf changes with which <c>--force-new-cluster</c> or a takeover makes this member a voter and removes others.
+/// They count as committed.
 /// </summary>
 internal static class StandaloneLog
 {
@@ -19,7 +19,10 @@ internal static class StandaloneLog
     /// <param name="term">Their term.</param>
     /// <param name="commit">Index of the last committed entry.</param>
     /// <param name="log">Told what is removed.</param>
-    public static Entry[] Additions(ReadOnlySpan<Entry> committed, ConfState snapshot, ulong self, ulong term, ulong commit, ILog log)
+    /// <param name="lost">The members to remove, or null for all others.</param>
+    public static Entry[] Additions(
+        ReadOnlySpan<Entry> committed, ConfState snapshot, ulong self, ulong term, ulong commit, ILog log,
+        IReadOnlySet<ulong>? lost = null)
     {
         var before = new LogConfiguration(snapshot, committed);
         var changes = new List<MembershipChange>();
@@ -32,7 +35,8 @@ internal static class StandaloneLog
             changes.Add(MembershipChange.Add(new Member { Id = self, PeerUrls = [UnknownPeerUrl] }));
         }
 
-        foreach (ulong id in before.Voters.Concat(before.Learners).Where(id => id != self).Order())
+        IEnumerable<ulong> others = before.Voters.Concat(before.Learners).Where(id => id != self);
+        foreach (ulong id in others.Where(id => lost?.Contains(id) != false).Order())
         {
             log.Info("removing member to form a new cluster", [("removed-member-id", MemberIds.ToText(id))]);
             changes.Add(MembershipChange.Remove(id));

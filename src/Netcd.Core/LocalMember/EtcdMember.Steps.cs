@@ -145,15 +145,17 @@ public sealed partial class EtcdMember
 
     /// <summary>Builds the checks that the member must pass before it announces itself to its cluster.</summary>
     [MemberNotNull(nameof(_bootstrap), nameof(_lostData), nameof(Announcer), nameof(_corruption))]
+    [MemberNotNull(nameof(_takeover))]
     private void BuildStartupChecks(SharedParts shared)
     {
         var (options, world, files, _, _, _, log) = _environment;
         _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
         _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap, Fault) { Stopping = _stop.Token };
+        _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store);
         Announcer = new MemberAnnouncer(options, Membership, Proposer, world.Clock, log)
         {
             Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),
-            Permission = _lostData.Passed,
+            Permission = _takeover.Fence.IsIsolated ? new TaskCompletionSource().Task : _lostData.Passed,
             Stopping = _stop.Token,
         };
         _corruption = NewCorruptionChecker(shared.Timing.RequestTimeLimit);
@@ -193,7 +195,8 @@ public sealed partial class EtcdMember
             Members = Members,
             Leases = Leases,
             Outgoing = _outgoing,
-            SelfRemoval = _selfRemoval,
+            SelfRemoval = new LostMemberReturn(_environment, _selfRemoval, Fault) { Stopping = _stop.Token },
+            Takeover = _takeover,
             Bootstrap = _bootstrap,
             LostData = _lostData,
             Repair = repair,

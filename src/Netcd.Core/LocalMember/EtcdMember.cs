@@ -50,6 +50,7 @@ public sealed partial class EtcdMember
     private SelfRemoval _selfRemoval;
     private BootstrapGuard _bootstrap;
     private LostDataCheck _lostData;
+    private Takeover _takeover;
     private int _stopping;
 
     private EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, MemberFaults faults)
@@ -225,6 +226,7 @@ public sealed partial class EtcdMember
         }
 
         _ = _lostData.RunAsync();
+        _ = _takeover.RunAsync(Fault, _stop.Token);
         _ = _headStart.RunAsync(_lostData.Released, _stop.Token);
         _integrity.Start(Fault, _stop.Token);
         _ = new SpaceRecovery(_environment, Store, Alarms, Proposer, Quota.LimitBytes).RunAsync(_stop.Token);

@@ -40,7 +40,10 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public required SnapshotSender Outgoing { get; init; }
 
     /// <summary>Is told when another member says that this one was removed.</summary>
-    public required SelfRemoval SelfRemoval { get; init; }
+    public required LostMemberReturn SelfRemoval { get; init; }
+
+    /// <summary>Knows the members that a takeover has given up.</summary>
+    public required Takeover Takeover { get; init; }
 
     /// <summary>Recognizes members of another bootstrap.</summary>
     public required BootstrapGuard Bootstrap { get; init; }
@@ -84,7 +87,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     {
         // The standing is read first, so that it never vouches for an older list.
         PeerStanding standing = LostData.Standing;
-        return new PeerMembers(ClusterId, Membership.Members) { Standing = standing };
+        return new PeerMembers(ClusterId, Membership.Members) { Standing = standing, Takeover = Takeover.Report };
     }
 
     /// <inheritdoc/>
@@ -112,7 +115,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public IIncomingSnapshot? BeginSnapshot(in Message message, out PeerReceipt refused)
     {
         refused = message is { Type: MessageType.MsgSnap, Snapshot.IsEmpty: false } ? Check(message) : PeerReceipt.Invalid;
-        if (refused == PeerReceipt.Accepted && (raft.IsHeld || IsOfAnotherHistory(message.From)))
+        if (refused == PeerReceipt.Accepted && (raft.IsHeld || IsIgnored(message)))
         {
             refused = PeerReceipt.Invalid;
         }
@@ -213,10 +216,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
 
     private bool IsOfAnotherHistory(ulong from) => Bootstrap.IsForeign(from) || LostData.IsStranger(from);
 
+    private bool IsIgnored(in Message message) => IsOfAnotherHistory(message.From) || Takeover.Fence.Drops(message)
+        || (MessageHints.IsEnvelope(message) && IsOfAnotherHistory(MessageHints.OriginOf(message)));
+
     private PeerReceipt Deliver(in Message message) =>
-        IsOfAnotherHistory(message.From)
-        || (MessageHints.IsEnvelope(message) && IsOfAnotherHistory(MessageHints.OriginOf(message)))
-        || raft.Receive(message)
-            ? PeerReceipt.Accepted
-            : PeerReceipt.Full;
+        IsIgnored(message) || raft.Receive(message) ? PeerReceipt.Accepted : PeerReceipt.Full;
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
@@ -52,5 +53,25 @@ public static class MemberIds
         Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
         SHA1.HashData(bytes, hash);
         return BinaryPrimitives.ReadUInt64BigEndian(hash);
+    }
+
+    /// <summary>Formats IDs as a comma-separated list.</summary>
+    internal static string ToList(IEnumerable<ulong> ids) => string.Join(',', ids.Select(ToText));
+
+    /// <summary>Parses a comma-separated list, which may be empty.</summary>
+    internal static bool TryParseAll(string text, out ImmutableSortedSet<ulong> ids)
+    {
+        ids = [];
+        foreach (string part in text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        {
+            if (!TryParse(part, out ulong id))
+            {
+                return false;
+            }
+
+            ids = ids.Add(id);
+        }
+
+        return true;
     }
 }

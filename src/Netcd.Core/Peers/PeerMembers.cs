@@ -12,4 +12,7 @@ public sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Members
 {
     /// <summary>How far <see cref="Members"/> can be trusted.</summary>
     public PeerStanding Standing { get; init; }
+
+    /// <summary>The member's part in a takeover, or null if it has none.</summary>
+    internal TakeoverReport? Takeover { get; init; }
 }

@@ -127,6 +127,14 @@ internal static partial class FlagTable
         new("force-new-cluster", FlagKind.Bool, "false", FlagGroup.Unsafe,
             "Create a new single-member cluster from this member's data.")
             { Set = (o, v) => o with { ForceNewCluster = v.IsTrue } },
+        new("take-over-from", FlagKind.String, "", FlagGroup.Unsafe,
+            "Comma-separated IDs of lost members. If the quorum is lost, restart all other members with this flag, and "
+            + "they remove those members and continue. It has no effect afterward.")
+            { Set = Into.Member((o, v) => o with { TakeOverFrom = v.Text }) },
+        new("take-over-accept-loss", FlagKind.Bool, "false", FlagGroup.Unsafe,
+            "Let --take-over-from proceed although acknowledged writes may be lost. The revision is then raised, and "
+            + "the history is marked as compacted.")
+            { Set = Into.Member((o, v) => o with { TakeOverAcceptsLoss = v.IsTrue }) },
         new("unsafe-no-fsync", FlagKind.Bool, "false", FlagGroup.Unsafe,
             "Disable fsync. Data is lost if the machine crashes.")
             { Set = Into.Storage((o, v) => o with { UnsafeNoFsync = v.IsTrue }) },

@@ -168,14 +168,14 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
 
     private bool TakeSnapshot(Message message, byte[] database)
     {
-        using IIncomingSnapshot? incoming = Handler!.BeginSnapshot(message, out _);
-        if (incoming is null)
-        {
-            return false;
-        }
-
         try
         {
+            using IIncomingSnapshot? incoming = Handler!.BeginSnapshot(message, out _);
+            if (incoming is null)
+            {
+                return false;
+            }
+
             foreach (byte[] part in database.Chunk(1000))
             {
                 incoming.Write(part);

@@ -34,7 +34,11 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
         AskAsync(url, "/members", HttpMethod.Get, null, timeout, cancellation, static answer =>
             answer.Status == HttpStatusCode.OK && MemberIds.TryParse(answer.ClusterId, out ulong cluster)
                 ? PeerResult<PeerMembers>.Of(
-                    new PeerMembers(cluster, MemberJson.ParseMembers(answer.Body)) { Standing = answer.Standing })
+                    new PeerMembers(cluster, MemberJson.ParseMembers(answer.Body))
+                    {
+                        Standing = answer.Standing,
+                        Takeover = answer.Takeover,
+                    })
                 : answer.Unexpected<PeerMembers>());
 
     /// <inheritdoc/>
@@ -146,6 +150,7 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
             string cluster = PeerResponse.Header(response, PeerHeaders.ClusterId);
             return read(new PeerCallResponse(response.StatusCode, cluster, body)
             {
+                Takeover = TakeoverReport.Parse(PeerResponse.Header(response, PeerHeaders.Takeover)),
                 Standing = PeerResponse.Header(response, PeerHeaders.Standing) switch
                 {
                     "" => PeerStanding.Settled,

@@ -15,6 +15,9 @@ internal sealed record PeerCallResponse(HttpStatusCode Status, string ClusterId,
     /// <summary>The standing that the member reports for its member list.</summary>
     public PeerStanding Standing { get; init; }
 
+    /// <summary>The member's part in a takeover, or null if it reports none.</summary>
+    public TakeoverReport? Takeover { get; init; }
+
     /// <summary>The body as text.</summary>
     public string Text => Encoding.UTF8.GetString(Body);
 

@@ -34,6 +34,9 @@ internal static class PeerHeaders
     /// <summary>The <see cref="PeerStanding"/> of a member list, unless it is settled. Only netcd sends it.</summary>
     public const string Standing = "X-Netcd-Standing";
 
+    /// <summary>The <see cref="TakeoverReport"/> that accompanies a member list. Only netcd sends it.</summary>
+    internal const string Takeover = "X-Netcd-Takeover";
+
     /// <summary>Says who sends a raft request.</summary>
     public static void AddSender(HttpRequestHeaders headers, IPeerHandler sender)
     {

@@ -26,6 +26,11 @@ internal sealed class MembersEndpoint(HttpPeerTransport transport) : IHttpHandle
             exchange.ResponseHeaders[PeerHeaders.Standing] = list.Standing.ToString();
         }
 
+        if (list.Takeover is { } takeover)
+        {
+            exchange.ResponseHeaders[PeerHeaders.Takeover] = takeover.Format();
+        }
+
         return exchange.WriteAsync(200, "application/json", Json(list.Members));
     }
 

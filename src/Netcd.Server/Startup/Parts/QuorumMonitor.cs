@@ -48,12 +48,15 @@ internal sealed class QuorumMonitor : IDisposable
             return;
         }
 
+        IEnumerable<ulong> lost = _cluster.Membership.Members.Select(static member => member.Id)
+            .Where(id => id != _cluster.MemberId && !_cluster.IsConnected(id));
         int voters = _cluster.Membership.Voters().Count();
         _log.Warn(
             "no leader: too few members are reachable; start the missing members or check the network between them", [
             ("missing", missing),
             ("members", voters),
             ("needed", (voters / 2) + 1),
+            ("if-lost-for-good", $"restart the remaining members with --take-over-from={MemberIds.ToList(lost)}"),
         ]);
     }
 
