@@ -66,6 +66,9 @@ public sealed record ClusterSettings
     /// <summary>Whether members without data rejoin, and learners are promoted, by themselves.</summary>
     public bool Heals { get; init; }
 
+    /// <summary>Whether the members are at two sites, and so use <c>--auto-join</c> and may take over.</summary>
+    public bool HasTwoSites { get; init; }
+
     /// <summary>The time between two scrubs.</summary>
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromSeconds(8);
 
@@ -150,6 +153,7 @@ public sealed record ClusterSettings
         PreVote = PreVote,
         StrictReconfigurationCheck = StrictReconfiguration,
         AutoRejoin = Heals,
+        AutoJoin = HasTwoSites,
         AutoPromoteLearners = Heals,
         SnapshotCount = SnapshotCount,
         SnapshotCatchUpEntries = CatchUpEntries,

@@ -157,6 +157,16 @@ BUGS = [
     ("v2-read-without-quorum", "a v2 quorum read is served from local data", "v2", [
         (CORE + "Api/V2Api.cs", "EtcdError error = await raft.Reads.WaitAsync();", "EtcdError error = $BUG ? EtcdError.None : await raft.Reads.WaitAsync();")]),
 
+    # Takeover
+    ("takeover-with-worst-log", "the survivor with the shortest log wins", "sites", [
+        (CORE + "LocalMember/Takeover.cs", "peer.Member.Id)) > 0))", "peer.Member.Id)) * ($BUG ? -1 : 1) > 0))")]),
+    ("takeover-without-fence", "survivors still hear the lost members", "sites", [
+        (CORE + "LocalMember/TakeoverFence.cs", "=> !Lost.IsEmpty", "=> !$BUG && !Lost.IsEmpty")]),
+    ("takeover-drops-log-end", "the winner drops the entries that it does not know to be committed", "sites", [
+        (CORE + "Bootstrap/Restart.cs", "        var state = new WalHardState(term, Vote: 0",
+         "        _entries = $BUG ? [.. _entries.Where((e, i) => i == 0 || e.Index <= Math.Max(content.State.Commit, _backend!.ConsistentIndex))] : _entries;\n"
+         "        var state = new WalHardState(term, Vote: 0")]),
+
     # Releases
     ("release-old-form-uncovered", "no snapshot covers the 3.4-style entries that stop etcd 3.7", "releases", [
         (CORE + "Apply/ForeignEntries.cs", "_announced = index;", "_announced = $BUG ? 0 : index;")]),

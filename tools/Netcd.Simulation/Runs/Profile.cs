@@ -67,6 +67,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Whether the databases reach their quota, which is raised when the faults end.</summary>
     public bool FillsDatabase { get; init; }
 
+    /// <summary>Whether half of the members are lost, and the others take over.</summary>
+    public bool LosesSite { get; init; }
+
     /// <summary>Whether members back up, and moments of the run are restored.</summary>
     public bool ChecksBackups { get; init; }
 

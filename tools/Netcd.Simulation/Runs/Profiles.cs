@@ -80,6 +80,17 @@ public static class Profiles
         new("releases", "members of 3.4 to 3.7 side by side, raised and downgraded one by one, with crashes, partitions and elections in between", [3], [Kill, Kill, PowerLoss, PowerLossAtEffect, Isolate, Stop, Pause, SlowLoop]) { ReleaseOperators = 1, Length = TimeSpan.FromSeconds(25), KvClients = 3 },
         new("backup", "members back up while they crash, fall behind, see clocks jump and the store fill up; 50 moments are restored", [1, 3, 3], [Kill, PowerLossOfAll, Isolate, Pause, SlowLoop, ClockJump, FullBackupStore, FullBackupStore]) { ChecksBackups = true, AuthClients = 1, KvClients = 2, WatchClients = 0 },
         new("recovery", "new clusters are made from what a power failure leaves of some members", Many, [Isolate, Split, KillLeaders, PowerLossAtEffect, SlowDisk]) { ChecksRecovery = true, WatchClients = 0, Length = TimeSpan.FromSeconds(6) },
+        new(
+            "sites",
+            "one of two sites is lost, the other takes over despite crashes, and the first returns",
+            [4, 4, 4, 2, 6],
+            [])
+        {
+            LosesSite = true,
+            Length = TimeSpan.FromSeconds(2),
+            KvClients = 3,
+            LeaseClients = 3,
+        },
         new("rejoin", "members lose their disks, rejoin as learners and are promoted without an operator, with crashes and partitions", Many, [WipeDisk, WipeDisk, WipeDisk, Kill, PowerLossAtEffect, Isolate]) { Length = TimeSpan.FromSeconds(15), KvClients = 2 },
         new(
             "wiped",

@@ -85,6 +85,7 @@ public sealed class SimulationRun
 
         settings = profile.HasUnevenTimeouts ? UnevenTimeouts.Draw(settings, draw) : settings;
         settings = profile.FillsDatabase ? FullDatabase.Draw(settings, draw) : settings;
+        settings = profile.LosesSite ? SiteLoss.Suitable(settings) : settings;
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
         foreach (SimMachine machine in _cluster.Machines)
         {
@@ -152,6 +153,13 @@ public sealed class SimulationRun
         _progress?.Begin();
         _backups?.Begin(_length);
         _recoveries?.Begin(_length);
+        if (_options.Profile.LosesSite)
+        {
+            var loss = new SiteLoss(_cluster, new Random(_cluster.Schedule.Random.Next()));
+            loss.Begin();
+            Wait(() => loss.IsTakenOver, TimeSpan.FromMinutes(3), "the takeover");
+        }
+
         TimeSpan length = _options.Length ?? _progress?.Length ?? _length;
         _cluster.Schedule.TryRun(() => _cluster.Violations.Any || _progress is { IsDone: true }, length);
         if (!_cluster.Violations.Any && length >= _progress?.Length)
