@@ -11,6 +11,13 @@ namespace Netcd.Etcdutl.Commands;
 /// <summary>recover.</summary>
 internal static class RecoverCommand
 {
+    private const string ReuseWarning =
+        """
+        Warning: clients may have seen later revisions, which the new cluster will use again. Their watches would miss
+        changes, and their comparisons could succeed against values that they never read. If you have such clients,
+        delete the new data directory and recover every member again with: --bump-revision 1000000000 --mark-compacted
+        """;
+
     /// <summary>The command.</summary>
     public static Command<ToolContext> Recover { get; } = new()
     {
@@ -21,6 +28,7 @@ internal static class RecoverCommand
             """
             Stop the members first. Their directories are not modified.
             Without --data-dir, the command only compares the directories and reports which writes may be lost.
+            If the remaining members can still run, `etcd --take-over-from` recovers in place and keeps the cluster ID.
 
             Examples:
               etcdutl recover a.etcd b.etcd
@@ -69,6 +77,11 @@ internal static class RecoverCommand
             });
             return $"Recovered revision {revision} into {restore.DataDirectory}. Start member {options.Name} on it.";
         }));
+        if (!recovery.IsComplete && options.BumpRevision == 0)
+        {
+            context.Warn(ReuseWarning);
+        }
+
         return ExitCode.Success;
     }
 }

@@ -70,10 +70,12 @@ public sealed class HealingTests
 
         Assert.Contains("may be lost", OwnUtl.Run("recover", behind).StdoutText);
         using var folder = new TempFolder();
+        Assert.Contains("--bump-revision", OwnUtl.Run("recover", behind, "--data-dir", folder["partial"]).StderrText);
         var untouched = DirectoryDigest.Of(best);
         CommandResult recovered = OwnUtl.Run("recover", behind, best, "--data-dir", folder["new"]);
         Assert.True(recovered.ExitCode == 0, recovered.StderrText);
         Assert.Contains($"The most up-to-date directory is {best}.\nNo acknowledged write is lost", recovered.StdoutText);
+        Assert.DoesNotContain("--bump-revision", recovered.StderrText);
         Assert.Equal(untouched, DirectoryDigest.Of(best));
 
         await using EtcdProcess server = await EtcdProcess.StartAsync(Subject.Named(kind).Etcd, new EtcdOptions { DataDirectory = folder["new"] });
