@@ -70,8 +70,7 @@ internal static class OptionsBuilder
         string retention = settings["auto-compaction-retention"].Text is { Length: > 0 } text ? text : "0";
         AutoCompactionMode? mode = modeText switch
         {
-            "" => AutoCompactionMode.None,
-            "periodic" => AutoCompactionMode.Periodic,
+            "" or "periodic" => AutoCompactionMode.Periodic,
             "revision" => AutoCompactionMode.Revision,
             _ => null,
         };
@@ -93,10 +92,6 @@ internal static class OptionsBuilder
         {
             problem = ValueAdvice.Join(problem, ValueAdvice.Duration(retention));
             error = error.Length > 0 ? error : "error parsing CompactionRetention: " + problem;
-        }
-        else if (mode == AutoCompactionMode.None && nanoseconds != 0)
-        {
-            error = "unsupported compaction mode ";
         }
 
         return options with

@@ -29,8 +29,7 @@ internal sealed class FlagSettings
                 }
             }
 
-            FlagSpec spec = FlagTable.Get(name);
-            return FromFile && spec.FileDefault is { } text ? FlagValueParser.ReadDefault(spec, text) : spec.DefaultValue;
+            return FlagTable.Get(name).DefaultValue;
         }
     }
 

@@ -38,9 +38,6 @@ internal sealed record FlagSpec(string Name, FlagKind Kind, string Default, Flag
     /// <summary>Whether etcd 3.5 warns when it is used.</summary>
     public bool IsDeprecated { get; init; }
 
-    /// <summary>Default in the absence of the key in a configuration file, where it differs from the flag's.</summary>
-    public string? FileDefault { get; init; }
-
     /// <summary>Name under which its value is kept: that of the flag it is an alias of, else its own.</summary>
     public string Target => AliasOf ?? Name;
 

@@ -102,8 +102,7 @@ internal static partial class FlagTable
             "Amount of history that automatic compaction keeps (0 disables automatic compaction). In periodic mode, "
             + "this is a number of hours or a duration such as 5m. In revision mode, it is a number of revisions."),
         new("auto-compaction-mode", FlagKind.String, "periodic", FlagGroup.Clustering,
-            "How --auto-compaction-retention is interpreted: periodic (a time) or revision (a number of revisions).")
-            { FileDefault = "" },
+            "How --auto-compaction-retention is interpreted: periodic (a time) or revision (a number of revisions)."),
         new("auto-disarm-nospace", FlagKind.Bool, "true", FlagGroup.Clustering,
             "Defragment and clear this member's NOSPACE alarm once compaction has freed a quarter of the quota.")
             { Set = Into.Member((o, v) => o with { AutoDisarmNoSpace = v.IsTrue }) },

@@ -74,12 +74,6 @@ internal static class FlagsPage
             flag.ConfigKey.Length == 0 ? "Has no key in the configuration file."
                 : flag.ConfigKey != flag.Name ? $"File key: `{flag.ConfigKey}`."
                 : "",
-            flag.FileDefault switch
-            {
-                null => "",
-                "" => "In a configuration file, the default is empty.",
-                string value => $"In a configuration file, the default is `{value}`.",
-            },
         ];
         return string.Join(' ', parts.Where(static part => part.Length > 0));
     }

@@ -6,6 +6,13 @@ namespace Netcd.Etcd.Tests;
 /// <summary>Settings from a YAML or JSON file.</summary>
 public sealed class ConfigFileTests
 {
+    [Theory]
+    [InlineData("auto-compaction-retention: \"1\"", 3600)]
+    [InlineData("auto-compaction-retention: 2s", 2)]
+    [InlineData("auto-compaction-retention: 2s\nauto-compaction-mode: \"\"", 2)]
+    public void A_retention_without_a_mode_is_periodic(string text, int seconds) =>
+        Assert.Equal(TimeSpan.FromSeconds(seconds), Start.WithFile(text).Options.Compaction.AutoRetention);
+
     [Fact]
     public void A_file_sets_texts_numbers_lists_and_sections()
     {
