@@ -26,7 +26,11 @@ else
   esac
 fi
 
-export ETCD_DATA_DIR="${ETCD_DATA_DIR:-/bitnami/etcd/data}"
-export ETCD_LISTEN_CLIENT_URLS="${ETCD_LISTEN_CLIENT_URLS:-http://0.0.0.0:2379}"
-export ETCD_ADVERTISE_CLIENT_URLS="${ETCD_ADVERTISE_CLIENT_URLS:-http://127.0.0.1:2379}"
+# The server refuses a flag whose variable is also set, unless NETCD_IMAGE_DEFAULTS lists that variable.
+default() {
+  export "$1=$2" NETCD_IMAGE_DEFAULTS="$NETCD_IMAGE_DEFAULTS $1"
+}
+[ -n "$ETCD_DATA_DIR" ] || default ETCD_DATA_DIR /bitnami/etcd/data
+[ -n "$ETCD_LISTEN_CLIENT_URLS" ] || default ETCD_LISTEN_CLIENT_URLS http://0.0.0.0:2379
+[ -n "$ETCD_ADVERTISE_CLIENT_URLS" ] || default ETCD_ADVERTISE_CLIENT_URLS http://127.0.0.1:2379
 exec "$@"

@@ -37,6 +37,11 @@ internal sealed class EtcdCommand(
             return new ProxyCommand(streams, environment, clock, signals).RunAsync(program, arguments);
         }
 
+        if (arguments is [ListenerCommand.Name] && OperatingSystem.IsLinux())
+        {
+            return Task.FromResult(streams.Print(ListenerCommand.Describe("/proc", environment)));
+        }
+
         if (InitCommand.Takes(arguments))
         {
             return Task.FromResult(new InitCommand(streams).Run(arguments));

@@ -39,8 +39,7 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
         if (line.Error.Length > 0 || line.WantsHelp)
         {
             streams.WriteError((line.WantsHelp ? "" : line.Error + "\n") + HelpText.Usage);
-            streams.WriteOutput(line.WantsHelp ? HelpText.Flags() : "");
-            exitCode = line.WantsHelp ? 0 : 2;
+            exitCode = line.WantsHelp ? streams.Print(HelpText.Flags()) : 2;
             return null;
         }
 
@@ -54,8 +53,7 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
 
         if (settings["version"].IsTrue)
         {
-            streams.WriteOutput(VersionText.Text());
-            exitCode = 0;
+            exitCode = streams.Print(VersionText.Text());
             return null;
         }
 
@@ -93,7 +91,10 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
             Warn(setting.Spec, setting.Origin);
         }
 
-        foreach (FlagSpec spec in FlagTable.All.Where(f => f.ConfigKey.Length > 0 && environment.GetValueOrDefault(f.EnvironmentName, "").Length > 0))
+        string[] defaults = EnvironmentVariables.ImageDefaults(environment);
+        foreach (FlagSpec spec in FlagTable.All.Where(f => f.ConfigKey.Length > 0
+            && environment.GetValueOrDefault(f.EnvironmentName, "").Length > 0
+            && !defaults.Contains(f.EnvironmentName)))
         {
             Warn(spec, spec.EnvironmentName);
         }

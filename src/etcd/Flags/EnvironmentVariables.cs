@@ -28,6 +28,13 @@ internal static class EnvironmentVariables
     public static string RootPassword(IReadOnlyDictionary<string, string> environment) =>
         environment.GetValueOrDefault("NETCD_ROOT_PASSWORD", "");
 
+    /// <summary>
+    /// The variables that the entry point of the image has set to its defaults. A flag or a configuration file
+    /// overrides them without a message, because the user has not set them.
+    /// </summary>
+    public static string[] ImageDefaults(IReadOnlyDictionary<string, string> environment) =>
+        environment.GetValueOrDefault("NETCD_IMAGE_DEFAULTS", "").Split(' ');
+
     /// <summary>Adds what the variables set to what the command line set.</summary>
     /// <returns>False after a fatal line: a variable and a flag set the same.</returns>
     public static bool Apply(IReadOnlyDictionary<string, string> environment, FlagSettings settings, ILog log, out string error)
@@ -42,6 +49,7 @@ internal static class EnvironmentVariables
         var onCommandLine = settings.All.Select(s => s.Spec.EnvironmentName).ToHashSet(StringComparer.Ordinal);
         var used = new HashSet<string>(StringComparer.Ordinal) { VersionVariable };
         used.UnionWith(RootPassword(environment).Length > 0 ? ["ETCD_ROOT_PASSWORD", "ETCD_ROOT_PASSWORD_FILE"] : []);
+        used.UnionWith(ImageDefaults(environment));
         error = "";
 
         // Backup scripts have long had variables such as ETCD_BACKUP_KEEP, with meanings of their own.

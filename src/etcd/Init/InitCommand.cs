@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Netcd.CommandLine.Flags;
+using Netcd.Etcd.Configuration;
 using Netcd.Server.Logging;
 
 namespace Netcd.Etcd.Init;
@@ -52,8 +53,7 @@ internal sealed partial class InitCommand(StandardStreams streams)
 
         if (values.Bool(FlagParser.Help))
         {
-            streams.WriteOutput(Help());
-            return 0;
+            return streams.Print(Help());
         }
 
         try
@@ -61,8 +61,7 @@ internal sealed partial class InitCommand(StandardStreams streams)
             var folder = new InitFolder(values.Text(Dir));
             var files = new ClusterFiles(folder, SettingsOf(values, words));
             DateTimeOffset end = files.Write();
-            streams.WriteOutput(new NextSteps(folder, files, values.Int64(Days)).Describe(end));
-            return 0;
+            return streams.Print(new NextSteps(folder, files, values.Int64(Days)).Describe(end));
         }
         catch (Exception e) when (
             e is InitException or IOException or UnauthorizedAccessException or CryptographicException)
