@@ -5,7 +5,8 @@ namespace Netcd.Client;
 
 /// <summary>The settings of an <see cref="EtcdClient"/>.</summary>
 /// <remarks>
-/// You can bind these options to a configuration section, except for the clock, the callbacks and certificate objects.
+/// You can bind these options to a configuration section, except for the clock, the proxy, the callbacks and
+/// certificate objects.
 /// </remarks>
 public sealed record EtcdClientOptions
 {
@@ -114,6 +115,12 @@ public sealed record EtcdClientOptions
     /// and must not throw.
     /// </summary>
     public Action<string, Exception>? OnBackgroundError { get; init; }
+
+    /// <summary>
+    /// Chooses an HTTP proxy that supports CONNECT, or null (the default) to connect directly. As in gRPC for Go, it is
+    /// asked for an <c>https</c> URL even if the endpoint has no TLS. The connection to the proxy itself has no TLS.
+    /// </summary>
+    public IWebProxy? Proxy { get; init; }
 
     /// <summary>Opens connections instead of the client's own sockets, for tests and tunnels.</summary>
     public Func<EndPoint, CancellationToken, ValueTask<Stream>>? Dial { get; init; }

@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Backup.Stores;
+using Netcd.Rpc.Connections;
 using Netcd.Storage.Disk.Memory;
 using static Netcd.Backup.Tests.ScriptedServer;
 

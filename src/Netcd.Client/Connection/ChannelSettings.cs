@@ -41,6 +41,7 @@ internal static class ChannelSettings
             KeepAliveWithoutCalls = options.KeepAliveWithoutCalls,
             MaxSendMessageSize = options.MaxSendBytes,
             MaxReceiveMessageSize = options.MaxReceiveBytes,
+            Proxy = options.Proxy,
             Dial = options.Dial,
         };
     }

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Netcd.Rpc.Connections;
 
 namespace Netcd.Rpc.Client;
 
@@ -74,7 +73,7 @@ internal sealed class Connector(EndPoint endPoint, RpcChannelOptions options, st
     {
         try
         {
-            return await TcpConnector.ConnectAsync(endPoint, null, cancellation).ConfigureAwait(false);
+            return await ProxyTunnel.ConnectAsync(endPoint, options.Proxy, cancellation).ConfigureAwait(false);
         }
         catch
         {

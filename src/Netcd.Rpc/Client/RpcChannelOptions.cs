@@ -41,6 +41,9 @@ public sealed class RpcChannelOptions
     /// <summary>Flow-control window of one stream in bytes, at most 16 MiB. Default: 1 MiB.</summary>
     public int StreamWindowSize { get; init; } = 1024 * 1024;
 
+    /// <summary>Chooses an HTTP proxy to connect through. If it is null, the channel connects directly.</summary>
+    public IWebProxy? Proxy { get; init; }
+
     /// <summary>Makes the connection instead of a socket, for tests and tunnels.</summary>
     public Func<EndPoint, CancellationToken, ValueTask<Stream>>? Dial { get; init; }
 }

@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.Rpc.Certificates;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Etcdctl.Session;
 
@@ -34,6 +35,7 @@ internal static class ClientSettings
             Tls = Tls(flags),
             MaxSendBytes = Size(flags, GlobalFlags.MaxRequestBytes, 2 * 1024 * 1024),
             MaxReceiveBytes = Size(flags, GlobalFlags.MaxReceiveBytes, int.MaxValue),
+            Proxy = EnvironmentProxy.ForEtcd(context.Environment),
             Clock = context.Clock,
         };
     }

@@ -1,13 +1,15 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 
-namespace Netcd.Backup.Stores;
+namespace Netcd.Rpc.Connections;
 
 /// <summary>
 /// Chooses a proxy from <c>HTTP_PROXY</c>, <c>HTTPS_PROXY</c> and <c>NO_PROXY</c> by the rules that Go documents, so
 /// that the variables mean the same as for etcd and Kubernetes. .NET's own rules know neither networks nor <c>*</c>.
 /// </summary>
-internal sealed class EnvironmentProxy : IWebProxy, ICredentials
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class EnvironmentProxy : IWebProxy, ICredentials
 {
     private readonly Uri? _http;
     private readonly Uri? _https;
@@ -16,20 +18,37 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
     /// <summary>Reads the variables. <c>ALL_PROXY</c> is the default for both schemes.</summary>
     /// <exception cref="IOException">A proxy is not a URL.</exception>
     public EnvironmentProxy(Func<string, string?> variable)
+        : this(variable, isLikeGo: false)
     {
-        _http = ProxyIn("HTTP_PROXY") ?? ProxyIn("ALL_PROXY");
-        _https = ProxyIn("HTTPS_PROXY") ?? ProxyIn("ALL_PROXY");
+    }
+
+    private EnvironmentProxy(Func<string, string?> variable, bool isLikeGo)
+    {
+        _http = ProxyIn("HTTP_PROXY") ?? (isLikeGo ? null : ProxyIn("ALL_PROXY"));
+        _https = ProxyIn("HTTPS_PROXY") ?? (isLikeGo ? null : ProxyIn("ALL_PROXY"));
         _exceptions = (Get("NO_PROXY") ?? "").ToLowerInvariant()
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         Credentials = this;
 
-        string? Get(string name) => variable(name) ?? variable(name.ToLowerInvariant());
+        string? Get(string name) => NonEmpty(name) ?? NonEmpty(name.ToLowerInvariant());
 
-        Uri? ProxyIn(string name) => Get(name) is { } text ? Parse(name, text) : null;
+        string? NonEmpty(string name) => variable(name) is { Length: > 0 } text ? text : null;
+
+        // The value is left out of the error, because it may contain a password.
+        Uri? ProxyIn(string name) => Get(name) is not { } text ? null : Parse(text)
+            ?? (isLikeGo ? null : throw new IOException($"{name} is not the URL of a proxy: write http://HOST:PORT"));
     }
 
     /// <inheritdoc/>
     public ICredentials? Credentials { get; set; }
+
+    /// <summary>
+    /// Reads the variables as etcd's own programs do, which ignore <c>ALL_PROXY</c> and values that are not URLs.
+    /// Returns null if the variables name no proxy.
+    /// </summary>
+    public static EnvironmentProxy? ForEtcd(IReadOnlyDictionary<string, string> variables) =>
+        new EnvironmentProxy(variables.GetValueOrDefault, isLikeGo: true) is var proxy
+        && (proxy._http ?? proxy._https) is not null ? proxy : null;
 
     /// <inheritdoc/>
     public Uri? GetProxy(Uri destination) =>
@@ -47,12 +66,11 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
             : null;
     }
 
-    // The value is left out of the error, because it may contain a password.
-    private static Uri Parse(string name, string text) =>
+    private static Uri? Parse(string text) =>
         Uri.TryCreate(text.Contains("://") ? text : "http://" + text, UriKind.Absolute, out Uri? url)
         && url.Scheme is "http" or "https" or "socks4" or "socks4a" or "socks5"
             ? url
-            : throw new IOException($"{name} is not the URL of a proxy: write http://HOST:PORT");
+            : null;
 
     private static bool Matches(string entry, string host, IPAddress? address, int port)
     {
