@@ -37,5 +37,5 @@ public sealed class ClientSource(EtcdClient client) : IClusterSource
 
     /// <inheritdoc/>
     public Task<MetricsPage> ReadMetricsAsync(Member member, CancellationToken cancellation) =>
-        MetricsPage.ReadAsync(member.ClientURLs.FirstOrDefault() ?? "", client.Options.Tls, cancellation);
+        MetricsPage.FetchAsync(member.ClientURLs.FirstOrDefault() ?? "", client.Options, cancellation);
 }

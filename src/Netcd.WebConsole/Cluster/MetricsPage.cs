@@ -27,8 +27,16 @@ public sealed class MetricsPage(ReadOnlyMemory<byte> text)
     /// <param name="cancellation">Gives it up.</param>
     /// <exception cref="HttpRequestException">The server does not give it.</exception>
     /// <exception cref="OperationCanceledException">It takes too long, or the caller gave it up.</exception>
-    public static async Task<MetricsPage> ReadAsync(string endpoint, EtcdTlsOptions? tls, CancellationToken cancellation = default)
+    public static Task<MetricsPage> ReadAsync(
+        string endpoint, EtcdTlsOptions? tls, CancellationToken cancellation = default) =>
+        FetchAsync(endpoint, new EtcdClientOptions { Tls = tls }, cancellation);
+
+    /// <summary>Reads the page with the TLS settings and the proxy of a client.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public static async Task<MetricsPage> FetchAsync(
+        string endpoint, EtcdClientOptions client, CancellationToken cancellation)
     {
+        EtcdTlsOptions? tls = client.Tls;
         string address = endpoint.Contains("://", StringComparison.Ordinal) ? endpoint : (tls is null ? "http://" : "https://") + endpoint;
         if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https"))
         {
@@ -36,7 +44,8 @@ public sealed class MetricsPage(ReadOnlyMemory<byte> text)
         }
 
         DateTimeOffset? ends = null;
-        using var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = Patience };
+        using var handler = new SocketsHttpHandler { Proxy = client.Proxy, ConnectTimeout = Patience };
+        handler.UseProxy = client.Proxy is not null;
         handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         if (url.Scheme == "https")
         {

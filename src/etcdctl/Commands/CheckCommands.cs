@@ -142,7 +142,7 @@ internal static class CheckCommands
 
     private static async Task<double> MemoryAsync(CtlContext context, CtlSession session, string when)
     {
-        double? bytes = await ServerMemory.ReadAsync(context, session.Options.Endpoints[0], session.Options.Tls);
+        double? bytes = await ServerMemory.ReadAsync(context, session.Options.Endpoints[0], session.Options);
         if (bytes is > 0)
         {
             return bytes.Value;

@@ -57,7 +57,7 @@ internal sealed record ClusterLiveness(IReadOnlySet<ulong> Up, bool HasWitness)
             }
 
             up.Add(status.Header.MemberId);
-            MetricsPage page = await MetricsPage.ReadAsync(endpoint, settings.Tls, cancellation);
+            MetricsPage page = await MetricsPage.FetchAsync(endpoint, settings, cancellation);
             bool Has(string metric, string label, ulong id) =>
                 page.Sum(metric, labels => labels.Contains($"{label}=\"{id:x}\"", StringComparison.Ordinal)) > 0;
 

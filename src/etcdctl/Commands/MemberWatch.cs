@@ -147,7 +147,7 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
     {
         try
         {
-            MetricsPage page = await MetricsPage.ReadAsync(endpoint, settings.Tls, cancellation);
+            MetricsPage page = await MetricsPage.FetchAsync(endpoint, settings, cancellation);
             double Of(params string[] methods) => page.Sum(Handled, labels => methods.Any(m => labels.Contains($"grpc_method=\"{m}\"", StringComparison.Ordinal))) ?? 0;
             return new Counts(settings.Clock.GetUtcNow(), Of("Range"), Of("Put", "DeleteRange", "Txn"), page.Sum(Handled) ?? 0);
         }

@@ -9,11 +9,11 @@ internal static class ServerMemory
     private const string Metric = "process_resident_memory_bytes";
 
     /// <summary>Bytes, from the metrics page; null when they cannot be had, which is then printed.</summary>
-    public static async Task<double?> ReadAsync(CtlContext context, string endpoint, EtcdTlsOptions? tls)
+    public static async Task<double?> ReadAsync(CtlContext context, string endpoint, EtcdClientOptions client)
     {
         try
         {
-            double? bytes = (await MetricsPage.ReadAsync(endpoint, tls)).Sum(Metric);
+            double? bytes = (await MetricsPage.FetchAsync(endpoint, client, CancellationToken.None)).Sum(Metric);
             if (bytes is null)
             {
                 context.Out.Line("could not find: " + Metric);
