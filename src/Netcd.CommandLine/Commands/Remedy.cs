@@ -39,6 +39,27 @@ public static partial class Remedy
                 : "";
         }
 
+        if (DecimalId().Match(error) is { Success: true } id && ForDecimalId(id.Groups["id"].Value) is { } hint)
+        {
+            return hint;
+        }
+
+        if (OperationAsCondition().IsMatch(error))
+        {
+            return "A transaction begins with its conditions. If it has none, begin it with an empty line.";
+        }
+
+        if (error.StartsWith("expected sha256 [", StringComparison.Ordinal))
+        {
+            return "The snapshot is damaged, because it does not match its checksum. Use another copy.";
+        }
+
+        if (error.StartsWith("snapshot missing hash", StringComparison.Ordinal))
+        {
+            return "Use --skip-hash-check only for a database that was copied from a data directory. A saved snapshot "
+                + "without a checksum is incomplete.";
+        }
+
         if (error.EndsWith("unixs: ", StringComparison.Ordinal))
         {
             return "A URL is missing. Write URLs as http://host:2380, and entries of --initial-cluster as "
@@ -49,6 +70,22 @@ public static partial class Remedy
             ? $"Durations need a unit. Did you mean {duration.Groups["number"].Value}s?"
             : "";
     }
+
+    /// <summary>Returns a line with the hexadecimal form of an ID, or null if it is not a decimal number.</summary>
+    public static string? ForDecimalId(string text) =>
+        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong id)
+            ? $"IDs are hexadecimal, although -w json prints them in decimal. Did you mean {id:x}?"
+                + (id % 100 == 0 ? " Some JSON tools round numbers of this size, so check the last digits." : "")
+            : null;
+
+    [GeneratedRegex("""
+        ^((bad\ (lease|member)\ ID|strconv\.ParseUint).*parsing\ "(?<id>[0-9]+)":\ value\ out\ of\ range
+        |invalid\ txn\ compare\ request:\ lease\(.*"(?<id>[0-9]+)"$)
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex DecimalId();
+
+    [GeneratedRegex("^malformed comparison: (put|get|del) ")]
+    private static partial Regex OperationAsCondition();
 
     [GeneratedRegex("""(parse "(?<url>[^"/]+:[0-9]+)/?": first path segment in URL cannot contain colon|URL scheme must be http[^:]*: (?<url>[^:/ ]+:[0-9]+)$)""")]
     private static partial Regex UrlWithoutScheme();

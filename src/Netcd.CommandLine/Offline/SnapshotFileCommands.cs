@@ -17,8 +17,17 @@ public static class SnapshotFileCommands
             throw CommandException.BadArguments("snapshot status requires exactly one argument");
         }
 
-        SnapshotStatus status = await new OfflineWork(context, lockTimeout).RunAsync(() => SnapshotStatus.Read(new LocalDisk(), invocation.Arguments[0], context.Log));
+        string path = invocation.Arguments[0];
+        var work = new OfflineWork(context, lockTimeout);
+        SnapshotStatus status = await work.RunAsync(() => SnapshotStatus.Read(new LocalDisk(), path, context.Log));
         printer.For(EmulatedRelease.OfFiles(context, invocation.Flags, status.Version)).Print(new SnapshotStatusAnswer(status));
+        if (!await work.RunAsync(
+            "checksum", isBytes: true, progress => SnapshotFile.Verify(new LocalDisk(), path, progress.Invoke)))
+        {
+            context.Warn($"Warning: {path} has no checksum, so its values were not verified. That is normal for the "
+                + "database of a data directory, but a saved snapshot without a checksum is incomplete.");
+        }
+
         return ExitCode.Success;
     }
 

@@ -41,6 +41,11 @@ public static class OfflineDatabase
         }
         catch (InvalidDatabaseException e)
         {
+            using (IDiskFile file = disk.Open(path, OpenMode.Read))
+            {
+                PackedFile.Refuse(file);
+            }
+
             throw new OfflineException(e.Message);
         }
     }

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
+using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Offline;
 
@@ -23,24 +25,69 @@ internal sealed class SnapshotCopy(IDisk disk, string path, bool skipHashCheck)
             throw new OfflineException($"{path} is not a snapshot: it has only {source.Length} bytes");
         }
 
-        bool hasHash = source.Length % SectorSize == HashSize;
+        PackedFile.Refuse(source);
+        bool hasHash = HasHash(source);
         if (!hasHash && !skipHashCheck)
         {
-            throw new OfflineException("snapshot missing hash but --skip-hash-check=false");
+            throw Explain(source, "snapshot missing hash but --skip-hash-check=false");
         }
 
-        long length = hasHash ? source.Length - HashSize : source.Length;
         using IDiskFile copy = disk.Open(target, OpenMode.CreateNew);
-        byte[] actual = Copy(source, copy, length, progress);
+        byte[] actual = Copy(source, copy, hasHash ? source.Length - HashSize : source.Length, progress);
         copy.Sync();
-        byte[] expected = new byte[HashSize];
-        if (hasHash && !skipHashCheck && (source.Read(expected, length) != HashSize || !actual.AsSpan().SequenceEqual(expected)))
+        if (hasHash && !skipHashCheck)
         {
-            throw new OfflineException($"expected sha256 [{string.Join(' ', expected)}], got [{string.Join(' ', actual)}]");
+            Compare(source, actual);
         }
     }
 
-    private static byte[] Copy(IDiskFile source, IDiskFile target, long length, Action<long, long>? progress)
+    /// <summary>Verifies the checksum without copying. Returns false for a whole database that has none.</summary>
+    /// <exception cref="OfflineException">The checksum does not match, or a part of it is missing.</exception>
+    public bool Verify(Action<long, long> progress)
+    {
+        using IDiskFile source = disk.Open(path, OpenMode.Read);
+        if (!HasHash(source))
+        {
+            return source.Length % SectorSize == 0 ? false : throw Explain(source, "");
+        }
+
+        Compare(source, Copy(source, null, source.Length - HashSize, progress));
+        return true;
+    }
+
+    private static bool HasHash(IDiskFile source) => source.Length % SectorSize == HashSize;
+
+    private void Compare(IDiskFile source, byte[] actual)
+    {
+        byte[] expected = new byte[HashSize];
+        if (source.Read(expected, source.Length - HashSize) != HashSize || !actual.AsSpan().SequenceEqual(expected))
+        {
+            throw Explain(source, $"expected sha256 [{string.Join(' ', expected)}], got [{string.Join(' ', actual)}]");
+        }
+    }
+
+    /// <summary>Looks for the cause of a missing or wrong checksum, and otherwise uses etcd's message.</summary>
+    private OfflineException Explain(IDiskFile source, string message)
+    {
+        try
+        {
+            OfflineDatabase.Open(disk, path, NullLog.Instance).Dispose();
+        }
+        catch (OfflineException e)
+        {
+            return e;
+        }
+        catch (DatabaseLockedException)
+        {
+            // This is the database of a running member, which has no checksum.
+        }
+
+        return new OfflineException(HasHash(source) || source.Length % SectorSize == 0
+            ? message
+            : $"{path} is truncated or has extra bytes: its {source.Length} bytes do not end with a whole checksum");
+    }
+
+    private static byte[] Copy(IDiskFile source, IDiskFile? target, long length, Action<long, long>? progress)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         byte[] buffer = new byte[BufferSize];
@@ -53,7 +100,7 @@ internal sealed class SnapshotCopy(IDisk disk, string path, bool skipHashCheck)
             }
 
             hash.AppendData(buffer, 0, read);
-            target.Write(buffer.AsSpan(0, read), offset);
+            target?.Write(buffer.AsSpan(0, read), offset);
             offset += read;
             progress?.Invoke(offset, length);
         }

@@ -32,7 +32,8 @@ internal static class SnapshotCommands
                 Summary = "Shows the hash, revision and size of a snapshot",
                 Description =
                     "The columns are: hash, revision, number of keys, size, storage version. For files from etcd 3.5 "
-                    + "and older, they are: hash, revision, number of records, size.",
+                    + "and older, they are: hash, revision, number of records, size. Exits with status 1 if the "
+                    + "snapshot does not match its checksum.",
                 Run = static (c, i) => SnapshotFileCommands.StatusAsync(c, i, GlobalFlags.LockTimeout(i.Flags)),
             },
             new()

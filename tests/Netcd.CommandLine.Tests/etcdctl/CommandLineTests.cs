@@ -105,8 +105,8 @@ public sealed class CommandLineTests
     public async Task Words_are_completed(string expected, params string[] words) => Assert.Equal(expected, (await new CtlRun().RunAsync(words)).Output);
 
     [Theory]
-    [InlineData(544, "Error: expected sha256 [0 0 ")]
-    [InlineData(512, "Error: snapshot missing hash but --skip-hash-check=false\n")]
+    [InlineData(544, "is not a valid database")]
+    [InlineData(512, "is not a valid database")]
     public async Task A_damaged_snapshot_is_refused_and_nothing_is_left(int size, string error)
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("netcd-ctl");

@@ -1,0 +1,19 @@
+using System.ComponentModel;
+using Netcd.Storage.Disk;
+
+namespace Netcd.Offline;
+
+/// <summary>Checks snapshot files.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class SnapshotFile
+{
+    /// <summary>Verifies the checksum at the end of a snapshot.</summary>
+    /// <param name="disk">The disk that has the file.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="progress">Receives the number of bytes that have been read, and the total.</param>
+    /// <returns>False if the file has no checksum, like the database in a data directory.</returns>
+    /// <exception cref="OfflineException">The checksum does not match, or a part of it is missing.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static bool Verify(IDisk disk, string path, Action<long, long> progress) =>
+        new SnapshotCopy(disk, path, skipHashCheck: false).Verify(progress);
+}
