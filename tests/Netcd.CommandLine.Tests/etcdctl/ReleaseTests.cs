@@ -51,6 +51,7 @@ public sealed class ReleaseTests
         string[] before = Print("3.5", OutputFormat.Fields, new StatusAnswer([("e", Status)])).Split('\n');
         string[] since = Print("3.6", OutputFormat.Fields, new StatusAnswer([("e", Status)])).Split('\n');
         Assert.Equal(added, since.Except(before));
+        Assert.Single(since, static line => line.StartsWith("\"RaftTerm\"", StringComparison.Ordinal));
         Assert.Equal(["\"Revision\" : 0"], before.Except(since));
     }
 

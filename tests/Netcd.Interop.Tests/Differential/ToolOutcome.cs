@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Netcd.Interop.Tests.Differential;
 
@@ -17,7 +18,7 @@ internal static class ToolOutcome
     public static string Comparable(string outcome)
     {
         int stderr = outcome.IndexOf("\n--- stderr\n", StringComparison.Ordinal);
-        var result = new StringBuilder(WithoutHelp(outcome[..stderr])).Append("\n--- errors\n");
+        var result = new StringBuilder(WithoutSecondTerm(WithoutHelp(outcome[..stderr]))).Append("\n--- errors\n");
         if (outcome[stderr..].Contains("panic: ", StringComparison.Ordinal))
         {
             return result.Append(Crash).ToString();
@@ -36,6 +37,10 @@ internal static class ToolOutcome
 
     private static bool IsError(string line) =>
         Kept.Any(prefix => line.StartsWith(prefix, StringComparison.Ordinal)) || line.Contains(" is unhealthy: ", StringComparison.Ordinal);
+
+    /// <summary>Before 3.5.34, `endpoint status -w fields` repeats the term after the index.</summary>
+    private static string WithoutSecondTerm(string stdout) =>
+        Regex.Replace(stdout, "(\"RaftIndex\" : .*\n)\"RaftTerm\" : .*\n", "$1");
 
     private static string WithoutHelp(string stdout)
     {
