@@ -60,7 +60,9 @@ internal static class MakeMirrorCommand
         };
         try
         {
-            await await Task.WhenAny(mirror.RunAsync(flags.Int64("rev")), ReportAsync(context, mirror), ShowAsync(context, mirror));
+            Task<Task> first = Task.WhenAny(
+                mirror.RunAsync(flags.Int64("rev")), ReportAsync(context, mirror), ShowAsync(context, mirror));
+            await session.Outages.DuringAsync(first.Unwrap(), session.Client, destination);
             return ExitCode.Success;
         }
         catch (RpcException e)

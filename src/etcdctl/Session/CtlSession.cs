@@ -19,6 +19,7 @@ internal sealed class CtlSession : IAsyncDisposable
         _context = context;
         Flags = flags;
         Printer = printer;
+        Outages = new OutageReport(context);
         Release = new ServerRelease(EmulatedRelease.Asked(context, flags));
         Options = new ClientLog(context).Attach(options with { OnRetry = NoteFailure });
     }
@@ -32,8 +33,17 @@ internal sealed class CtlSession : IAsyncDisposable
     /// <summary>The release whose output to have.</summary>
     public ServerRelease Release { get; }
 
+    /// <summary>Reports outages for commands that retry indefinitely.</summary>
+    public OutageReport Outages { get; }
+
     /// <summary>Settings for clients.</summary>
     public EtcdClientOptions Options { get; }
+
+    /// <summary>The timeout of commands that have none by default: infinite unless the user has set one.</summary>
+    public TimeSpan ExplicitTimeout =>
+        Flags.IsSet(GlobalFlags.CommandTimeout) && Options.RequestTimeout is { TotalDays: < 40 } timeout
+            ? TimeSpan.FromTicks(Math.Max(timeout.Ticks, 0))
+            : Timeout.InfiniteTimeSpan;
 
     /// <summary>The client. Its calls end at <c>--command-timeout</c>.</summary>
     public EtcdClient Client { get; private set; } = null!;
@@ -80,7 +90,7 @@ internal sealed class CtlSession : IAsyncDisposable
         try
         {
             var client = new EtcdClient(options);
-            await client.LogInAsync();
+            await LogInAsync(client);
             return client;
         }
         catch (ArgumentException e)
@@ -145,12 +155,36 @@ internal sealed class CtlSession : IAsyncDisposable
         }
     }
 
+    /// <summary>Writes a line to standard error.</summary>
+    public void Warn(string line) => _context.Warn(line);
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Client is { } client ? client.DisposeAsync() : ValueTask.CompletedTask;
+
+    /// <summary>As in etcd, a login waits for a server for the dial timeout, if that is the longer one.</summary>
+    private async Task LogInAsync(EtcdClient client)
+    {
+        long started = _context.Clock.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                await client.LogInAsync();
+                return;
+            }
+            catch (RpcException e) when (e.Code == RpcStatusCode.DeadlineExceeded
+                && client.Options.RequestTimeout > TimeSpan.Zero && Flags.IsSet(GlobalFlags.DialTimeout)
+                && _context.Clock.GetElapsedTime(started) < client.Options.DialTimeout)
+            {
+                // The client has already paused between its attempts.
+            }
+        }
+    }
 
     private void NoteFailure(FailedAttempt attempt)
     {
         _failures[attempt.Endpoint] = attempt;
+        Outages.Note(attempt);
         if (Flags.Bool(GlobalFlags.Debug))
         {
             _context.Warn($"attempt failed: {attempt.Method} at {attempt.Endpoint}: {attempt.Status}");
