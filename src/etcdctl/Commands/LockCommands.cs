@@ -21,8 +21,13 @@ internal static class LockCommands
         Usage = "lock <lockname> [exec-command arg1 arg2 ...]",
         Summary = "Holds a lock until interrupted, or while a command runs",
         Description =
-            "The command receives the lock's key and revision in the environment variables ETCD_LOCK_KEY and "
-            + "ETCD_LOCK_REV. etcdctl exits with the command's exit status.",
+            """
+            The command receives the lock's key and revision in the environment variables ETCD_LOCK_KEY and
+            ETCD_LOCK_REV. etcdctl exits with the command's exit status. It passes SIGTERM, SIGINT, SIGHUP and SIGQUIT
+            to the command and its child processes, and holds the lock until they have exited.
+
+            If the lock is lost, they get SIGTERM, and SIGKILL 5 seconds later. etcdctl then exits with status 1.
+            """,
         Flags = [Flag.Number("ttl", "seconds after which the lock is released if this process dies", 10)],
         Run = LockAsync,
     };
@@ -50,16 +55,49 @@ internal static class LockCommands
         string[] command = [.. invocation.Arguments.Skip(1)];
         return await RunAsync(async () =>
         {
-            await using HeldLock held = await session.Client.Locks.AcquireAsync(KvArguments.BytesOf(name), invocation.Flags.Int64("ttl"), interrupted.Token);
-            return command.Length > 0 ? RunWith(held, command) : await HoldAsync(session, held.Key, held.Lost, "session expired", interrupted.Token);
+            Task<HeldLock> turn = session.Client.Locks.AcquireAsync(
+                KvArguments.BytesOf(name), invocation.Flags.Int64("ttl"), interrupted.Token);
+            await session.Outages.DuringAsync(turn, session.Client);
+            await using HeldLock held = await turn;
+            return command.Length > 0
+                ? await RunWithAsync(context, session, held, command, interrupted.Token)
+                : await HoldAsync(session, held.Key, held.Lost, "session expired", interrupted.Token);
         });
     }
 
-    private static int RunWith(HeldLock held, string[] command)
+    private static async Task<int> RunWithAsync(
+        CtlContext context, CtlSession session, HeldLock held, string[] command, CancellationToken interrupted)
     {
-        var variables = new Dictionary<string, string> { ["ETCD_LOCK_KEY"] = held.Key.ToString(), ["ETCD_LOCK_REV"] = $"{held.HeaderRevision}" };
-        ChildResult result = ChildProcess.Run(command, variables);
-        return result.IsSuccess ? ExitCode.Success : throw new CommandException(result.ExitCode ?? ExitCode.Error, result.Problem);
+        var variables = new Dictionary<string, string>
+        {
+            ["ETCD_LOCK_KEY"] = held.Key.ToString(),
+            ["ETCD_LOCK_REV"] = $"{held.HeaderRevision}",
+        };
+        ChildResult result = await new GuardedCommand(context).RunAsync(command, variables, held.Lost, interrupted);
+        if (held.Lost.IsCancellationRequested || await IsGoneAsync(session, held))
+        {
+            throw new CommandException(ExitCode.Error,
+                "the lock was lost while the command ran, because its lease expired or its key was deleted; "
+                + "another client may have held it at the same time");
+        }
+
+        return result.IsSuccess
+            ? ExitCode.Success
+            : throw new CommandException(result.ExitCode ?? ExitCode.Error, result.Problem);
+    }
+
+    /// <summary>The notification of a loss can arrive after a command has exited.</summary>
+    private static async Task<bool> IsGoneAsync(CtlSession session, HeldLock held)
+    {
+        try
+        {
+            return (await session.Client.Kv.GetAsync(held.Key)).Kvs.Count == 0;
+        }
+        catch (RpcException)
+        {
+            // The lease had not run out when the command exited, which is all that can be known.
+            return false;
+        }
     }
 
     private static async Task<int> ElectAsync(CtlContext context, Invocation invocation)
@@ -80,9 +118,11 @@ internal static class LockCommands
         using var interrupted = new CancellationTokenSource();
         using IDisposable signals = context.Interrupts.Catch(interrupted.Cancel);
         EtcdBytes name = KvArguments.BytesOf(arguments[0]);
-        return await RunAsync(() => listens
+        Task<int> election = RunAsync(() => listens
             ? ObserveAsync(session, name, interrupted.Token)
             : CampaignAsync(session, name, KvArguments.BytesOf(arguments[1]), interrupted.Token));
+        await session.Outages.DuringAsync(election, session.Client);
+        return await election;
     }
 
     private static async Task<int> ObserveAsync(CtlSession session, EtcdBytes name, CancellationToken interrupted)

@@ -16,6 +16,16 @@ internal static class ChildProcess
     /// <param name="variables">Environment variables besides those of this process.</param>
     public static ChildResult Run(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> variables)
     {
+        using Process? process = Start(command, variables, out string problem);
+        process?.WaitForExit();
+        return process is null ? new ChildResult(null, problem) : Describe(process.ExitCode);
+    }
+
+    /// <summary>Starts a command. If that fails, it returns null and the problem in Go's words.</summary>
+    public static Process? Start(
+        IReadOnlyList<string> command, IReadOnlyDictionary<string, string> variables, out string problem)
+    {
+        problem = "";
         ArgumentBytes.RequireText(command);
         var start = new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardInput = true, UseShellExecute = false };
         foreach ((string name, string value) in variables)
@@ -25,19 +35,19 @@ internal static class ChildProcess
 
         try
         {
-            using Process process = Process.Start(start) ?? throw new Win32Exception();
+            Process process = Process.Start(start) ?? throw new Win32Exception();
             process.StandardInput.Close();
-            process.WaitForExit();
-            return Describe(process.ExitCode);
+            return process;
         }
         catch (Win32Exception e)
         {
-            string problem = command[0].Contains('/') ? $"fork/exec {command[0]}: {Marshal.GetPInvokeErrorMessage(e.NativeErrorCode).ToLowerInvariant()}" : $"exec: {GoQuote.Quote(command[0])}: executable file not found in $PATH";
-            return new ChildResult(null, problem);
+            problem = command[0].Contains('/') ? $"fork/exec {command[0]}: {Marshal.GetPInvokeErrorMessage(e.NativeErrorCode).ToLowerInvariant()}" : $"exec: {GoQuote.Quote(command[0])}: executable file not found in $PATH";
+            return null;
         }
     }
 
-    private static ChildResult Describe(int code) => code switch
+    /// <summary>Returns the result for an exit status.</summary>
+    public static ChildResult Describe(int code) => code switch
     {
         0 => new ChildResult(0, ""),
         > FirstSignal => new ChildResult(code, $"signal: {code - FirstSignal}"),

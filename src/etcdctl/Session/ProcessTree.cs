@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Runtime.InteropServices;
+
+namespace Netcd.Etcdctl.Session;
+
+/// <summary>
+/// A child process and its descendants. A shell does not pass signals on, so a signal for the child alone would leave
+/// the real job running. A process group would not do either, because it would cut the job off from the terminal.
+/// Descendants are known only on Linux. Thread-safe.
+/// </summary>
+internal sealed class ProcessTree(Process root)
+{
+    /// <summary>The number of SIGKILL.</summary>
+    public const int Kill = 9;
+
+    /// <summary>The number of SIGTERM.</summary>
+    public const int Terminate = 15;
+
+    private readonly Lock _gate = new();
+
+    // The start time tells a process from a later one that has the same ID.
+    private readonly HashSet<(int Id, string Started)> _descendants = [];
+
+    /// <summary>Whether the terminal sends its signals, such as Ctrl-C, to this process and its children.</summary>
+    public static bool IsInForeground => OperatingSystem.IsLinux()
+        ? Read(Environment.ProcessId) is { IsInForeground: true }
+        : !Console.IsInputRedirected;
+
+    /// <summary>Whether the child, or a descendant that an earlier call has found, is still running.</summary>
+    public bool IsRunning => Find().Count > 0;
+
+    /// <summary>Sends a signal to all processes. Signal 0 only finds them. On Windows, any other kills them.</summary>
+    public void Signal(int number)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            Find().ForEach(id => _ = SendSignal(id, number));
+        }
+        else if (number != 0)
+        {
+            root.Kill(entireProcessTree: true);
+        }
+    }
+
+    private static Status? Read(int id)
+    {
+        try
+        {
+            // The name in parentheses may contain anything. See proc_pid_stat(5) for the fields after it.
+            string text = File.ReadAllText($"/proc/{id}/stat");
+            string[] fields = text[(text.LastIndexOf(')') + 1)..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            return fields is [not ("Z" or "X"), var parent, var group, _, _, var foreground, ..]
+                ? new Status(id, int.Parse(parent, CultureInfo.InvariantCulture), fields[19], group == foreground)
+                : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "kill")]
+    private static extern int SendSignal(int id, int number);
+
+    /// <summary>Returns the running processes, parents first, so that no shell starts its next command.</summary>
+    private List<int> Find()
+    {
+        lock (_gate)
+        {
+            Status[] all = !OperatingSystem.IsLinux() || !Directory.Exists("/proc") ? [] :
+            [
+                .. Directory.EnumerateDirectories("/proc")
+                    .Select(static path => int.TryParse(Path.GetFileName(path), out int id) ? Read(id) : null)
+                    .OfType<Status>(),
+            ];
+            List<int> found = root.HasExited ? [] : [root.Id];
+            found.AddRange(all.Where(p => _descendants.Contains((p.Id, p.Started))).Select(static p => p.Id));
+            for (int i = 0; i < found.Count; i++)
+            {
+                foreach (Status child in all.Where(p => p.Parent == found[i] && _descendants.Add((p.Id, p.Started))))
+                {
+                    found.Add(child.Id);
+                }
+            }
+
+            return found;
+        }
+    }
+
+    private sealed record Status(int Id, int Parent, string Started, bool IsInForeground);
+}
