@@ -19,6 +19,14 @@ internal static class SnapshotCommands
             {
                 Usage = "save <filename>",
                 Summary = "Saves a snapshot of a member's database to a file",
+                Description =
+                    """
+                    If the file is - (standard output), a named pipe or a device, the snapshot is streamed to it:
+
+                      set -o pipefail; etcdctl snapshot save - | gzip > snapshot.db.gz
+
+                    The command waits for the member for --dial-timeout or --command-timeout, whichever is longer.
+                    """,
                 Run = SaveAsync,
             },
             new()
@@ -65,14 +73,16 @@ internal static class SnapshotCommands
             throw new CommandException(ExitCode.Interrupted, $"snapshot must be requested to one selected node, not multiple [{string.Join(' ', endpoints)}]");
         }
 
-        await using var client = await session.ConnectAsync(session.Options);
+        // The pipe is opened first, so that its reader sees the end of the input if the login fails.
         string path = invocation.Arguments[0];
-        TimeSpan? timeout = invocation.Flags.IsSet(GlobalFlags.CommandTimeout) ? session.Options.RequestTimeout : null;
-        string version = await new SnapshotSave(context, session.Release, client, path).RunAsync(timeout);
-        context.Out.Line($"Snapshot saved at {path}");
-        if (version.Length > 0)
+        using SnapshotSink? sink = await SnapshotSink.OpenAsync(context, path, session.ExplicitTimeout);
+        await using var client = await session.ConnectAsync(session.Options);
+        string version =
+            await new SnapshotSave(context, session.Release, client, path, sink).RunAsync(session.ExplicitTimeout);
+        if (sink is not { IsStandardOutput: true })
         {
-            context.Out.Line($"Server version {version}");
+            context.Out.Line($"Snapshot saved at {path}");
+            context.Out.Write(version.Length > 0 ? $"Server version {version}\n" : "");
         }
 
         return ExitCode.Success;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.CommandLine.Answers;
@@ -5,6 +6,7 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -16,12 +18,16 @@ namespace Netcd.Etcdctl.Commands;
 
 /// <summary>
 /// Stores the database of a member in a file: into a part file first, which becomes the file when it is complete, checked and on disk.
+/// If there is a sink, the snapshot is streamed to it instead.
 /// </summary>
-internal sealed class SnapshotSave(CtlContext context, ServerRelease release, EtcdClient client, string path)
+internal sealed class SnapshotSave(
+    CtlContext context, ServerRelease release, EtcdClient client, string path, SnapshotSink? sink)
 {
     private const int HashSize = 32;
     private const int PageSize = 512;
     private const int Attempts = 3;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly LocalDisk _disk = new();
     private readonly ILog _log = context.LogOf(LogLevel.Info);
@@ -29,17 +35,24 @@ internal sealed class SnapshotSave(CtlContext context, ServerRelease release, Et
     private string Part => path + ".part";
 
     /// <summary>Fetches and stores.</summary>
-    /// <param name="timeout">Limit for all of it; null: none.</param>
+    /// <param name="timeout">Limit for all of it.</param>
     /// <returns>Release of the server; empty: it does not tell.</returns>
     /// <exception cref="CommandException">It failed; the file is as it was.</exception>
-    public async Task<string> RunAsync(TimeSpan? timeout)
+    public async Task<string> RunAsync(TimeSpan timeout)
     {
-        using var limit = new CancellationTokenSource(timeout ?? Timeout.InfiniteTimeSpan, context.Clock);
+        using var limit = new CancellationTokenSource(timeout, context.Clock);
         using var interrupted = new CancellationTokenSource();
-        using IDisposable signals = context.Interrupts.Catch(interrupted.Cancel);
+
+        // A stream leaves nothing to clean up, and a caught signal could not end a write that waits for its reader.
+        using IDisposable? signals = sink is null ? context.Interrupts.Catch(interrupted.Cancel) : null;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, interrupted.Token);
         try
         {
+            if (sink is not null)
+            {
+                return await StreamAsync(sink, stop.Token);
+            }
+
             for (int attempt = 1; ; attempt++)
             {
                 try
@@ -72,7 +85,7 @@ internal sealed class SnapshotSave(CtlContext context, ServerRelease release, Et
         }
         finally
         {
-            if (_disk.FileExists(Part))
+            if (sink is null && _disk.FileExists(Part))
             {
                 _disk.Delete(Part);
             }
@@ -92,7 +105,7 @@ internal sealed class SnapshotSave(CtlContext context, ServerRelease release, Et
             _log.Info("opened snapshot stream; downloading", [("logger", "client")]);
             var progress = new ProgressLine(context, "snapshot");
             long length = 0;
-            await foreach (SnapshotResponse piece in client.Maintenance.SnapshotAsync(cancellation))
+            await foreach (SnapshotResponse piece in DownloadAsync(cancellation))
             {
                 file.Write(piece.Blob.Span, length);
                 length += piece.Blob.Length;
@@ -111,6 +124,68 @@ internal sealed class SnapshotSave(CtlContext context, ServerRelease release, Et
         _disk.SyncDirectory(DiskExtensions.ParentOf(path));
         _log.Info("saved", [("path", path)]);
         return version;
+    }
+
+    /// <summary>What has been written cannot be taken back, so an interrupted transfer is not repeated.</summary>
+    private async Task<string> StreamAsync(SnapshotSink target, CancellationToken cancellation)
+    {
+        string version = "";
+        long length = 0;
+        var progress = new ProgressLine(context, "snapshot");
+        await foreach (SnapshotResponse piece in DownloadAsync(cancellation))
+        {
+            target.Write(piece.Blob.Span);
+            length += piece.Blob.Length;
+            version = piece.Version.Length > 0 ? piece.Version : version;
+            progress.Show(length, length + (long)piece.RemainingBytes);
+        }
+
+        progress.End();
+        target.Complete();
+        return version;
+    }
+
+    /// <summary>Waits for a member that is not serving yet, for the longer of the dial and command timeouts.</summary>
+    private async IAsyncEnumerable<SnapshotResponse> DownloadAsync(
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        EtcdClientOptions options = client.Options;
+        TimeSpan limit =
+            options.RequestTimeout > options.DialTimeout ? options.RequestTimeout.Value : options.DialTimeout;
+        long started = context.Clock.GetTimestamp();
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            await using IAsyncEnumerator<SnapshotResponse> pieces =
+                client.Maintenance.SnapshotAsync(cancellation).GetAsyncEnumerator(cancellation);
+            bool hasPiece;
+            try
+            {
+                hasPiece = await pieces.MoveNextAsync();
+            }
+            catch (RpcException e) when (e.Code == RpcStatusCode.Unavailable && !e.IsLasting)
+            {
+                if (context.Clock.GetElapsedTime(started) >= limit)
+                {
+                    throw Failed(ErrorText.Of(e));
+                }
+
+                if (isFirst)
+                {
+                    string cause = ErrorText.CauseOf(e.Message);
+                    context.Warn($"Waiting up to {GoDuration.Format(limit)} for {options.Endpoints[0]}: {cause}");
+                }
+
+                await Task.Delay(RetryDelay, context.Clock, cancellation);
+                continue;
+            }
+
+            for (; hasPiece; hasPiece = await pieces.MoveNextAsync())
+            {
+                yield return pieces.Current;
+            }
+
+            yield break;
+        }
     }
 
     /// <summary>Reads the file again: what counts is what arrived there.</summary>
