@@ -25,7 +25,7 @@ internal static class CommandTable
             MaintenanceCommands.Alarm,
             MaintenanceCommands.Defragment,
             EndpointCommands.Endpoint,
-            TopCommand.Top,
+            TopCommand.Top with { UsedArguments = 0 },
             UsageCommand.Du with { TakesBytes = true },
             ThrottleCommands.Throttle,
             DoctorCommand.Doctor,

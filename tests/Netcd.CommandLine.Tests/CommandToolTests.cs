@@ -56,9 +56,22 @@ public sealed class CommandToolTests
     {
         Assert.Equal(0, await RunAsync());
         Assert.Equal(0, await RunAsync("lease"));
-        Assert.Equal(0, await RunAsync("lease", "nonsense"));
+        Assert.Equal(0, await RunAsync("lease", "nonsense", "--help"));
         Assert.Equal(0, await RunAsync("help", "lease", "grant"));
         Assert.Equal(["NAME:\n\ttool - ", "NAME:\n\tlease -", "NAME:\n\tlease -", "NAME:\n\tlease g"], _output.Select(static text => text[..14]));
+    }
+
+    [Theory]
+    [InlineData("lease", "grnt")]
+    [InlineData("lease", "grnt", "--unknown")]
+    [InlineData("lease", "--", "grnt")]
+    public async Task An_unknown_subcommand_is_an_error(params string[] words)
+    {
+        Assert.Equal(1, await RunAsync(words));
+        Assert.StartsWith(
+            "Error: unknown command \"grnt\" for \"tool lease\"\n\nDid you mean this?\n\tgrant\n",
+            Assert.Single(_errors));
+        Assert.Empty(_output);
     }
 
     [Fact]

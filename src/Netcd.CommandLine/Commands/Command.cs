@@ -48,6 +48,12 @@ public sealed record Command<TContext>
     /// <summary>Refuses arguments.</summary>
     public bool TakesNoArguments { get; init; }
 
+    /// <summary>
+    /// The number of arguments after which the command ignores the rest with a warning, because etcd accepts such
+    /// command lines. The default is for commands that use or refuse every argument.
+    /// </summary>
+    public int UsedArguments { get; init; } = int.MaxValue;
+
     /// <summary>For the tool itself: flags of all its commands must stand before the arguments.</summary>
     public bool FlagsComeFirst { get; init; }
 

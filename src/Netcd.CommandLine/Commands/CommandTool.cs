@@ -37,9 +37,10 @@ public sealed class CommandTool<TContext>
     public async Task<int> RunAsync(TContext context, IReadOnlyList<string> words)
     {
         CommandPath<TContext> path = CommandPath<TContext>.Find(_root, words);
-        if (path.Chain.Count == 1 && path.FirstWord() is { } stray)
+        bool isGroup = path.Command.Run is null && !path.Rest.Any(static word => word is "--help" or "-h");
+        if ((path.Chain.Count == 1 || isGroup) && path.FirstWord() is { } stray)
         {
-            return Unknown(stray);
+            return Unknown(stray, path);
         }
 
         var flags = new FlagValues(path.OwnFlags.Concat(path.InheritedFlags));
@@ -53,6 +54,11 @@ public sealed class CommandTool<TContext>
             return Refuse(problem, path);
         }
 
+        if (isGroup && arguments.Count > 0)
+        {
+            return Unknown(arguments[0], path);
+        }
+
         if (flags.Bool(FlagParser.Help) || path.Command.Run is not { } run)
         {
             _output(HelpText.For(_info, path));
@@ -61,7 +67,10 @@ public sealed class CommandTool<TContext>
 
         if (Misuse(path, flags, arguments) is { Length: > 0 } misuse)
         {
-            return Refuse(misuse, path);
+            // A command with subcommands of its own lacks its flags because a subcommand was meant.
+            return path.Command.Commands.Count > 0 && arguments.Count > 0
+                ? Unknown(arguments[0], path)
+                : Refuse(misuse, path);
         }
 
         try
@@ -69,6 +78,11 @@ public sealed class CommandTool<TContext>
             ArgumentBytes.RequireText(path.Command.TakesRawWords ? []
                 : path.Chain.Any(static c => c.TakesBytes) ? path.InheritedFlags.Select(flag => flags.Text(flag.Name))
                 : path.Rest);
+            if (SurplusArguments.Warning(arguments, path.Command.UsedArguments) is { Length: > 0 } warning)
+            {
+                _error(warning);
+            }
+
             return await run(context, new Invocation(flags, arguments, words));
         }
         catch (CommandException e)
@@ -85,11 +99,11 @@ public sealed class CommandTool<TContext>
     private int Help(IReadOnlyList<string> topic)
     {
         CommandPath<TContext> path = CommandPath<TContext>.Find(_root, topic);
-        if (path.Chain.Count == 1 && path.FirstWord() is not null)
+        if (path.Command.Run is null && path.FirstWord() is not null)
         {
             _error($"Unknown help topic [{string.Join(' ', topic.Select(static word => "`" + word + "`"))}]\n");
             _explain(HelpText.For(_info, path));
-            return ExitCode.Success;
+            return ExitCode.Error;
         }
 
         _output(HelpText.For(_info, path));
@@ -109,12 +123,14 @@ public sealed class CommandTool<TContext>
     }
 
     /// <summary>The text comes twice, as from etcd's tools: once with the advice, once as the last line.</summary>
-    private int Unknown(string word)
+    private int Unknown(string word, CommandPath<TContext> path)
     {
-        string[] near = [.. Suggestions.For(word, _root.Commands.Where(static c => !c.IsHidden).Select(static c => c.Name))];
+        string group = string.Join(' ', path.Chain.Select(static c => c.Name));
+        IEnumerable<string> known = path.Command.Commands.Where(static c => !c.IsHidden).Select(static c => c.Name);
+        string[] near = [.. Suggestions.For(word, known)];
         string meant = near.Length == 0 ? "" : $"\n\nDid you mean this?\n\t{string.Join("\n\t", near)}\n";
-        string text = $"Error: unknown command \"{word}\" for \"{_info.Name}\"{meant}\n";
-        _error($"{text}Run '{_info.Name} --help' for usage.\n{text}");
+        string text = $"Error: unknown command \"{word}\" for \"{group}\"{meant}\n";
+        _error($"{text}Run '{group} --help' for usage.\n{text}");
         return ExitCode.Error;
     }
 

@@ -13,6 +13,7 @@ public static class OptionsCommand
         where TContext : ToolContext => new()
         {
             Usage = Name,
+            UsedArguments = 0,
             Summary = "Lists the global options, which apply to every command",
             Run = (context, _) =>
             {

@@ -11,6 +11,7 @@ public static class VersionCommand
         where TContext : ToolContext => new()
         {
             Usage = "version",
+            UsedArguments = 0,
             Summary = $"Prints the version of {tool.Name}",
             Run = (context, invocation) =>
             {

@@ -1,4 +1,7 @@
+using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
+using Netcd.Etcd.Configuration;
+using Netcd.Primitives.GoText;
 using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
 
@@ -29,14 +32,24 @@ internal sealed class ProxyCommand(StandardStreams streams, IReadOnlyDictionary<
         int start = IndexOfSubCommand(arguments);
         if (start < 0 || arguments[start] != "start")
         {
-            streams.WriteOutput(ProxyHelp.OfGroup(group, group + " related command", startSummary));
-            return Task.FromResult(0);
+            // A flag without a value hides the word after it, so that "--debug start" starts nothing.
+            if (arguments.Count == 1 || arguments.Any(static word => word is "--help" or "-h" or "help"))
+            {
+                string help = ProxyHelp.OfGroup(group, group + " related command", startSummary);
+                return Task.FromResult(streams.Print(help));
+            }
+
+            string mistake = start < 0 ? "missing command" : $"unknown command {GoQuote.Quote(arguments[start])}";
+            streams.WriteError($"Error: {mistake} for \"etcd {group}\"\nRun 'etcd {group} start [flags]'.\n");
+            return Task.FromResult(1);
         }
 
         IReadOnlyList<ProxyFlag> flags = isGateway ? GatewayFlags.All : GrpcProxyFlags.All;
         string usage = ProxyHelp.UsageOfStart(group, flags);
         var values = new FlagValues([.. flags.Select(static f => f.Flag), Flag.Switch(FlagParser.Help, "help for start", 'h')]);
-        if (FlagParser.Parse([.. arguments.Take(start).Skip(1), .. arguments.Skip(start + 1)], values, []) is { Length: > 0 } problem)
+        var surplus = new List<string>();
+        string[] words = [.. arguments.Take(start).Skip(1), .. arguments.Skip(start + 1)];
+        if (FlagParser.Parse(words, values, surplus) is { Length: > 0 } problem)
         {
             streams.WriteError($"Error: {problem}\n{usage}\n{problem}");
             return Task.FromResult(1);
@@ -44,10 +57,10 @@ internal sealed class ProxyCommand(StandardStreams streams, IReadOnlyDictionary<
 
         if (values.Bool(FlagParser.Help))
         {
-            streams.WriteOutput($"{startSummary}\n\n{usage}");
-            return Task.FromResult(0);
+            return Task.FromResult(streams.Print($"{startSummary}\n\n{usage}"));
         }
 
+        streams.WriteError(SurplusArguments.Warning(surplus, 0));
         return isGateway
             ? new GatewayProcess(values, streams, clock, signals, environment.GetValueOrDefault("NOTIFY_SOCKET")).RunAsync([program, .. arguments])
             : new GrpcProxyProcess(values, streams, clock, signals, environment.GetValueOrDefault("NOTIFY_SOCKET")).RunAsync();

@@ -18,6 +18,7 @@ internal static class ClassicFileCommands
     public static Command<CtlContext> Backup { get; } = new()
     {
         Usage = "backup",
+        UsedArguments = 0,
         Summary = "Copies the data directory of a stopped member (see also etcdutl backup)",
         Flags = BackupFlags.All,
         Run = BackupAsync,
@@ -27,6 +28,7 @@ internal static class ClassicFileCommands
     public static Command<CtlContext> Import { get; } = new()
     {
         Usage = "import",
+        UsedArguments = 0,
         Summary = "Imports the keys from an etcd 0.4 snapshot",
         Description =
             "Hidden keys, whose names begin with _, are imported only if they match --hidden. TTLs below 300 seconds "

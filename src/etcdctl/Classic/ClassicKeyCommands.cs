@@ -28,6 +28,7 @@ internal static class ClassicKeyCommands
         new()
         {
             Usage = "mkdir <key>",
+            UsedArguments = 1,
             Summary = "Creates a directory, and fails if it exists",
             Flags = [Ttl],
             Run = static (c, i) => DirectoryAsync(c, i, "&prevExist=false"),
@@ -35,6 +36,7 @@ internal static class ClassicKeyCommands
         new()
         {
             Usage = "rm <key>",
+            UsedArguments = 1,
             Summary = "Removes a key or a directory",
             Flags =
             [
@@ -45,11 +47,25 @@ internal static class ClassicKeyCommands
             ],
             Run = RemoveAsync,
         },
-        new() { Usage = "rmdir <key>", Summary = "Removes a key or an empty directory", Run = static (c, i) => RemoveAsync(c, i, "?dir=true") },
-        new() { Usage = "get <key>", Summary = "Reads a key", Flags = [Sort, Quorum], Run = GetAsync },
+        new()
+        {
+            Usage = "rmdir <key>",
+            UsedArguments = 1,
+            Summary = "Removes a key or an empty directory",
+            Run = static (c, i) => RemoveAsync(c, i, "?dir=true"),
+        },
+        new()
+        {
+            Usage = "get <key>",
+            UsedArguments = 1,
+            Summary = "Reads a key",
+            Flags = [Sort, Quorum],
+            Run = GetAsync,
+        },
         new()
         {
             Usage = "ls [key]",
+            UsedArguments = 1,
             Summary = "Lists a directory",
             Flags = [Sort, Recursive, new("p", FlagKind.Bool, "false", "append / to directory names", 'p'), Quorum],
             Run = ListAsync,
@@ -69,6 +85,7 @@ internal static class ClassicKeyCommands
         new()
         {
             Usage = "setdir <key>",
+            UsedArguments = 1,
             Summary = "Creates a directory, or updates its TTL",
             Flags = [Ttl],
             Run = static (c, i) => DirectoryAsync(c, i, ""),
@@ -83,6 +100,7 @@ internal static class ClassicKeyCommands
         new()
         {
             Usage = "updatedir <key>",
+            UsedArguments = 1,
             Summary = "Updates the TTL of an existing directory",
             Flags = [Ttl],
             Run = static (c, i) => DirectoryAsync(c, i, "&prevExist=true"),
@@ -97,6 +115,12 @@ internal static class ClassicKeyCommands
 
     private static async Task<int> WriteAsync(CtlContext context, Invocation invocation, string query, HttpMethod? method = null)
     {
+        if (invocation.Arguments is [_, _, [not '-', ..], ..])
+        {
+            throw ClassicExit.Error(ClassicExit.BadArguments, SurplusArguments.SplitValue);
+        }
+
+        context.Complain(SurplusArguments.Warning(invocation.Arguments, 2));
         using ClassicClient client = await ClassicClient.OpenAsync(context, invocation.Flags);
         string key = Key(invocation);
         var form = new List<KeyValuePair<string, string>> { new("value", Value(context, invocation)) };

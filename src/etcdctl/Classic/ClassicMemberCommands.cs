@@ -41,6 +41,7 @@ internal static class ClassicMemberCommands
     public static Command<CtlContext> Health { get; } = new()
     {
         Usage = "cluster-health",
+        UsedArguments = 0,
         Summary = "Checks the health of all members",
         Flags = [Flag.Switch("forever", "repeat the check every 10 seconds", 'f')],
         Run = HealthAsync,

@@ -13,6 +13,7 @@ internal static class ClassicUpgradeCommand
     public static Command<CtlContext> Upgrade { get; } = new()
     {
         Usage = "upgrade",
+        UsedArguments = 0,
         Summary = "Upgrades an etcd 0.4.7 cluster to etcd 2",
         Flags =
         [

@@ -18,6 +18,7 @@ internal static class ClassicWatchCommands
         new()
         {
             Usage = "watch <key>",
+            UsedArguments = 1,
             Summary = "Waits for a key to change and prints the change",
             Flags = [Flag.Switch("forever", "keep watching after the first change", 'f'), AfterIndex, Recursive],
             Run = WatchAsync,

@@ -26,6 +26,7 @@ internal static class CheckCommands
             new()
             {
                 Usage = "perf [options]",
+                UsedArguments = 0,
                 Summary = "Runs a write load for one minute and reports whether the cluster keeps up",
                 Flags = Flags("/etcdctl-check-perf/"),
                 Run = PerfAsync,
@@ -33,6 +34,7 @@ internal static class CheckCommands
             new()
             {
                 Usage = "datascale [options]",
+                UsedArguments = 0,
                 Summary = "Writes many keys and reports how much memory the server uses for them",
                 Description = "Memory usage is read from the first endpoint.",
                 Flags = Flags("/etcdctl-check-datascale/"),

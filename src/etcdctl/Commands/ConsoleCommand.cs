@@ -17,6 +17,7 @@ internal static class ConsoleCommand
     public static Command<CtlContext> Console { get; } = new()
     {
         Usage = "console [options]",
+        UsedArguments = 0,
         NeedsFullName = true,
         Summary = "Serves the web console for any etcd cluster on a local port",
         Description =

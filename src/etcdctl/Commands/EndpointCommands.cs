@@ -27,12 +27,14 @@ internal static class EndpointCommands
             new()
             {
                 Usage = "health",
+                UsedArguments = 0,
                 Summary = "Checks that each endpoint responds and has no alarms",
                 Run = HealthAsync,
             },
             new()
             {
                 Usage = "status",
+                UsedArguments = 0,
                 Summary = "Shows the status of each endpoint",
                 Description =
                     """
@@ -47,6 +49,7 @@ internal static class EndpointCommands
             new()
             {
                 Usage = "hashkv",
+                UsedArguments = 0,
                 Summary = "Shows the hash of each endpoint's key-value history",
                 SharedFlags = [Flag.Number("rev", "last revision to include in the hash (0 includes all)")],
                 Run = HashKvAsync,
@@ -54,26 +57,44 @@ internal static class EndpointCommands
         ],
     };
 
-    /// <summary>The endpoints that a command is about.</summary>
+    /// <summary>Returns the endpoints that a command is about, and warns if they do not lead to every member.</summary>
     /// <exception cref="CommandException">The list of members cannot be had.</exception>
     public static async Task<IReadOnlyList<string>> ListAsync(CtlSession session)
     {
+        ClusterEndpoints endpoints = await FindAsync(session);
+        if (endpoints.Problem.Length > 0)
+        {
+            session.Warn($"Warning: {endpoints.Problem}.");
+        }
+
+        return endpoints.Urls;
+    }
+
+    /// <summary>Returns the endpoints that a command is about.</summary>
+    /// <exception cref="CommandException">The list of members cannot be had.</exception>
+    public static async Task<ClusterEndpoints> FindAsync(CtlSession session)
+    {
         if (!session.Flags.Bool(Cluster.Name))
         {
-            return session.Options.Endpoints;
+            return new ClusterEndpoints(session.Options.Endpoints);
         }
 
         await using EtcdClient client = await session.ConnectAsync(session.Options);
         MemberListResponse members = await session.TryAsync(
             client.Cluster.ListAsync(), explain: static e => $"failed to fetch endpoints from etcd cluster member list: {e}");
-        return [.. members.Members.SelectMany(static m => m.ClientURLs)];
+        foreach (Member member in members.Members.Where(static member => member.ClientURLs.Count == 0))
+        {
+            session.Warn($"Warning: skipping member {member.ID:x}, which has not been started.");
+        }
+
+        return ClusterEndpoints.Of(members.Members);
     }
 
     private static async Task<int> HealthAsync(CtlContext context, Invocation invocation)
     {
         await using CtlSession session = CtlSession.Prepare(context, invocation);
-        IReadOnlyList<string> endpoints = await ListAsync(session);
-        EndpointHealth[] results = await Task.WhenAll(endpoints.Select(endpoint => ProbeAsync(session.Options with { Endpoints = [endpoint] }, endpoint)));
+        ClusterEndpoints endpoints = await FindAsync(session);
+        EndpointHealth[] results = await Task.WhenAll(endpoints.Urls.Select(endpoint => ProbeAsync(session.Options with { Endpoints = [endpoint] }, endpoint)));
         if (session.Printer.Format == OutputFormat.Table && results.FirstOrDefault(static r => r.IsHealthy) is { } healthy)
         {
             await using EtcdClient client = await session.ConnectAsync(session.Options with { Endpoints = [healthy.Endpoint] });
@@ -81,7 +102,9 @@ internal static class EndpointCommands
         }
 
         session.Print(new HealthAnswer(results, context.Error));
-        return results.All(static r => r.Error.Length == 0) ? ExitCode.Success : throw new CommandException(ExitCode.Error, "unhealthy cluster");
+        return endpoints.Conclude(results.All(static r => r.Error.Length == 0)) == ExitCode.Success
+            ? ExitCode.Success
+            : throw new CommandException(ExitCode.Error, "unhealthy cluster");
     }
 
     private static async Task<EndpointHealth> ProbeAsync(EtcdClientOptions options, string endpoint)
@@ -136,22 +159,26 @@ internal static class EndpointCommands
 
     private static async Task<int> StatusAsync(CtlContext context, Invocation invocation)
     {
-        (CtlSession session, List<(string, StatusResponse)> found, string? error) =
-            await AskEachAsync(context, invocation, "status", static async (session, client) =>
+        await using CtlSession session = CtlSession.Prepare(context, invocation);
+        ClusterEndpoints endpoints = await FindAsync(session);
+        (List<(string, StatusResponse)> found, string? error) =
+            await AskEachAsync(session, endpoints, "status", async client =>
             {
                 StatusResponse status = await client.Maintenance.StatusAsync();
                 session.Release.Hear(status.Version);
                 return status;
             });
         session.Print(new StatusAnswer(found));
-        return error is null ? ExitCode.Success : ExitCode.Error;
+        return endpoints.Conclude(error is null);
     }
 
     private static async Task<int> HashKvAsync(CtlContext context, Invocation invocation)
     {
         long revision = invocation.Flags.Int64("rev");
-        (CtlSession session, List<(string, HashKVResponse)> found, string? error) =
-            await AskEachAsync(context, invocation, "hash", async (session, client) =>
+        await using CtlSession session = CtlSession.Prepare(context, invocation);
+        ClusterEndpoints endpoints = await FindAsync(session);
+        (List<(string, HashKVResponse)> found, string? error) =
+            await AskEachAsync(session, endpoints, "hash", async client =>
             {
                 HashKVResponse hash = await client.Maintenance.HashKvAsync(revision);
                 if (session.Printer.Format != OutputFormat.Json)
@@ -162,29 +189,28 @@ internal static class EndpointCommands
                 return hash;
             });
         session.Print(new HashKvAnswer(found));
-        return error is null ? ExitCode.Success : throw new CommandException(ExitCode.Error, error);
+        return error is null ? endpoints.Conclude(true) : throw new CommandException(ExitCode.Error, error);
     }
 
-    private static async Task<(CtlSession Session, List<(string Endpoint, T Response)> Found, string? Error)> AskEachAsync<T>(
-        CtlContext context, Invocation invocation, string what, Func<CtlSession, EtcdClient, Task<T>> ask)
+    private static async Task<(List<(string Endpoint, T Response)> Found, string? Error)> AskEachAsync<T>(
+        CtlSession session, ClusterEndpoints endpoints, string what, Func<EtcdClient, Task<T>> ask)
     {
-        CtlSession session = CtlSession.Prepare(context, invocation);
         string? error = null;
         var found = new List<(string, T)>();
-        foreach (string endpoint in await ListAsync(session))
+        foreach (string endpoint in endpoints.Urls)
         {
             await using EtcdClient client = await session.ConnectAsync(session.Options with { Endpoints = [endpoint] });
             try
             {
-                found.Add((endpoint, await ask(session, client)));
+                found.Add((endpoint, await ask(client)));
             }
             catch (RpcException e)
             {
                 error = ErrorText.Of(e);
-                context.Warn($"Failed to get the {what} of endpoint {endpoint} ({error})");
+                session.Warn($"Failed to get the {what} of endpoint {endpoint} ({error})");
             }
         }
 
-        return (session, found, error);
+        return (found, error);
     }
 }

@@ -73,6 +73,14 @@ internal static class KvArguments
             throw CommandException.BadArguments("put command needs only 1 argument when 'ignore-value' is set");
         }
 
+        // An empty argument, or the "true" of "--prev-kv true", is not a part of the value.
+        bool hasSwitchValue = invocation.Words.Zip(invocation.Words.Skip(1))
+            .Any(static pair => pair is (['-', '-', _, ..], "true" or "false"));
+        if (arguments.Skip(2).Any(word => word.Length > 0 && !(hasSwitchValue && word is "true" or "false")))
+        {
+            throw CommandException.BadArguments(SurplusArguments.SplitValue);
+        }
+
         ByteString value = keepsValue ? ByteString.Empty : arguments.Count > 1 ? BytesOf(arguments[1]) : UnsafeByteOperations.UnsafeWrap(InputLines.ReadAll(input));
         if (!keepsValue && arguments.Count == 1 && value.IsEmpty)
         {

@@ -18,6 +18,7 @@ internal static class KvCommands
     public static Command<CtlContext> Get { get; } = new()
     {
         Usage = "get [options] <key> [range_end]",
+        UsedArguments = 2,
         Summary = "Reads a key or a range of keys",
         Flags = KvArguments.Get,
         Run = GetAsync,

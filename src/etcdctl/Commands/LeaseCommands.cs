@@ -28,7 +28,13 @@ internal static class LeaseCommands
                 Flags = [Flag.Switch("keys", "list the keys attached to the lease")],
                 Run = TimeToLiveAsync,
             },
-            new() { Usage = "list", Summary = "Lists all leases", Run = ListAsync },
+            new()
+            {
+                Usage = "list",
+                UsedArguments = 0,
+                Summary = "Lists all leases",
+                Run = ListAsync,
+            },
             new()
             {
                 Usage = "keep-alive [options] <leaseID>",
@@ -78,36 +84,47 @@ internal static class LeaseCommands
     {
         long id = IdArgument.Lease(Only(invocation, "lease keep-alive command needs lease ID as argument"));
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        if (invocation.Flags.Bool("once"))
-        {
-            LeaseKeepAliveResponse renewed = await session.TryAsync(session.Client.Leases.KeepAliveOnceAsync(id), ExitCode.BadConnection);
-            if (renewed.TTL <= 0)
-            {
-                throw new CommandException(ExitCode.BadConnection, "etcdserver: requested lease not found");
-            }
-
-            await session.PrintAsync(LeaseAnswer.Renewed(renewed));
-            return ExitCode.Success;
-        }
-
         try
         {
-            await foreach (LeaseKeepAliveResponse renewed in session.Client.Leases.KeepAliveAsync(id))
-            {
-                await session.PrintAsync(LeaseAnswer.Renewed(renewed));
-            }
+            Task renewals =
+                invocation.Flags.Bool("once") ? RenewOnceAsync(session, id) : RenewAsync(context, session, id);
+            await session.Outages.DuringAsync(renewals, session.Client);
+            return ExitCode.Success;
         }
         catch (RpcException e)
         {
-            context.Warn($"the server closed the keep-alive stream: {e.Message}");
+            throw new CommandException(ExitCode.BadConnection, ErrorText.Of(e));
+        }
+        catch (OperationCanceledException)
+        {
+            throw new CommandException(ExitCode.BadConnection, "context deadline exceeded");
+        }
+    }
+
+    /// <summary>Waits for the cluster as etcd's etcdctl does, unless the user has set a timeout.</summary>
+    private static async Task RenewOnceAsync(CtlSession session, long id)
+    {
+        using var limit = new CancellationTokenSource(session.ExplicitTimeout, session.Options.Clock);
+        LeaseKeepAliveResponse renewed = await session.Client.Leases.KeepAliveOnceAsync(id, limit.Token);
+        if (renewed.TTL <= 0)
+        {
+            throw new CommandException(ExitCode.BadConnection, "etcdserver: requested lease not found");
+        }
+
+        await session.PrintAsync(LeaseAnswer.Renewed(renewed));
+    }
+
+    private static async Task RenewAsync(CtlContext context, CtlSession session, long id)
+    {
+        await foreach (LeaseKeepAliveResponse renewed in session.Client.Leases.KeepAliveAsync(id))
+        {
+            await session.PrintAsync(LeaseAnswer.Renewed(renewed));
         }
 
         if (session.Printer.Format == OutputFormat.Simple)
         {
             context.Out.Line($"lease {id:x16} expired or revoked.");
         }
-
-        return ExitCode.Success;
     }
 
     private static string Only(Invocation invocation, string problem) =>

@@ -34,6 +34,7 @@ internal static class MaintenanceCommands
     public static Command<CtlContext> Defragment { get; } = new()
     {
         Usage = "defrag",
+        UsedArguments = 0,
         Summary = "Defragments the members' databases to release free space",
         SharedFlags =
         [
@@ -73,6 +74,7 @@ internal static class MaintenanceCommands
             new()
             {
                 Usage = "cancel",
+                UsedArguments = 0,
                 Summary = "Cancels the downgrade in progress",
                 Run = static (c, i) => DowngradeAsync(c, i, Action.Cancel),
             },
@@ -103,7 +105,8 @@ internal static class MaintenanceCommands
 
         await using CtlSession session = CtlSession.Prepare(context, invocation);
         int failures = 0;
-        foreach (string endpoint in await EndpointCommands.ListAsync(session))
+        ClusterEndpoints endpoints = await EndpointCommands.FindAsync(session);
+        foreach (string endpoint in endpoints.Urls)
         {
             await using EtcdClient client = await session.ConnectAsync(session.Options with { Endpoints = [endpoint] });
             long started = context.Clock.GetTimestamp();
@@ -129,7 +132,7 @@ internal static class MaintenanceCommands
             }
         }
 
-        return failures == 0 ? ExitCode.Success : ExitCode.Error;
+        return endpoints.Conclude(failures == 0);
     }
 
     /// <summary>The time that the work took, which is told since 3.6.</summary>

@@ -50,6 +50,7 @@ internal static class MemberCommands
             new()
             {
                 Usage = "list",
+                UsedArguments = 0,
                 Summary = "Lists all members",
                 Description = "The columns are: ID, status, name, peer URLs, client URLs, is learner.",
                 Flags =
@@ -200,9 +201,10 @@ internal static class MemberCommands
         try
         {
             await using var client = new EtcdClient(session.Options with { RequestTimeout = HintPatience, OnRetry = null, OnFailure = null });
-            foreach (Member member in (await client.Cluster.ListAsync(linearizable: false)).Members.Where(member => member.Name == name))
+            MemberListResponse list = await client.Cluster.ListAsync(linearizable: false);
+            foreach (Member member in list.Members.Where(member => member.Name == name || $"{member.ID}" == name))
             {
-                context.Warn($"Member {GoQuote.Quote(name)} has the ID {member.ID:x}.");
+                context.Warn($"Member {GoQuote.Quote(member.Name)} has the ID {member.ID:x}.");
             }
         }
         catch (Exception e) when (e is RpcException or ArgumentException)

@@ -97,6 +97,11 @@ internal sealed record ReplacementPlan
     private static Member? Find(IReadOnlyList<Member> members, string given, IReadOnlyList<string> peerUrls)
     {
         Member[] named = [.. members.Where(member => member.Name.Length > 0 && member.Name == given)];
+        if (named.Length == 0 && members.Any(member => $"{member.ID}" == given))
+        {
+            throw CommandException.BadArguments($"no member has the ID {given}. {Remedy.ForDecimalId(given)}");
+        }
+
         if (named.Length == 0 && GoInteger.TryParse(given, 16, out ulong id, out string _))
         {
             return members.FirstOrDefault(member => member.ID == id);

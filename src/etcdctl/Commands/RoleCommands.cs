@@ -36,6 +36,7 @@ internal static class RoleCommands
             new()
             {
                 Usage = "grant-permission [options] <role name> <permission type> <key> [endkey]",
+                UsedArguments = 4,
                 TakesBytes = true,
                 Summary = "Grants a role permission to read or write keys",
                 Flags = RangeFlags,
@@ -44,6 +45,7 @@ internal static class RoleCommands
             new()
             {
                 Usage = "revoke-permission <role name> <key> [endkey]",
+                UsedArguments = 3,
                 TakesBytes = true,
                 Summary = "Revokes a permission from a role",
                 Flags = RangeFlags,

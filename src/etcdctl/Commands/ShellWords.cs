@@ -8,7 +8,9 @@ internal static class ShellWords
 {
     /// <summary>The words.</summary>
     /// <exception cref="CommandException">A string in double quotes has a bad escape.</exception>
-    public static List<string> Split(string line)
+    /// <param name="line">The line.</param>
+    /// <param name="requiresClosedQuotes">Whether an unclosed quote is an error instead of being dropped.</param>
+    public static List<string> Split(string line, bool requiresClosedQuotes = false)
     {
         var words = new List<string>();
         int i = 0;
@@ -25,6 +27,10 @@ internal static class ShellWords
             {
                 words.Add(c == '\'' ? line[(i + 1)..end] : Unquote(line[i..(end + 1)]));
                 i = end + 1;
+            }
+            else if (c is '"' or '\'' && requiresClosedQuotes)
+            {
+                throw new CommandException(ExitCode.InvalidInput, "a quote is not closed: " + line);
             }
             else if (c is '"' or '\'' || char.IsWhiteSpace(c))
             {

@@ -18,7 +18,8 @@ internal static class TxnCommand
         Description =
             """
             Reads three sections from standard input, each ended by an empty line: the conditions, the operations to
-            run if all conditions hold, and the operations to run otherwise. Example:
+            run if all conditions hold, and the operations to run otherwise. A file may end after its last operation.
+            Example:
 
             mod("key1") > "0"
             value("key2") = "yes"
@@ -56,16 +57,27 @@ internal static class TxnCommand
 
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         bool isInteractive = invocation.Flags.Bool("interactive");
-
-        // Not disposed, because that would close standard input.
-        var input = new BufferedStream(context.In);
+        var input = new TxnInput(context.In);
         TxnBuilder txn = session.Client.Kv.Txn();
         Prompt(context, isInteractive, "compares:");
-        txn.If([.. Lines(input).Select(CompareText.Parse)]);
-        Prompt(context, isInteractive, "success requests (get, put, del):");
-        txn.Then([.. Lines(input).Select(line => OperationOf(input, line))]);
-        Prompt(context, isInteractive, "failure requests (get, put, del):");
-        txn.Else([.. Lines(input).Select(line => OperationOf(input, line))]);
+        txn.If([.. input.ReadSection().Select(CompareText.Parse)]);
+        Prompt(context, isInteractive && !input.HasEnded, "success requests (get, put, del):");
+        txn.Then([.. input.ReadSection().Select(line => OperationOf(context, line))]);
+        Prompt(context, isInteractive && !input.HasEnded, "failure requests (get, put, del):");
+        txn.Else([.. input.ReadSection().Select(line => OperationOf(context, line))]);
+
+        // At a terminal, Ctrl-D cancels the transaction. A file without operations is incomplete.
+        if (input.HasEnded && (context.InIsTerminal || txn.Request.Success.Count + txn.Request.Failure.Count == 0))
+        {
+            context.Warn("The input ended too early, so nothing was run. End each section with an empty line.");
+            throw new CommandException(ExitCode.InvalidInput, "EOF");
+        }
+
+        if (input.HasMoreText)
+        {
+            context.Warn("Warning: ignoring the input after the third empty line. Each empty line ends a section.");
+        }
+
         return await session.PrintAsync(txn.CommitAsync(), static r => new TxnAnswer(r));
     }
 
@@ -78,23 +90,9 @@ internal static class TxnCommand
         }
     }
 
-    private static IEnumerable<string> Lines(Stream input)
+    private static RequestOp OperationOf(CtlContext context, string line)
     {
-        while (true)
-        {
-            string line = InputLines.Read(input)?.Trim() ?? throw new CommandException(ExitCode.InvalidInput, "EOF");
-            if (line.Length == 0)
-            {
-                yield break;
-            }
-
-            yield return line;
-        }
-    }
-
-    private static RequestOp OperationOf(Stream input, string line)
-    {
-        List<string> words = ShellWords.Split(line);
+        List<string> words = ShellWords.Split(line, requiresClosedQuotes: true);
         if (words.Count < 2)
         {
             throw new CommandException(ExitCode.InvalidInput, "invalid txn compare request: " + line);
@@ -108,10 +106,11 @@ internal static class TxnCommand
             throw new CommandException(ExitCode.InvalidInput, "invalid txn request: " + line);
         }
 
+        context.Complain(SurplusArguments.Warning(arguments, path.Command.UsedArguments));
         var operation = new Invocation(flags, arguments, words);
         return path.Command.Name switch
         {
-            "put" => Operation.Of(KvArguments.ToPut(input, operation)),
+            "put" => Operation.Of(KvArguments.ToPut(Stream.Null, operation)),
             "get" => Operation.Of(KvArguments.ToRange(operation)),
             _ => Operation.Of(KvArguments.ToDelete(operation)),
         };

@@ -14,13 +14,13 @@ namespace Netcd.Etcdctl.Commands;
 internal sealed class WatchDialogue(CtlContext context, IReadOnlyList<string> environment, IReadOnlyList<Flag> flags)
 {
     private readonly List<WatchProgress> _running = [];
+    private readonly List<Task> _watches = [];
 
     /// <summary>Reads lines until there are no more.</summary>
     public async Task<int> RunAsync(Invocation invocation)
     {
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        Task ended = Task.CompletedTask;
-        while (InputLines.Read(context.In) is { } line)
+        while (await ReadLineAsync(session) is { } line)
         {
             List<string> words = ShellWords.Split(line);
             switch (words)
@@ -29,7 +29,7 @@ internal sealed class WatchDialogue(CtlContext context, IReadOnlyList<string> en
                     context.Warn($"Invalid command {line} (command type or key is not provided)");
                     break;
                 case ["watch", ..]:
-                    ended = Task.WhenAll(ended, StartAsync(session, line, words[1..]));
+                    _watches.Add(StartAsync(session, line, words[1..]));
                     break;
                 case ["progress", ..]:
                     await AskForProgressAsync();
@@ -46,6 +46,20 @@ internal sealed class WatchDialogue(CtlContext context, IReadOnlyList<string> en
         throw new CommandException(ExitCode.InvalidInput, "error reading watch request line: EOF");
     }
 
+    /// <summary>Waits for the next line. A watch whose output or command fails meanwhile ends the dialogue.</summary>
+    private async Task<string?> ReadLineAsync(CtlSession session)
+    {
+        Task<string?> line = Task.Run(() => InputLines.Read(context.In));
+        while (!line.IsCompleted && _watches.Count > 0)
+        {
+            Task<Task> first = Task.WhenAny([line, .. _watches]);
+            await session.Outages.DuringAsync(first.Unwrap(), session.Client);
+            _watches.Remove(await first);
+        }
+
+        return await line;
+    }
+
     private Task StartAsync(CtlSession session, string line, List<string> words)
     {
         var values = new FlagValues(flags);
@@ -59,6 +73,7 @@ internal sealed class WatchDialogue(CtlContext context, IReadOnlyList<string> en
         try
         {
             WatchCreateRequest request = target.ToRequest(values);
+            context.Complain(target.Warning);
             var progress = new WatchProgress();
             _running.Add(progress);
             return WatchCommand.FollowAsync(context, session, request, target.Command, progress);

@@ -49,6 +49,9 @@ internal sealed record WatchTarget(IReadOnlyList<string> Keys, IReadOnlyList<str
         return new WatchTarget(environment.Count > 0 ? environment : keys, command);
     }
 
+    /// <summary>A warning about ignored keys, or an empty string. As in etcd, a third key voids the range.</summary>
+    public string Warning => SurplusArguments.Warning(Keys, Keys.Count > 2 ? 1 : 2);
+
     /// <summary>The request.</summary>
     /// <exception cref="CommandException">Keys and flags make no sense together.</exception>
     public WatchCreateRequest ToRequest(FlagValues flags)

@@ -27,6 +27,7 @@ internal static class DirectoryCommands
     public static Command<ToolContext> Backup { get; } = new()
     {
         Usage = "backup",
+        UsedArguments = 0,
         Summary = "Copies a data directory for a new cluster; start the copy with --force-new-cluster",
         Flags = BackupFlags.WithRequired,
         Commands = [BackupCommands.List, BackupCommands.Verify],
@@ -37,6 +38,7 @@ internal static class DirectoryCommands
     public static Command<ToolContext> Defragment { get; } = new()
     {
         Usage = "defrag",
+        UsedArguments = 0,
         Summary = "Defragments the database in a data directory to release free space",
         Flags = [DataDirectory],
         Run = static (c, i) => Shared.DefragmentAsync(c, i.Flags.Text(DataDir), GlobalFlags.LockTimeout(i.Flags)),
@@ -46,6 +48,7 @@ internal static class DirectoryCommands
     public static Command<ToolContext> Migrate { get; } = new()
     {
         Usage = "migrate",
+        UsedArguments = 0,
         Summary = "Migrates a data directory to another etcd version",
         Description =
             """
@@ -69,6 +72,7 @@ internal static class DirectoryCommands
     public static Command<ToolContext> MigrateLegacy { get; } = new()
     {
         Usage = "migrate04",
+        UsedArguments = 0,
         NeedsFullName = true,
         Summary = "Converts an etcd 0.4 data directory to the current format, as etcd-migrate did",
         Description =
@@ -82,6 +86,7 @@ internal static class DirectoryCommands
     public static Command<ToolContext> Verify { get; } = new()
     {
         Usage = "verify",
+        UsedArguments = 0,
         NeedsFullName = true,
         Summary = "Checks a whole data directory and reports any damage",
         Description =
@@ -101,6 +106,7 @@ internal static class DirectoryCommands
             new()
             {
                 Usage = "v2store",
+                UsedArguments = 0,
                 Summary = "Checks for v2 keys or requests, which etcd 3.6 rejects",
                 Flags = [DataDirectory, WalDirectory],
                 Run = CheckV2StoreAsync,
