@@ -1,0 +1,68 @@
+using System.Diagnostics;
+using Netcd.Processes;
+using Netcd.TestSupport;
+
+namespace Netcd.CommandLine.Tests.Scripting;
+
+/// <summary>The command of a lock, including its child processes, does not outlive the lock.</summary>
+[Collection(nameof(SharedServer))]
+public sealed class LockCommandTests(SharedServer server)
+{
+    // The outer shell does not pass signals on. The inner one records whether the lock is held when it is stopped.
+    private const string Job = """
+        sh -c 'trap "$2" TERM; echo $ETCD_LOCK_KEY >"$1/key.new"; mv "$1/key.new" "$1/key"
+               for i in $(seq 600); do sleep 0.1; done' sh "$@"; true
+        """;
+
+    [LinuxFact]
+    public async Task A_lost_lock_stops_the_command_and_fails()
+    {
+        using var directory = new TempFolder();
+        Task<ToolRun> holder =
+            RunAsync("lock", "lost", "--", "sh", "-c", Job, "sh", directory.Path, "touch $1/end; exit");
+        await RevokeAsync(directory);
+
+        Assert.Equal(1, (await holder).ExitCode);
+        Assert.Contains("the lock was lost", (await holder).Error);
+        Assert.True(File.Exists(directory["end"]));
+    }
+
+    [ExtendedFact]
+    public async Task A_command_that_ignores_the_loss_is_killed()
+    {
+        using var directory = new TempFolder();
+        Task<ToolRun> holder = RunAsync("lock", "kill", "--", "sh", "-c", Job, "sh", directory.Path, "echo $$ >$1/id");
+        await RevokeAsync(directory);
+
+        Assert.Equal(1, (await holder).ExitCode);
+        string program = $"/proc/{File.ReadAllText(directory["id"]).Trim()}/cwd/.";
+        await Soon.TrueAsync(() => !Directory.Exists(program));
+    }
+
+    [LinuxFact]
+    public async Task A_signal_reaches_the_command_while_the_lock_is_still_held()
+    {
+        using var directory = new TempFolder();
+        string ctl = NetcdServer.Tools.Etcdctl;
+        string onSignal = $"'{ctl}' {string.Join(' ', server.Flags)} get $ETCD_LOCK_KEY >$1/held; exit";
+        using Process holder = Process.Start(
+            ctl, [.. server.Flags, "lock", "signal", "--", "sh", "-c", Job, "sh", directory.Path, onSignal]);
+        await Soon.TrueAsync(() => File.Exists(directory["key"]));
+
+        using Process kill = Process.Start("sh", ["-c", $"kill {holder.Id}"]);
+        await Soon.Async(holder.WaitForExitAsync());
+
+        Assert.Equal(143, holder.ExitCode);
+        Assert.StartsWith("signal/", File.ReadAllText(directory["held"]));
+        Assert.Equal("", (await RunAsync("get", "--prefix", "signal/")).Output);
+    }
+
+    private async Task RevokeAsync(TempFolder directory)
+    {
+        await Soon.TrueAsync(() => File.Exists(directory["key"]));
+        await RunAsync("lease", "revoke", File.ReadAllText(directory["key"]).Trim().Split('/')[1]);
+    }
+
+    private Task<ToolRun> RunAsync(params string[] words) =>
+        new ToolRun().RunAsync(["etcdctl", .. server.Flags, .. words]);
+}
