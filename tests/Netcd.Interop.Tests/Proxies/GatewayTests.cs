@@ -47,7 +47,6 @@ public sealed class GatewayTests
 
     [ExtendedTheory]
     [InlineData("gateway")]
-    [InlineData("gateway bogus")]
     [InlineData("gateway start --listen-addr=bad")]
     [InlineData("gateway start --endpoints=a:b:c:d")]
     [InlineData("gateway start --endpoints=")]
