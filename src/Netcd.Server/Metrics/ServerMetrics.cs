@@ -32,6 +32,8 @@ public static class ServerMetrics
         registry.Gauges("etcd_server_id", "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.", "server_id").With(MemberIds.ToText(cluster.MemberId)).Set(1);
         registry.GaugeFrom("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.", () => maintenance.QuotaBytes);
         registry.GaugeFrom("etcd_server_is_learner", "Whether or not this member is a learner. 1 if is, 0 otherwise.", () => cluster.IsLearner ? 1 : 0);
+        registry.GaugeFrom(
+            "netcd_max_learners", "The value of --max-learners on this member.", () => options.Cluster.MaxLearners);
         registry.GaugesFrom("etcd_cluster_version", "Which version is running. 1 for 'cluster_version' label with current cluster version", ["cluster_version"], () =>
             cluster.Membership.ClusterVersion is { } version ? [new([version.MajorMinor], 1)] : []);
         V2StoreMetrics.Register(registry, v2.Store);

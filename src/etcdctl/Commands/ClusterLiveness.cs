@@ -13,7 +13,8 @@ namespace Netcd.Etcdctl.Commands;
 /// </summary>
 /// <param name="Up">IDs of the members that responded or that another member is connected to.</param>
 /// <param name="HasWitness">Whether a member that has a leader reported its connections.</param>
-internal sealed record ClusterLiveness(IReadOnlySet<ulong> Up, bool HasWitness)
+/// <param name="MaxLearners">The lowest <c>--max-learners</c> reported, or null. Upstream etcd reports none.</param>
+internal sealed record ClusterLiveness(IReadOnlySet<ulong> Up, bool HasWitness, int? MaxLearners = null)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
@@ -31,7 +32,10 @@ internal sealed record ClusterLiveness(IReadOnlySet<ulong> Up, bool HasWitness)
         ClusterLiveness[] reports =
             await Task.WhenAll(endpoints.Select(e => AskAsync(settings, e, cluster, cancellation)));
         cancellation.ThrowIfCancellationRequested();
-        return new(reports.SelectMany(static r => r.Up).ToHashSet(), reports.Any(static r => r.HasWitness));
+        return new(
+            reports.SelectMany(static r => r.Up).ToHashSet(),
+            reports.Any(static r => r.HasWitness),
+            reports.Min(static r => r.MaxLearners));
     }
 
     private static async Task<ClusterLiveness> AskAsync(
@@ -65,7 +69,8 @@ internal sealed record ClusterLiveness(IReadOnlySet<ulong> Up, bool HasWitness)
             ulong[] ids = [.. cluster.Members.Select(static member => member.ID)];
             ulong[] author = [.. ids.Where(id => Has("etcd_server_id", "server_id", id))];
             up.UnionWith(author.Concat(ids.Where(id => Has("etcd_network_active_peers", "Remote", id))));
-            return new(up, author.Length > 0 && page.Sum("etcd_server_has_leader") > 0);
+            return new(
+                up, author.Length > 0 && page.Sum("etcd_server_has_leader") > 0, (int?)page.Sum("netcd_max_learners"));
         }
         catch (Exception e) when (
             e is RpcException or OperationCanceledException or HttpRequestException or IOException or ArgumentException)

@@ -27,7 +27,7 @@ internal sealed record ReplacementPlan
 
     /// <summary>
     /// Whether the old member is removed before the new one is added. A dead voter would raise the quorum while both
-    /// are members, and a learner would count against the limit of one learner.
+    /// are members, and a learner would count against <c>--max-learners</c>.
     /// </summary>
     public bool RemovesFirst => Old is not null && (IsOldDown || Old.IsLearner);
 
@@ -184,11 +184,20 @@ internal sealed record ReplacementPlan
     /// <summary>Refuses what the cluster would refuse halfway, after the old member is gone.</summary>
     private void CheckCluster(Member old, IReadOnlyList<Member> members, ClusterLiveness liveness)
     {
-        if (Added is null && RemovesFirst && members.FirstOrDefault(m => m.IsLearner && m != old) is { } learner)
+        Member[] learners = [.. members.Where(member => member.IsLearner && member != old)];
+        if (Added is null && learners.Length >= liveness.MaxLearners)
         {
             throw Refusal(
-                $"{Describe(learner)} is a learner, and by default a cluster accepts only one. Promote or remove it "
-                + "first, or use `member remove` and `member add`");
+                $"--max-learners={liveness.MaxLearners} leaves no room for the new member, which joins as a learner. "
+                + "Raise the limit on every member"
+                + (learners.Length > 0 ? $", or first promote or remove {Describe(learners)}" : ""));
+        }
+
+        if (Added is null && RemovesFirst && liveness.MaxLearners is null && learners.Length > 0)
+        {
+            throw Refusal(
+                $"{Describe(learners[0])} is a learner, and by default a cluster accepts only one. Promote or remove "
+                + "it first, or use `member remove` and `member add`");
         }
 
         Member[] voters = [.. members.Where(member => !member.IsLearner && !(RemovesFirst && member == old))];

@@ -12,6 +12,7 @@ public sealed class ReplacementPlanTests
     private readonly List<Member> _members = [MemberOf(1), MemberOf(2), MemberOf(3)];
     private readonly HashSet<ulong> _up = [1, 2, 3];
     private bool _hasWitness = true;
+    private int? _maxLearners;
 
     [Fact]
     public void A_dead_voter_is_removed_first_and_a_running_one_last()
@@ -52,6 +53,18 @@ public sealed class ReplacementPlanTests
         _up.Remove(3);
         _hasWitness = false;
         AssertRefused("cannot tell whether member 3", () => Plan("m3"));
+    }
+
+    [Fact]
+    public void A_standby_learner_blocks_a_replacement_only_at_the_limit_of_the_cluster()
+    {
+        _members.Add(MemberOf(4, isLearner: true));
+        _maxLearners = 1;
+        AssertRefused("--max-learners=1 leaves no room", () => Plan("m3", NewUrl));
+
+        _maxLearners = 2;
+        _up.Remove(3);
+        Assert.True(Plan("m3", NewUrl).RemovesFirst);
     }
 
     [Fact]
@@ -99,5 +112,5 @@ public sealed class ReplacementPlanTests
         Assert.Contains(error, Assert.Throws<CommandException>(plan).Message, StringComparison.Ordinal);
 
     private ReplacementPlan Plan(string old, string urls = "", string name = "") => ReplacementPlan.Make(
-        _members, new(_up, _hasWitness), old, name, urls.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        _members, new(_up, _hasWitness, _maxLearners), old, name, urls.Split(',', StringSplitOptions.RemoveEmptyEntries));
 }
