@@ -34,6 +34,19 @@ public sealed class VerdictTests
         Assert.StartsWith("Restart b or c. b was last seen 40 s ago.", Overview.Of(Sample([Member(0, true), c, b]), 0).Next?.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(4, "No acknowledged write is lost")]
+    [InlineData(3, "--take-over-accept-loss")]
+    public void Lost_quorum_names_the_takeover_and_its_price(int total, string price)
+    {
+        MemberSample[] members = [.. Enumerable.Range(0, total).Select(static i => Member(i, i >= 2))];
+
+        string? next = Overview.Of(Sample(members), 0).Next?.Text;
+
+        Assert.Contains($"--take-over-from={members[0].Id},{members[1].Id}.", next, StringComparison.Ordinal);
+        Assert.Contains(price, next, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Members_without_a_leader_are_down()
     {

@@ -324,7 +324,9 @@ internal static class RiskList
             yield return new(
                 Severity.Info,
                 $"{voters} members are no safer than {voters - 1}",
-                $"Both sizes tolerate {Amounts.Count((voters - 1) / 2, "failure")}. Add or remove one member.");
+                $"Both sizes tolerate {Amounts.Count((voters - 1) / 2, "failure")}. Add or remove one member, unless half "
+                + "of them run at each of two sites. Then either site has every write, and can continue alone with "
+                + "--take-over-from.");
         }
 
         foreach (MemberSample learner in sample.Members.Where(static member => member.Member.IsLearner && member.IsUp))

@@ -29,7 +29,8 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
 
         if (spare < 0 && !sample.HasUnknown)
         {
-            return new("down", $"Quorum lost: {up}, {sample.Quorum} needed.", Restart(down, -spare, sample.At));
+            NextStep restart = Restart(down, -spare, sample.At);
+            return new("down", $"Quorum lost: {up}, {sample.Quorum} needed.", WithTakeover(restart, sample));
         }
 
         if (!sample.HasLeader)
@@ -92,6 +93,20 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
             : "The cluster may be running. Check --endpoints and the network. If the cluster uses TLS, use https "
                 + "endpoints with --cacert, and with --cert and --key if it requires client certificates.";
         return new NextStep($"{causes.TrimEnd('.')}. {advice}", null);
+    }
+
+    private static NextStep WithTakeover(NextStep restart, ClusterSample sample)
+    {
+        // A takeover waits for every member that it is not told about, including learners.
+        string lost = string.Join(',', sample.Members.Where(static m => m.IsDown).Select(static m => m.Id));
+        string price = sample.Voters.Count - sample.Up < sample.Quorum
+            ? "No acknowledged write is lost, but never do this on both sides of a broken link."
+            : "The missing members may have writes that the others lack, so this also needs --take-over-accept-loss.";
+        return restart with
+        {
+            Text = $"{restart.Text} If that is not possible, restart every remaining netcd member with "
+                + $"--take-over-from={lost}. {price}",
+        };
     }
 
     private static NextStep Restart(MemberSample[] down, int needed, DateTimeOffset now)

@@ -55,6 +55,7 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         if (files.Members.Count is var count && count % 2 == 0)
         {
             Line($"{count} members tolerate no more failures than {count - 1}. Prefer an odd number.");
+            Line("The exception is a cluster with half of its members at each of two sites; see --take-over-from.");
         }
 
         return _text.ToString();
