@@ -16,6 +16,6 @@ internal sealed partial record Step(string Command, string? Output)
     [GeneratedRegex(@"[^&]&\s*(\n|$)")]
     private static partial Regex Job();
 
-    [GeneratedRegex(@"^(etcdctl (endpoint|member list|get|alarm list)\b|curl (?!.*(-d|-X|--data)\b))")]
+    [GeneratedRegex(@"^(etcdctl (endpoint|member list|get|alarm list|doctor)\b|curl (?!.*(-d|-X|--data)\b))")]
     private static partial Regex Looks();
 }
