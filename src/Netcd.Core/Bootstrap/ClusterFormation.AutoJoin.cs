@@ -48,7 +48,8 @@ internal sealed partial class ClusterFormation
                 if (result.Succeeded && AtOwnUrls(result.Value) is { IsStarted: false } learner)
                 {
                     log.Info("joining the cluster as a new member", [("member-id", MemberIds.ToText(learner.Id))]);
-                    EtcdRelease release = await ChooseReleaseAsync(result.Value.Remove(learner), cancellation);
+                    EtcdRelease release =
+                        await ChooseReleaseAsync(result.Value.Remove(learner), waits: true, cancellation);
                     return new FormedCluster(learner.Id, cluster.ClusterId, result.Value, result.Value, release);
                 }
 

@@ -40,7 +40,7 @@ internal sealed partial class ClusterFormation
                 // An earlier response still counts, because this peer may be the one that lags.
                 if (!responses.Any(rule.ProvesEarlierStart))
                 {
-                    Task<EtcdRelease> release = ChooseReleaseAsync(rule.Others, cancellation);
+                    Task<EtcdRelease> release = ChooseReleaseAsync(rule.Others, waits: false, cancellation);
                     return await IsFirstStartAsync(rule, selfId, cancellation)
                         ? new FormedCluster(selfId, running.ClusterId, members, running.Members, await release)
                         : throw new BootstrapException(HasRunBefore(selfId));

@@ -49,7 +49,9 @@ internal sealed partial class ClusterFormation
                 log.Warn(
                     "this member has no data and is rejoining its cluster under a new ID",
                     [("local-member-id", MemberIds.ToText(successor.Id))]);
-                return new FormedCluster(successor.Id, running.ClusterId, answer.Value, answer.Value, await ChooseReleaseAsync(answer.Value.Remove(successor), cancellation));
+                EtcdRelease release =
+                    await ChooseReleaseAsync(answer.Value.Remove(successor), waits: true, cancellation);
+                return new FormedCluster(successor.Id, running.ClusterId, answer.Value, answer.Value, release);
             }
 
             if (clock.GetElapsedTime(began) > RejoinPatience)

@@ -114,10 +114,20 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
     }
 
     /// <exception cref="BootstrapException">This server cannot run in the cluster.</exception>
-    private async Task<EtcdRelease> ChooseReleaseAsync(ImmutableArray<Member> others, CancellationToken cancellation)
+    private async Task<EtcdRelease> ChooseReleaseAsync(
+        ImmutableArray<Member> others, bool waits, CancellationToken cancellation)
     {
         var survey = new PeerSurvey(calls, log);
         PeerVersions?[] versions = await survey.VersionsAsync(others, JoiningTimeout, cancellation);
+
+        // An automatic join has no operator who would start the member again.
+        while (waits && Highest(versions) is null)
+        {
+            log.Warn("waiting for another member to report the cluster version", []);
+            await Task.Delay(RejoinPause, clock, cancellation);
+            versions = await survey.VersionsAsync(others, JoiningTimeout, cancellation);
+        }
+
         bool isDowngrading = await survey.IsDowngradeEnabledAsync(others, JoiningTimeout, cancellation);
         EtcdRelease release = _releases.For(Highest(versions));
         return ClusterVersionRules.MayJoin(release, isDowngrading, versions.Select(static v => v?.Cluster))

@@ -46,6 +46,7 @@ public sealed class KnownSeedsTests
     [InlineData("damage", 2554, "a repairing member trimmed entries that were not in its WAL yet")]
     [InlineData("damage", 4082, "verify rejected a directory without a .snap file, from which the member starts")]
     [InlineData("windows", 1851366954, "a checker did not find a database that was being replaced")]
+    [InlineData("sites", 1039632182, "a member that joined automatically exited if no peer reported its version")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();
