@@ -53,6 +53,24 @@ public sealed class LeaseGuaranteeTests
     }
 
     [Fact]
+    public void Leader_with_a_longer_timeout_does_not_assume_it_of_followers_that_report_none()
+    {
+        _cluster.Network.Rewrite = static message =>
+            message.Type == Raft.MessageType.MsgHeartbeatResp ? message with { RejectHint = 0 } : message;
+        MoveLeader(Near);
+        Grant(Near, ttl: 2);
+        MoveLeader(Far);
+        Assert.Equal(2, _cluster.Do(() => Far.Member!.Leases.KeepAliveAsync(Lease, default).AsTask()).Ttl);
+        _cluster.Network.Isolate(Far.Url, _cluster.Members.Select(static member => member.Url));
+        _cluster.RunFor(TimeSpan.FromSeconds(1));
+        Assert.True(Far.Member!.Raft.View.IsLeader);
+
+        var renewal = _cluster.Do(() => Far.Member.Leases.KeepAliveAsync(Lease, default).AsTask());
+
+        Assert.NotEqual(EtcdError.None, renewal.Error);
+    }
+
+    [Fact]
     public void Deposed_leader_does_not_deny_a_lease_that_its_successor_granted()
     {
         MoveLeader(Near);

@@ -123,8 +123,6 @@ BUGS = [
         (CORE + "Apply/V3Applier.Leases.cs", "FinalTtl.IsMarked(body)", "!$BUG && FinalTtl.IsMarked(body)")]),
     ("lease-denied-without-quorum", "a deposed leader says that a lease is gone", "uneven,lease", [
         (CORE + "Api/LeaseApi.cs", "CatchUpWithClusterAsync() => await", "CatchUpWithClusterAsync() => $BUG || await")]),
-    ("renewal-trusts-silent-follower", "a leader assumes that etcd members have its own election timeout", "uneven", [
-        (CORE + "Consensus/RenewalWindow.cs", "?? AssumedTimeout;", "?? ($BUG ? timeout : AssumedTimeout);")]),
     ("refused-write-stored", "a write that exceeds the quota is stored and reported as rejected", "full", [
         (CORE + "Apply/V3Applier.cs", "SpaceAlarm.Raise();",
          "SpaceAlarm.Raise(); if ($BUG) { return ApplyResult.Failed(EtcdError.NoSpace, applied.Revision); }")]),
