@@ -46,12 +46,13 @@ public sealed class S3StoreTests : IDisposable
     }
 
     [Fact]
-    public void An_upload_has_a_checksum()
+    public void An_upload_has_a_signed_checksum()
     {
         _server.Script((200, ""));
         _store.Write("t/f", ["content"u8.ToArray()]);
         string checksum = Convert.ToBase64String(MD5.HashData("content"u8));
         Assert.Contains($"Content-MD5: {checksum}", Assert.Single(_server.Requests));
+        Assert.Contains("SignedHeaders=content-md5;host;", Assert.Single(_server.Requests));
     }
 
     [Fact]

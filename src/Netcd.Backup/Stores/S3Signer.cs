@@ -22,6 +22,12 @@ internal sealed class S3Signer(string region, TimeProvider clock)
             headers.Add(("x-amz-security-token", sessionToken));
         }
 
+        if (request.Content?.Headers.ContentMD5 is { } checksum)
+        {
+            // Amazon refuses a request in which this header is not signed.
+            headers.Add(("content-md5", Convert.ToBase64String(checksum)));
+        }
+
         headers.AddRange(extraHeaders);
         headers.Sort(static (a, b) => string.CompareOrdinal(a.Name, b.Name));
         string names = string.Join(';', headers.Select(static header => header.Name));
@@ -31,6 +37,7 @@ internal sealed class S3Signer(string region, TimeProvider clock)
         byte[] key = scope.Split('/').Aggregate(Encoding.UTF8.GetBytes("AWS4" + keys.Secret), Hmac);
         byte[] signature = Hmac(key, string.Join('\n', Algorithm, time, scope, Hash(Encoding.UTF8.GetBytes(canonical))));
         headers.Add(("authorization", $"{Algorithm} Credential={keys.KeyId}/{scope}, SignedHeaders={names}, Signature={Convert.ToHexStringLower(signature)}"));
+        headers.RemoveAll(static header => header.Name == "content-md5");
         headers.ForEach(header => request.Headers.TryAddWithoutValidation(header.Name, header.Value));
     }
 
