@@ -124,5 +124,5 @@ run_extended_tests() {
     projects=$(git grep --untracked -l '\[Extended' -- 'tests/*.Tests/*.cs' | cut -d/ -f1,2 | uniq -c | sort -rn |
       awk '{ print $2 }')
   fi
-  xargs -P 2 -I {} dotnet test {} --no-build --settings tests/extended.runsettings "$@" <<<"$projects"
+  xargs -P 2 -I {} tests/run-extended.sh {} "$@" <<<"$projects"
 }
