@@ -1,16 +1,17 @@
 using System.Net;
 using System.Net.Security;
-using System.Text;
+using Amazon.SecurityToken.Model;
 using Netcd.Backup.Stores;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Tests.Tls;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
+using Netcd.TestSupport;
 
 namespace Netcd.Backup.Tests;
 
 /// <summary>Checks which server the settings select. The URLs are only computed, and never requested.</summary>
-public sealed class AwsEndpointTests
+public sealed class AwsEndpointTests : SdkTest
 {
     private const string Fips = "AWS_USE_FIPS_ENDPOINT=True ";
     private const string DualStack = "AWS_USE_DUALSTACK_ENDPOINT=true ";
@@ -20,52 +21,53 @@ public sealed class AwsEndpointTests
 
     private readonly MemoryDisk _disk = new();
 
-    [Theory]
-    [InlineData(Fips, "", "b.s3-fips.us-east-1.amazonaws.com")]
-    [InlineData(Fips + DualStack, "", "b.s3-fips.dualstack.us-east-1.amazonaws.com")]
-    [InlineData("", "s3 =\n use_dualstack_endpoint = true", "b.s3.dualstack.us-east-1.amazonaws.com")]
-    [InlineData("AWS_REGION=eusc-de-east-1", "", "b.s3.eusc-de-east-1.amazonaws.eu")]
-    [InlineData("AWS_REGION=us-isob-east-1", "", "b.s3.us-isob-east-1.sc2s.sgov.gov")]
-    [InlineData("", Services, "s3.test/b")]
-    [InlineData("AWS_ENDPOINT_URL=https://variable.test", Services, "variable.test/b")]
-    [InlineData("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true", Services, "b.s3.us-east-1.amazonaws.com")]
-    [InlineData("AWS_DEFAULT_PROFILE=p", "[profile \"p\"]\rendpoint_url: \"https://p.test\"", "p.test/b")]
-    [InlineData(Keys, "region = eu-west-1", "b.s3.us-east-1.amazonaws.com")]
+    [ExtendedTheory]
+    [InlineData(Fips, "", "bucket.s3-fips.us-east-1.amazonaws.com")]
+    [InlineData(Fips + DualStack, "", "bucket.s3-fips.dualstack.us-east-1.amazonaws.com")]
+    [InlineData("", "s3 =\n use_dualstack_endpoint = true", "bucket.s3.dualstack.us-east-1.amazonaws.com")]
+    [InlineData("AWS_REGION=eusc-de-east-1", "", "bucket.s3.eusc-de-east-1.amazonaws.eu")]
+    [InlineData("AWS_REGION=us-isob-east-1", "", "bucket.s3.us-isob-east-1.sc2s.sgov.gov")]
+    [InlineData("", Services, "s3.test/bucket")]
+    [InlineData("AWS_ENDPOINT_URL=https://variable.test", Services, "variable.test/bucket")]
+    [InlineData("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true", Services, "bucket.s3.us-east-1.amazonaws.com")]
+    [InlineData("AWS_DEFAULT_PROFILE=p", "[profile \"p\"]\rendpoint_url: \"https://p.test\"", "p.test/bucket")]
+    [InlineData(Keys, "region = eu-west-1", "bucket.s3.eu-west-1.amazonaws.com")]
+    [InlineData(Keys, Services, "s3.test/bucket")]
+    [InlineData("AWS_DEFAULT_REGION=cn-north-1", "", "bucket.s3.cn-north-1.amazonaws.com.cn")]
+    [InlineData("AWS_REGION=us-east-1-fips", "", "bucket.s3-fips.us-east-1.amazonaws.com")]
+    [InlineData("", "s3 =\n use_accelerate_endpoint = true", "bucket.s3-accelerate.amazonaws.com")]
+    [InlineData("", "s3 =\n endpoint_url = https://s3.test", "s3.test/bucket")]
+    [InlineData("", "s3 =\n addressing_style = virtual\nendpoint_url = https://s3.test:90/", "bucket.s3.test:90")]
+    [InlineData("NETCD_S3_ADDRESSING_STYLE=path", "", "s3.us-east-1.amazonaws.com/bucket")]
     public void Settings_select_the_S3_server(string variables, string profile, string expected) =>
-        Assert.Equal("https://" + expected, S3Bucket.Of("b", new(Configure(variables, profile), _disk)).Url);
+        Assert.Equal("https://" + expected, UrlOf("bucket", variables, profile));
 
-    [Theory]
+    [ExtendedTheory]
+    [InlineData("Backups")]
+    [InlineData("etcd.backups")]
+    [InlineData("etcd_backups")]
+    public void Bucket_name_that_is_not_a_host_name_goes_into_the_path(string name) =>
+        Assert.Equal("https://s3.us-east-1.amazonaws.com/" + name, UrlOf(name, "", ""));
+
+    [ExtendedTheory]
     [InlineData(Fips, "sts-fips.us-east-1.amazonaws.com")]
     [InlineData(Fips + "AWS_REGION=us-gov-west-1", "sts.us-gov-west-1.amazonaws.com")]
     [InlineData(DualStack, "sts.us-east-1.api.aws")]
     [InlineData("AWS_STS_REGIONAL_ENDPOINTS=legacy", "sts.amazonaws.com")]
-    public void Settings_select_the_STS_server(string variables, string expected) =>
-        Assert.Equal("https://" + expected, new AwsEndpoints(new(Configure(variables, ""), _disk)).AmazonSts());
-
-    [Theory]
-    [InlineData(Fips, Services, "cannot be combined")]
-    [InlineData(Fips + "AWS_REGION=cn-north-1", "", "no such endpoint")]
-    [InlineData("AWS_USE_FIPS_ENDPOINT=yes", "", "write true or false")]
-    [InlineData("AWS_REGION=us-east-1-fips", "", "not an AWS region")]
-    [InlineData(Keys, Services, "set AWS_PROFILE=default")]
-    [InlineData("", "services = missing", "needs [services missing]")]
-    [InlineData("", "s3 =\n use_accelerate_endpoint = true", "does not support")]
-    [InlineData("", "endpoint_url https://s3.test", "line 2 of")]
-    [InlineData("AWS_PROFILE=default AWS_DEFAULT_PROFILE=b", "", "different profiles")]
-    [InlineData("AWS_ACCESS_KEY=id", "aws_access_key_id = other", "rename them")]
-    [InlineData("AWS_ROLE_ARN=role", "aws_access_key_id = other", "needs a web identity")]
-    [InlineData("AWS_ROLE_ARN=role AWS_WEB_IDENTITY_TOKEN_FILE=/t", "source_profile = p", "uses source_profile")]
-    public void Setting_that_cannot_be_followed_is_refused(string variables, string profile, string error) =>
-        Assert.Contains(error, Assert.Throws<IOException>(() => Open(variables, profile)).Message);
-
-    [Fact]
-    public void Profile_may_be_saved_as_UTF16()
+    public void Settings_select_the_STS_server(string variables, string expected)
     {
-        _disk.WriteFile("/wide", Encoding.Unicode.GetBytes("\uFEFF[default]\r\nregion = eu-west-1\r\n"));
-        Assert.Equal("eu-west-1", new AwsSettings(Configure("AWS_CONFIG_FILE=/wide", ""), _disk).Region);
+        var settings = new AwsSettings(Configure(variables, ""), _disk);
+        string url = SdkConfig.ForSts(settings, AwsEndpoint.Of("STS", settings), AwsHttp.Direct)
+            .DetermineServiceOperationEndpoint(new(new AssumeRoleRequest())).URL;
+
+        Assert.Equal($"https://{expected}/", url);
     }
 
-    [Theory]
+    [ExtendedFact]
+    public void Endpoint_that_does_not_exist_is_refused_at_startup() => Assert.Contains(
+        "FIPS", Assert.Throws<IOException>(() => Open(Keys + Fips + "AWS_REGION=cn-north-1", "")).Message);
+
+    [ExtendedTheory]
     [InlineData(true, "127.0.0.1", null)]
     [InlineData(true, "127.0.0.2", "not 127.0.0.1")]
     [InlineData(false, "127.0.0.1", "unknown authority")]
@@ -90,10 +92,13 @@ public sealed class AwsEndpointTests
     private IBackupStore Open(string variables, string profile) =>
         BackupLocation.Open("s3://b", Configure(variables, profile), _disk, new InstantClock());
 
-    private Func<string, string?> Configure(string variables, string profile)
+    private string UrlOf(string name, string variables, string profile)
     {
-        _disk.WriteFile("/user/.aws/config", Encoding.UTF8.GetBytes("[default]\n" + profile));
-        return $"HOME=/user {variables}".Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            .ToDictionary(static pair => pair.Split('=')[0], static pair => pair.Split('=')[1]).GetValueOrDefault;
+        S3Bucket bucket = S3Bucket.Of(name, new(Configure(variables, profile), _disk));
+        var unused = new Stores.CredentialCache(static () => throw new IOException(), TimeProvider.System);
+        return new S3Client("s3://" + name, bucket, AwsHttp.Direct, unused, TimeProvider.System).Url;
     }
+
+    private Func<string, string?> Configure(string variables, string profile) =>
+        AwsHome.Configure(_disk, variables, profile);
 }

@@ -26,27 +26,28 @@ public sealed class HttpTransferTests
     [InlineData(0, 61)]
     public async Task Transfer_that_stalls_fails(int writeSeconds, int readSeconds)
     {
-        IOException failure = await Assert.ThrowsAsync<IOException>(
+        IOException failure = await Assert.ThrowsAsync<TransientRequestException>(
             () => EchoAsync(new byte[100], TimeSpan.FromSeconds(writeSeconds), TimeSpan.FromSeconds(readSeconds)));
 
-        Assert.Equal("no data was transferred for 60 seconds", failure.Message);
+        Assert.EndsWith("no data was transferred for 60 seconds", failure.Message);
     }
 
     [Fact]
     public async Task Response_above_the_size_limit_is_refused()
     {
-        IOException failure = await Assert.ThrowsAsync<IOException>(
+        IOException failure = await Assert.ThrowsAsync<TransientRequestException>(
             () => EchoAsync(new byte[(16 << 20) + 1], TimeSpan.Zero, TimeSpan.Zero));
 
-        Assert.StartsWith("the response is larger than", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("the response is larger than", failure.Message, StringComparison.Ordinal);
     }
 
     private async Task<HttpResponseMessage> EchoAsync(byte[] body, TimeSpan perWrite, TimeSpan perRead)
     {
-        using var http = new HttpClient(new EchoServer(new SlowLink(_clock, perWrite, perRead)));
+        using var http = new HttpClient(
+            new HttpTransfer(new EchoServer(new SlowLink(_clock, perWrite, perRead)), _clock));
         using var request = new HttpRequestMessage(HttpMethod.Put, "http://bucket.test/file");
         request.Content = new ByteArrayContent(body);
-        return await HttpTransfer.SendAsync(http, request, _clock);
+        return await http.SendAsync(request);
     }
 
     private sealed class EchoServer(SlowLink link) : HttpMessageHandler

@@ -26,10 +26,20 @@ internal sealed class ScriptedServer : IDisposable
         });
     }
 
+    public static (int, string) UploadCreated => (200, "<Result><UploadId>u+/=</UploadId></Result>");
+
+    public static (int, string) UploadCompleted => (200, "<Result><ETag>1</ETag></Result>");
+
     public string Url => $"{(Certificate is null ? "http" : "https")}://{_listener.LocalEndpoint}";
 
     /// <summary>The certificate for TLS, or null for plain HTTP.</summary>
     public SslStreamCertificateContext? Certificate { get; init; }
+
+    /// <summary>Whether the server refuses requests that are not signed by Amazon's rules.</summary>
+    public bool ChecksSignatures { get; init; }
+
+    /// <summary>Further header lines for every response, each with its line break.</summary>
+    public string Headers { get; set; } = "";
 
     /// <summary>The headers of each request, followed by the start of its body.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
@@ -74,12 +84,17 @@ internal sealed class ScriptedServer : IDisposable
             await reader.ReadBlockAsync(content);
         }
 
+        string? refusal = ChecksSignatures
+            ? AwsSignature.Refusal(head.ToString(), Encoding.Latin1.GetBytes(content))
+            : null;
         string request = head.Append(content, 0, Math.Min(length, MaxRecordedBody)).ToString();
         Requests.Enqueue(request);
-        (int status, string body) = Respond is not null ? await Respond(request)
+        (int status, string body) = refusal is not null ? Error(403, refusal)
+            : Respond is not null ? await Respond(request)
             : _responses.TryDequeue(out var next) ? next
             : Error(400, "Unexpected");
-        string response = $"HTTP/1.1 {status} X\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}";
+        string response =
+            $"HTTP/1.1 {status} X\r\n{Headers}Connection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}";
         await stream.WriteAsync(Encoding.ASCII.GetBytes(response));
     }
 }

@@ -14,7 +14,8 @@ public sealed class DeterminismTests
     private const string RealDisk = "Netcd.Storage.Disk.Local";
 
     /// <summary>These types use threads and time only for an S3 store, which the simulator never uses.</summary>
-    private static readonly string[] S3Only = ["Netcd.Backup.Stores.ReadAhead", "Netcd.Backup.Stores.HttpTransfer"];
+    private static readonly string[] S3Only =
+        ["Netcd.Backup.Stores.ReadAhead", "Netcd.Backup.Stores.HttpTransfer", "Netcd.Backup.Stores.ProcessCredentials"];
 
     /// <summary>A type, or a member of it by name whatever its overload, and what to use instead.</summary>
     private static readonly Dictionary<string, string> Banned = new()

@@ -1,14 +1,13 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Stores;
 
-/// <summary>The HTTP and XML handling that the requests to S3 and to the sources of credentials share.</summary>
+/// <summary>The HTTP handling that the requests to S3 and to the sources of credentials share.</summary>
 internal static class AwsHttp
 {
     /// <summary>A client that never uses a proxy, for an agent on this machine.</summary>
@@ -28,36 +27,10 @@ internal static class AwsHttp
             : throw new IOException(
                 $"{address} is not a URL: set {setting} to https://HOST:PORT, or AWS_REGION to the bucket's region");
 
-    /// <summary>Sends a request once and buffers the response.</summary>
-    /// <exception cref="TransientRequestException">There was no response.</exception>
-    public static HttpResponseMessage Send(HttpClient http, HttpRequestMessage request, string context)
-    {
-        try
-        {
-            return HttpTransfer.Send(http, request);
-        }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
-        {
-            string remedy = e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
-                ? " (if the server has a private CA, name its certificate in AWS_CA_BUNDLE)"
-                : "";
-            throw new TransientRequestException(
-                $"{context}: no response from {request.RequestUri!.Authority}: {e.GetBaseException().Message}{remedy}",
-                e);
-        }
-    }
-
-    /// <summary>Returns the body of a response, which stays readable for the next caller.</summary>
-    public static string TextOf(HttpResponseMessage response)
-    {
-        using var text = new MemoryStream();
-        response.Content.CopyTo(text, null, default);
-        return Encoding.UTF8.GetString(text.GetBuffer(), 0, (int)text.Length);
-    }
-
-    /// <summary>Returns the text of each element of a name. The elements must have no attributes or children.</summary>
-    public static IEnumerable<string> Elements(string xml, string name) =>
-        xml.Split($"<{name}>").Skip(1).Select(static rest => WebUtility.HtmlDecode(rest.Split('<', 2)[0]));
+    /// <summary>Returns an exception with another message, which is transient if its cause is.</summary>
+    public static IOException Reword(Exception cause, string message) => cause is TransientRequestException
+        ? new TransientRequestException(OneLine(message), cause)
+        : new IOException(OneLine(message), cause);
 
     /// <summary>Removes the control characters from a message that contains text from a server.</summary>
     public static string OneLine(string message) => string.Concat(message.Where(static c => !char.IsControl(c)));
@@ -76,7 +49,7 @@ internal static class AwsHttp
         };
         handler.SslOptions.CertificateChainPolicy = trust;
         handler.SslOptions.RemoteCertificateValidationCallback = CertificateTrust.AcceptServer;
-        return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        return new(new HttpTransfer(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     private static X509ChainPolicy ReadBundle(AwsSettings settings, string path)

@@ -9,7 +9,6 @@ internal sealed class AwsSettings
 
     private readonly Func<string, string?> _variable;
     private readonly IDisk _disk;
-    private readonly bool _usesProfile;
 
     /// <summary>Reads the profile.</summary>
     /// <exception cref="IOException">A file cannot be read, or the named profile does not exist.</exception>
@@ -26,9 +25,10 @@ internal sealed class AwsSettings
 
         ProfileName = name ?? "default";
 
-        // With keys in the environment, a file in the home directory must not send the backups somewhere else.
-        _usesProfile = (name ?? Variable("AWS_CONFIG_FILE")) is not null || Variable("AWS_ACCESS_KEY_ID") is null;
-        Profile = _usesProfile ? ReadProfile() : [];
+        bool needsNoProfile = (name ?? Variable("AWS_CONFIG_FILE")) is null
+            && Variable("AWS_ACCESS_KEY_ID") is not null
+            && (Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL")) is not null;
+        Profile = needsNoProfile ? ReadOnlyRegion() : ReadProfile(ProfileName);
     }
 
     /// <summary>The profile at startup. A nested setting has a name such as <c>s3.addressing_style</c>.</summary>
@@ -40,22 +40,23 @@ internal sealed class AwsSettings
     /// <summary>The region of the bucket and of STS.</summary>
     public string Region => Variable("AWS_REGION") ?? Get("AWS_DEFAULT_REGION", "region") ?? "us-east-1";
 
+    /// <summary>Whether Amazon's servers are used despite the URLs in the settings.</summary>
+    public bool IgnoresUrls => IsOn("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "ignore_configured_endpoint_urls");
+
     /// <summary>Returns an environment variable, or null if it is unset or blank.</summary>
     public string? Variable(string name) => _variable(name)?.Trim() is { Length: > 0 } value ? value : null;
 
     /// <summary>Returns an environment variable, or else a setting of the profile, or else null.</summary>
-    public string? Get(string variable, string key) => Variable(variable) ?? Profile.GetValueOrDefault(key);
+    public string? Get(string? variable, string? key) =>
+        (variable is null ? null : Variable(variable)) ?? (key is null ? null : Profile.GetValueOrDefault(key));
 
-    /// <summary>Returns whether a Boolean setting is true.</summary>
+    /// <summary>Returns whether a Boolean setting is true. It may lack a variable or a key in the profile.</summary>
     /// <exception cref="IOException">Its value is neither true nor false.</exception>
-    public bool IsOn(string variable, string key) => Get(variable, key) is { } text
+    public bool IsOn(string? variable, string? key) => Get(variable, key) is { } text
         && (bool.TryParse(text, out bool isOn)
             ? isOn
-            : throw new IOException($"{variable} or {key} is \"{text}\": write true or false"));
-
-    /// <summary>Returns the default profile if keys in the environment keep it from being used.</summary>
-    /// <exception cref="IOException">A file cannot be read.</exception>
-    public Dictionary<string, string> ReadUnusedProfile() => _usesProfile ? [] : ReadProfile();
+            : throw new IOException(
+                $"{(Get(variable, null) is null ? key : variable)} is \"{text}\": write true or false"));
 
     /// <summary>Reads the file that a setting names.</summary>
     /// <exception cref="IOException">The file cannot be read. The message names the setting.</exception>
@@ -74,26 +75,43 @@ internal sealed class AwsSettings
         }
     }
 
-    /// <summary>Reads the profile again. The credentials file overrides the configuration file.</summary>
-    /// <exception cref="IOException">A file cannot be read, or the named profile does not exist.</exception>
-    public Dictionary<string, string> ReadProfile()
+    /// <summary>Reads a profile as it is now. The credentials file overrides the configuration file.</summary>
+    /// <exception cref="IOException">A file cannot be read, or the profile does not exist.</exception>
+    public Dictionary<string, string> ReadProfile(string name)
     {
         Dictionary<string, string> profile = [];
-        string[] inConfig = ProfileName == "default" ? ["default", "profile default"] : ["profile " + ProfileName];
+        string[] inConfig = name == "default" ? ["default", "profile default"] : ["profile " + name];
         AwsProfileFile config = Load("AWS_CONFIG_FILE", "config");
         bool exists = config.CopySections(inConfig, "", profile)
-            | Load("AWS_SHARED_CREDENTIALS_FILE", "credentials").CopySections([ProfileName], "", profile);
+            | Load("AWS_SHARED_CREDENTIALS_FILE", "credentials").CopySections([name], "", profile);
         if (profile.TryGetValue("services", out string? services)
             && !config.CopySections(["services " + services], "services.", profile))
         {
-            throw new IOException($"the AWS profile {ProfileName} needs [services {services}] in {config.Path}");
+            throw new IOException($"the AWS profile {name} needs [services {services}] in {config.Path}");
         }
 
-        return exists || ProfileName == "default"
+        return exists || name == "default"
             ? profile
             : throw new IOException(
-                $"AWS_PROFILE or AWS_DEFAULT_PROFILE names the profile {ProfileName}, which is neither in "
-                + "~/.aws/credentials (AWS_SHARED_CREDENTIALS_FILE) nor in ~/.aws/config (AWS_CONFIG_FILE)");
+                $"{(name == ProfileName ? "AWS_PROFILE or AWS_DEFAULT_PROFILE" : "source_profile")} names the profile "
+                + $"{name}, which is neither in ~/.aws/credentials (AWS_SHARED_CREDENTIALS_FILE) nor in ~/.aws/config "
+                + "(AWS_CONFIG_FILE)");
+    }
+
+    /// <summary>
+    /// If the environment has the keys and the server, the default profile is probably meant for another server. Its
+    /// other settings, or a file that this user cannot read, must not stop the backup.
+    /// </summary>
+    private Dictionary<string, string> ReadOnlyRegion()
+    {
+        try
+        {
+            return ReadProfile(ProfileName).Where(static setting => setting.Key == "region").ToDictionary();
+        }
+        catch (IOException)
+        {
+            return [];
+        }
     }
 
     private AwsProfileFile Load(string variable, string fileName)

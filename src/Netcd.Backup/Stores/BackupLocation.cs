@@ -13,7 +13,7 @@ public static class BackupLocation
     /// <param name="location">A directory, or <c>s3://BUCKET/PREFIX</c>.</param>
     /// <param name="variable">Looks up the <c>AWS_…</c> environment variables.</param>
     /// <param name="disk">Holds the directory, or the files that the variables name.</param>
-    /// <param name="clock">Dates requests to S3 and times their retries.</param>
+    /// <param name="clock">Times the retries of requests to S3 and the renewal of credentials.</param>
     /// <exception cref="IOException">The location is malformed, or a setting is missing or invalid.</exception>
     public static IBackupStore Open(string location, Func<string, string?> variable, IDisk disk, TimeProvider clock)
     {
@@ -31,9 +31,9 @@ public static class BackupLocation
         var settings = new AwsSettings(variable, disk);
         S3Bucket address = S3Bucket.Of(bucket, settings);
         HttpClient http = AwsHttp.Create(settings);
-        var credentials = new CredentialCache(CredentialSources.Choose(location, settings, http), clock);
+        var credentials = new CredentialCache(new CredentialSources(location, settings, http).Choose(), clock);
         string prefix = string.Concat(folders.Select(static folder => folder + "/"));
-        var client = new S3Client(location, http, credentials, settings.Region, clock);
+        var client = new S3Client(location, address, http, credentials, clock);
         return new S3Store(location, address, prefix, client);
 
         IOException Malformed() =>

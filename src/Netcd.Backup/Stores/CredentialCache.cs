@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Netcd.Backup.Stores;
 
 /// <summary>Fetches credentials when they are first needed and renews them before they expire. Thread-safe.</summary>
@@ -15,6 +17,9 @@ internal sealed class CredentialCache(Func<AwsCredentials> fetch, TimeProvider c
     private AwsCredentials? _current;
     private DateTimeOffset _renewal;
 
+    [MemberNotNullWhen(true, nameof(_current))]
+    private bool HasValid => _current is not null && !(_current.Expiration <= clock.GetUtcNow());
+
     /// <summary>Returns valid credentials. If a renewal fails, the old ones are used until they expire.</summary>
     /// <exception cref="IOException">There are none.</exception>
     public AwsCredentials Get()
@@ -29,12 +34,12 @@ internal sealed class CredentialCache(Func<AwsCredentials> fetch, TimeProvider c
 
             try
             {
-                _current = fetch();
+                _current = HasValid ? fetch() : FetchWithRetries();
                 _renewal = _current.Expiration - now is { } life
                     ? now + (life > 2 * Margin ? life - Margin : life / 2)
                     : now + RereadInterval;
             }
-            catch (IOException) when (_current is not null && !(_current.Expiration <= clock.GetUtcNow()))
+            catch (IOException) when (HasValid)
             {
                 _renewal = clock.GetUtcNow() + RetryInterval;
                 _renewal = _current.Expiration < _renewal ? _current.Expiration.Value : _renewal;
@@ -54,6 +59,21 @@ internal sealed class CredentialCache(Func<AwsCredentials> fetch, TimeProvider c
             AwsCredentials next = Get();
             return (next.KeyId, next.Secret, next.SessionToken)
                 != (rejected.KeyId, rejected.Secret, rejected.SessionToken);
+        }
+    }
+
+    private AwsCredentials FetchWithRetries()
+    {
+        for (var backoff = new Backoff(clock); ;)
+        {
+            try
+            {
+                return fetch();
+            }
+            catch (TransientRequestException) when (backoff.TrySchedule())
+            {
+                backoff.WaitAsync().GetAwaiter().GetResult();
+            }
         }
     }
 }

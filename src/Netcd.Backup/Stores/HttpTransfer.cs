@@ -3,10 +3,11 @@ using System.Net;
 namespace Netcd.Backup.Stores;
 
 /// <summary>
-/// Sends one HTTP request and buffers the response. The transfer may take any length of time on a slow link, and fails
-/// only when no data has moved for <see cref="StallLimit"/>.
+/// Sends HTTP requests and buffers their responses. A transfer may take any length of time on a slow link, and fails
+/// only when no data has moved for <see cref="StallLimit"/>. Every failure is a
+/// <see cref="TransientRequestException"/>.
 /// </summary>
-internal static class HttpTransfer
+internal sealed class HttpTransfer(HttpMessageHandler inner, TimeProvider? clock = null) : DelegatingHandler(inner)
 {
     /// <summary>The longest time in which a transfer may make no progress.</summary>
     public static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(1);
@@ -14,17 +15,15 @@ internal static class HttpTransfer
     private const int MaxResponseBytes = 16 << 20;
     private const int PieceBytes = 64 << 10;
 
-    /// <inheritdoc cref="SendAsync"/>
-    public static HttpResponseMessage Send(HttpClient http, HttpRequestMessage request) =>
-        SendAsync(http, request, TimeProvider.System).GetAwaiter().GetResult();
-
-    /// <summary>Returns the response, whose content can be read any number of times.</summary>
-    /// <exception cref="HttpRequestException">The request failed.</exception>
-    /// <exception cref="IOException">The transfer has stalled, or the response is incomplete or too large.</exception>
-    public static async Task<HttpResponseMessage> SendAsync(
-        HttpClient http, HttpRequestMessage request, TimeProvider clock)
+    /// <inheritdoc/>
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        using var stall = new CancellationTokenSource(StallLimit, clock);
+        using var stall = new CancellationTokenSource(StallLimit, clock ?? TimeProvider.System);
+        using CancellationTokenRegistration canceled = cancellationToken.Register(stall.Cancel);
+
+        // Waiting for "100 Continue" would add a round trip to each upload, or a second if the server ignores it.
+        request.Headers.ExpectContinue = null;
         if (request.Content is { } content)
         {
             request.Content = WithHeadersOf(content, new Upload(content, stall));
@@ -33,23 +32,28 @@ internal static class HttpTransfer
         HttpResponseMessage? response = null;
         try
         {
-            response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stall.Token)
-                .ConfigureAwait(false);
+            response = await base.SendAsync(request, stall.Token).ConfigureAwait(false);
             using HttpContent arriving = response.Content;
             var body = new MemoryStream((int)Math.Min(arriving.Headers.ContentLength ?? 0, MaxResponseBytes));
             await CopyAsync(arriving, body, MaxResponseBytes, stall, stall.Token).ConfigureAwait(false);
             response.Content = WithHeadersOf(arriving, new ByteArrayContent(body.GetBuffer(), 0, (int)body.Length));
+
+            // The SDK reads the code of an error only if the content type is absent or says XML.
+            response.Content.Headers.Remove("Content-Type");
             return response;
         }
-        catch (Exception e)
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
         {
             response?.Dispose();
-            if (e is OperationCanceledException && stall.IsCancellationRequested)
-            {
-                throw new IOException($"no data was transferred for {StallLimit.TotalSeconds} seconds");
-            }
-
-            throw;
+            cancellationToken.ThrowIfCancellationRequested();
+            string reason = e is OperationCanceledException && stall.IsCancellationRequested
+                ? $"no data was transferred for {StallLimit.TotalSeconds} seconds"
+                : e.GetBaseException().Message;
+            string remedy = e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+                ? " (if the server has a private CA, name its certificate in AWS_CA_BUNDLE)"
+                : "";
+            throw new TransientRequestException(
+                $"no response from {request.RequestUri!.Authority}: {reason}{remedy}", e);
         }
     }
 

@@ -1,49 +1,38 @@
 namespace Netcd.Backup.Stores;
 
-/// <summary>The address of a bucket, and the headers that new objects in it need.</summary>
-/// <param name="Url">The URL of the bucket, without a trailing slash.</param>
-/// <param name="UploadHeaders">The headers that request server-side encryption.</param>
-internal sealed record S3Bucket(string Url, (string Name, string Value)[] UploadHeaders)
+/// <summary>How a bucket is addressed, and how new objects in it are encrypted.</summary>
+/// <param name="Name">The name of the bucket.</param>
+/// <param name="Endpoint">The server.</param>
+/// <param name="UsesPathStyle">Whether the name goes into the path even if it could be a part of the host name.</param>
+/// <param name="IsAccelerated">Whether requests use Amazon's transfer acceleration.</param>
+/// <param name="Encryption">The kind of server-side encryption, or null for the bucket's default.</param>
+/// <param name="KmsKey">The KMS key, or null.</param>
+internal sealed record S3Bucket(
+    string Name, AwsEndpoint Endpoint, bool UsesPathStyle, bool IsAccelerated, string? Encryption, string? KmsKey)
 {
-    private const string Style = "NETCD_S3_ADDRESSING_STYLE";
-    private const string Encryption = "NETCD_S3_SSE";
-    private const string EncryptionKey = "NETCD_S3_SSE_KMS_KEY_ID";
-    private const string EncryptionHeader = "x-amz-server-side-encryption";
+    private const string StyleVariable = "NETCD_S3_ADDRESSING_STYLE";
+    private const string EncryptionVariable = "NETCD_S3_SSE";
+    private const string KeyVariable = "NETCD_S3_SSE_KMS_KEY_ID";
 
     /// <summary>Describes a bucket.</summary>
     /// <exception cref="IOException">A setting is invalid.</exception>
-    public static S3Bucket Of(string name, AwsSettings settings) => new(UrlOf(name, settings), HeadersOf(settings));
-
-    private static string UrlOf(string name, AwsSettings settings)
+    public static S3Bucket Of(string name, AwsSettings settings)
     {
-        var endpoints = new AwsEndpoints(settings);
-        string? custom = endpoints.Custom("S3");
-        Uri server = AwsHttp.Url(custom ?? endpoints.AmazonS3(), "AWS_ENDPOINT_URL");
-        bool isVirtual = settings.Get(Style, "s3.addressing_style")?.ToLowerInvariant() switch
+        AwsEndpoint endpoint = AwsEndpoint.Of("S3", settings);
+        bool usesPathStyle = settings.Get(StyleVariable, "s3.addressing_style")?.ToLowerInvariant() switch
         {
-            // Amazon's certificates do not cover the host names of buckets with dots.
-            null or "auto" => custom is null && !name.Contains('.'),
-            "virtual" => true,
-            "path" => false,
-            var other => throw new IOException($"{Style} is \"{other}\": write auto, path or virtual"),
+            null or "auto" => endpoint.Url is not null,
+            "virtual" => false,
+            "path" => true,
+            var other => throw new IOException($"{StyleVariable} is \"{other}\": write auto, path or virtual"),
         };
-        string path = server.AbsolutePath.TrimEnd('/');
-        return !isVirtual ? $"{server.Scheme}://{server.Authority}{path}/{name}"
-            : server.HostNameType == UriHostNameType.Dns ? $"{server.Scheme}://{name}.{server.Authority}{path}"
-            : throw new IOException($"the virtual style needs a host name in AWS_ENDPOINT_URL, not {server.Host}");
-    }
-
-    private static (string, string)[] HeadersOf(AwsSettings settings)
-    {
-        string? key = settings.Variable(EncryptionKey);
-        return (settings.Variable(Encryption) ?? (key is null ? null : "aws:kms"), key) switch
-        {
-            (null, _) => [],
-            ("AES256" or "aws:kms" or "aws:kms:dsse", null) and var (kind, _) => [(EncryptionHeader, kind!)],
-            ("aws:kms" or "aws:kms:dsse", _) and var (kind, _) =>
-                [(EncryptionHeader, kind!), (EncryptionHeader + "-aws-kms-key-id", key!)],
-            _ => throw new IOException(
-                $"{Encryption} must be AES256, aws:kms or aws:kms:dsse, and only the last two take {EncryptionKey}"),
-        };
+        bool isAccelerated = endpoint.Url is null && settings.IsOn(null, "s3.use_accelerate_endpoint");
+        string? key = settings.Variable(KeyVariable);
+        string? encryption = settings.Variable(EncryptionVariable) ?? (key is null ? null : "aws:kms");
+        return (encryption, key) is (null or "AES256", null) or ("aws:kms" or "aws:kms:dsse", _)
+            ? new(name, endpoint, usesPathStyle, isAccelerated, encryption, key)
+            : throw new IOException(
+                $"{EncryptionVariable} must be AES256, aws:kms or aws:kms:dsse, and only the last two take "
+                + KeyVariable);
     }
 }

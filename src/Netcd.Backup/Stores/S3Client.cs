@@ -1,59 +1,82 @@
-using System.Net;
-using System.Net.Http.Headers;
-using System.Security.Cryptography;
+using System.Xml;
+using Amazon.Runtime;
+using Amazon.Runtime.Internal;
+using Amazon.S3;
+using Amazon.S3.Model;
 
 namespace Netcd.Backup.Stores;
 
-/// <summary>Signs requests to S3, retries them, and turns error responses into exceptions. Thread-safe.</summary>
-internal sealed class S3Client(
-    string location, HttpClient http, CredentialCache credentials, string region, TimeProvider clock)
+/// <summary>Calls the SDK with the current credentials, and turns its exceptions into ours. Thread-safe.</summary>
+internal sealed class S3Client
 {
-    private readonly S3Signer _signer = new(region, clock);
+    private readonly string _location;
+    private readonly AwsEndpoint _endpoint;
+    private readonly CredentialCache _credentials;
+    private readonly TimeProvider _clock;
+    private readonly AmazonS3Config _config;
+    private SdkClient? _current;
 
-    /// <summary>Returns the successful response, or the one that says that the range is beyond the file.</summary>
-    /// <exception cref="IOException">The request failed, and retries did not help.</exception>
-    public HttpResponseMessage Send(
-        HttpMethod method,
-        string url,
-        ArraySegment<byte> body = default,
-        (string, string)[]? headers = null,
-        RangeHeaderValue? range = null)
+    /// <summary>Checks the settings against the SDK's endpoint rules. Nothing is requested yet.</summary>
+    /// <exception cref="IOException">There is no endpoint for these settings.</exception>
+    public S3Client(string location, S3Bucket bucket, HttpClient http, CredentialCache credentials, TimeProvider clock)
     {
-        for (var retry = new S3Retry(clock); ;)
+        (_location, _endpoint, _credentials, _clock) = (location, bucket.Endpoint, credentials, clock);
+        try
         {
+            _config = SdkConfig.ForS3(bucket, http);
+            Url = _config.DetermineServiceOperationEndpoint(new(new ListObjectsV2Request { BucketName = bucket.Name }))
+                .URL.TrimEnd('/');
+        }
+        catch (AmazonClientException e)
+        {
+            throw new IOException($"{location}: the AWS settings select no endpoint: {e.Message}", e);
+        }
+    }
+
+    /// <summary>The URL of the bucket.</summary>
+    public string Url { get; }
+
+    /// <summary>Makes a request, which the SDK retries, and blocks until it has succeeded.</summary>
+    /// <param name="request">Is called again if S3 rejects the credentials and there are newer ones.</param>
+    /// <exception cref="IOException">It failed. An error response is the inner exception.</exception>
+    public T Call<T>(Func<AmazonS3Client, Task<T>> request)
+    {
+        for (var backoff = new Backoff(_clock); ; backoff.WaitAsync().GetAwaiter().GetResult())
+        {
+            AwsCredentials keys = _credentials.Get();
             try
             {
-                using var request = new HttpRequestMessage(method, url) { Content = ContentOf(body) };
-                request.Headers.Range = range;
-                AwsCredentials keys = credentials.Get();
-                _signer.Sign(request, body, keys, headers ?? []);
-                HttpResponseMessage response = AwsHttp.Send(http, request, location);
-                if (!IsFailure(method, response))
+                // The SDK reads the session token and the keys separately, so the keys of a client must never change.
+                SdkClient client = _current is { } last && last.Keys == keys ? last : _current = new(this, keys);
+                return request(client).GetAwaiter().GetResult();
+            }
+            catch (AmazonS3Exception e)
+            {
+                if (e.ErrorCode is not ("ExpiredToken" or "InvalidToken" or "TokenRefreshRequired"
+                        or "InvalidAccessKeyId")
+                    || !_credentials.TryReplace(keys)
+                    || !backoff.TrySchedule())
                 {
-                    return response;
-                }
-
-                using (response)
-                {
-                    WaitOrThrow(response, keys, retry);
+                    throw Explain(e);
                 }
             }
-            catch (TransientRequestException)
+            catch (Exception e) when (e is not OutOfMemoryException)
             {
-                if (!retry.TryWait())
-                {
-                    throw;
-                }
+                string reason = e is AmazonUnmarshallingException or XmlException
+                    ? "not a response of S3: check AWS_ENDPOINT_URL"
+                    : e.Message;
+                throw AwsHttp.Reword(e, $"{_location}: {reason}");
             }
         }
     }
 
-    /// <summary>Returns the exception for an error response, with the remedy.</summary>
-    public IOException ToException(HttpStatusCode status, string body)
+    private IOException Explain(AmazonS3Exception error)
     {
-        string code = AwsHttp.Elements(body, "Code").FirstOrDefault("not a response of S3");
-        string? reason = AwsHttp.Elements(body, "Message").FirstOrDefault();
-        string remedy = code switch
+        // The SDK makes up this message if the response has none.
+        string? reason = error.Message.StartsWith("Error making request", StringComparison.Ordinal)
+            ? null
+            : error.Message;
+        string remedy = error.ErrorCode switch
         {
             "NoSuchBucket" => "create the bucket",
             "InvalidAccessKeyId" or "SignatureDoesNotMatch" =>
@@ -64,31 +87,23 @@ internal sealed class S3Client(
             "PermanentRedirect" or "AuthorizationHeaderMalformed" => "set AWS_REGION to the region of the bucket",
             _ => reason ?? "check AWS_ENDPOINT_URL",
         };
-        string message = AwsHttp.OneLine($"{location}: {code} (HTTP {(int)status}): {remedy}");
-        return code == "NoSuchKey" ? new FileNotFoundException(message) : new IOException(message);
+        string message = AwsHttp.OneLine($"{_location}: {error.ErrorCode} (HTTP {(int)error.StatusCode}): {remedy}");
+        return error.ErrorCode == "NoSuchKey"
+            ? new FileNotFoundException(message, error)
+            : new IOException(message, error);
     }
 
-    /// <summary>Buckets with Object Lock reject an upload without a checksum. Every S3 server knows this one.</summary>
-    private static ByteArrayContent? ContentOf(ArraySegment<byte> body) =>
-        body.Array is null ? null : new(body.Array, 0, body.Count) { Headers = { ContentMD5 = MD5.HashData(body) } };
-
-    // CompleteMultipartUpload sends its status before it knows the outcome, so a 200 can contain an error.
-    private static bool IsFailure(HttpMethod method, HttpResponseMessage response) =>
-        response.IsSuccessStatusCode
-            ? method == HttpMethod.Post && AwsHttp.TextOf(response).Contains("<Error>", StringComparison.Ordinal)
-            : response.StatusCode != HttpStatusCode.RequestedRangeNotSatisfiable;
-
-    private void WaitOrThrow(HttpResponseMessage response, AwsCredentials keys, S3Retry retry)
+    /// <summary>A client for one set of keys. It owns no connections, so it needs no disposal.</summary>
+    private sealed class SdkClient : AmazonS3Client
     {
-        string text = AwsHttp.TextOf(response);
-        string code = AwsHttp.Elements(text, "Code").FirstOrDefault("");
-        RetryConditionHeaderValue? after = response.Headers.RetryAfter;
-        bool mayHelp = code is "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired" or "InvalidAccessKeyId"
-            ? credentials.TryReplace(keys)
-            : S3Retry.IsTransient(response.StatusCode, code);
-        if (!mayHelp || !retry.TryWait(after?.Delta ?? after?.Date - clock.GetUtcNow()))
+        public SdkClient(S3Client owner, AwsCredentials keys)
+            : base(keys.ForSdk(), owner._config)
         {
-            throw ToException(response.StatusCode, text);
+            Keys = keys;
+            RuntimePipeline.ReplaceHandler<RetryHandler>(new RetryHandler(new S3RetryPolicy(owner._clock)));
+            RuntimePipeline.AddHandlerBefore<Signer>(new S3Compatibility(owner._endpoint));
         }
+
+        public AwsCredentials Keys { get; }
     }
 }

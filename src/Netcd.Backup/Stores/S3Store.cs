@@ -1,7 +1,7 @@
 using System.Net;
-using System.Net.Http.Headers;
-using System.Text;
-using static Netcd.Backup.Stores.AwsHttp;
+using System.Security.Cryptography;
+using Amazon.S3;
+using Amazon.S3.Model;
 
 namespace Netcd.Backup.Stores;
 
@@ -9,15 +9,19 @@ namespace Netcd.Backup.Stores;
 /// <param name="location">The location as the operator wrote it.</param>
 /// <param name="bucket">The bucket.</param>
 /// <param name="prefix">The prefix of all names, which is empty or ends in a slash.</param>
-/// <param name="client">Signs and retries the requests.</param>
+/// <param name="client">Makes the requests.</param>
 internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S3Client client) : IBackupStore
 {
+    private const string ContentType = "application/octet-stream";
+
     // S3 takes 10,000 parts of at least 5 MiB: files of up to 160 GB, or 50 GB if memory is very short.
     private static readonly int PartBytes =
         (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 64, 5 << 20, 16 << 20);
 
     /// <inheritdoc/>
     public string Location => location;
+
+    private ServerSideEncryptionMethod? Encryption => bucket.Encryption is { } kind ? new(kind) : null;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> List(string folder) => ListAfter(folder, "");
@@ -26,16 +30,29 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
     public IReadOnlyList<string> ListAfter(string folder, string name)
     {
         string start = folder.Length == 0 ? prefix : $"{prefix}{folder}/";
-        string query = $"delimiter=%2F&list-type=2&prefix={Uri.EscapeDataString(start)}"
-            + (name.Length == 0 ? "" : $"&start-after={Uri.EscapeDataString(start + name)}");
         var names = new List<string>();
         string? token = null;
         do
         {
-            string next = token is null ? "" : $"continuation-token={Uri.EscapeDataString(token)}&";
-            string page = Ask(HttpMethod.Get, $"{bucket.Url}?{next}{query}", "ListBucketResult");
-            names.AddRange(Elements(page, folder.Length == 0 ? "Prefix" : "Key").Where(key => key.Length > start.Length).Select(key => key[start.Length..].TrimEnd('/')));
-            token = Elements(page, "IsTruncated").Contains("true") ? Required(page, "NextContinuationToken") : null;
+            ListObjectsV2Response page = client.Call(s3 => s3.ListObjectsV2Async(new()
+            {
+                BucketName = bucket.Name,
+                Prefix = start,
+                Delimiter = "/",
+                StartAfter = name.Length == 0 ? null : start + name,
+                ContinuationToken = token,
+            }));
+            if (page is { IsTruncated: null, Name: null, KeyCount: null, CommonPrefixes: null, S3Objects: null })
+            {
+                // Another kind of server must not look like an empty bucket.
+                throw Lacks("list of files");
+            }
+
+            IEnumerable<string>? keys =
+                folder.Length == 0 ? page.CommonPrefixes : page.S3Objects?.Select(static file => file.Key);
+            names.AddRange(
+                (keys ?? []).Where(key => key?.Length > start.Length).Select(key => key[start.Length..].TrimEnd('/')));
+            token = page.IsTruncated == true ? page.NextContinuationToken ?? throw Lacks("continuation token") : null;
         }
         while (token is not null);
         return names;
@@ -44,33 +61,35 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
     /// <inheritdoc/>
     public void Write(string name, IEnumerable<ReadOnlyMemory<byte>> pieces)
     {
-        string url = UrlOf(name);
         using IEnumerator<ArraySegment<byte>> parts = PartsOf(pieces).GetEnumerator();
         parts.MoveNext();
         if (parts.Current.Count < PartBytes)
         {
-            client.Send(HttpMethod.Put, url, parts.Current, headers: bucket.UploadHeaders).Dispose();
+            Put(name, parts.Current);
             return;
         }
 
-        string created = Ask(HttpMethod.Post, url + "?uploads=", "UploadId", headers: bucket.UploadHeaders);
-        string upload = "uploadId=" + Uri.EscapeDataString(Required(created, "UploadId"));
+        string upload = client.Call(s3 => s3.InitiateMultipartUploadAsync(new()
+        {
+            BucketName = bucket.Name,
+            Key = prefix + name,
+            ContentType = ContentType,
+            ServerSideEncryptionMethod = Encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = bucket.KmsKey,
+        })).UploadId ?? throw Lacks("UploadId");
         try
         {
-            var list = new StringBuilder();
-            int number = 0;
+            var tags = new List<PartETag>();
             do
             {
-                using HttpResponseMessage response = client.Send(HttpMethod.Put, $"{url}?partNumber={++number}&{upload}", parts.Current);
-                response.Headers.NonValidated.TryGetValues("ETag", out HeaderStringValues tag);
-                list.Append($"<Part><PartNumber>{number}</PartNumber><ETag>{WebUtility.HtmlEncode(tag.ToString())}</ETag></Part>");
+                tags.Add(PutPart(name, upload, tags.Count + 1, parts.Current));
             }
             while (parts.MoveNext() && parts.Current.Count > 0);
-            Complete(name, upload, $"<CompleteMultipartUpload>{list}</CompleteMultipartUpload>");
+            Complete(name, upload, tags);
         }
         catch
         {
-            Abort($"{url}?{upload}");
+            Abort(name, upload);
             throw;
         }
     }
@@ -78,15 +97,24 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
     /// <inheritdoc/>
     public int Read(string name, long offset, Span<byte> buffer)
     {
-        using HttpResponseMessage response = client.Send(HttpMethod.Get, UrlOf(name), range: new RangeHeaderValue(offset, offset + buffer.Length - 1));
-
-        // rclone sends a range with status 200, so the status alone does not show that the header was ignored.
-        if (response.StatusCode == HttpStatusCode.OK && offset > 0 && response.Content.Headers.ContentRange is null)
+        var range = new ByteRange(offset, offset + buffer.Length - 1);
+        try
         {
-            throw new IOException($"{location}: the server ignores the Range header, so large files cannot be read");
-        }
+            using GetObjectResponse response = client.Call(
+                s3 => s3.GetObjectAsync(new() { BucketName = bucket.Name, Key = prefix + name, ByteRange = range }));
 
-        return response.IsSuccessStatusCode ? response.Content.ReadAsStream().ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) : 0;
+            // rclone sends a range with status 200, so the status alone does not show that the header was ignored.
+            bool isRange = response.HttpStatusCode != HttpStatusCode.OK || !string.IsNullOrEmpty(response.ContentRange);
+            return offset > 0 && !isRange
+                ? throw new IOException(
+                    $"{location}: the server ignores the Range header, so large files cannot be read")
+                : response.ResponseStream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+        }
+        catch (IOException e)
+            when (e.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.RequestedRangeNotSatisfiable })
+        {
+            return 0;
+        }
     }
 
     /// <inheritdoc/>
@@ -94,7 +122,7 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
     {
         try
         {
-            client.Send(HttpMethod.Delete, UrlOf(name)).Dispose();
+            client.Call(s3 => s3.DeleteObjectAsync(bucket.Name, prefix + name));
         }
         catch (FileNotFoundException)
         {
@@ -136,37 +164,60 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
         yield return new(part.GetBuffer(), 0, (int)part.Length);
     }
 
-    private string UrlOf(string name) => $"{bucket.Url}/{string.Join('/', (prefix + name).Split('/').Select(Uri.EscapeDataString))}";
+    /// <summary>Buckets with Object Lock reject an upload without a checksum. Every S3 server knows this one.</summary>
+    private static string ChecksumOf(ArraySegment<byte> content) => Convert.ToBase64String(MD5.HashData(content));
 
-    private string Required(string xml, string name) => Elements(xml, name).FirstOrDefault() ?? throw new IOException($"{location}: the response of the server has no {name}");
+    private static MemoryStream StreamOf(ArraySegment<byte> content) => new(content.Array!, 0, content.Count, false);
 
-    /// <summary>S3 may report a failure with status 200, so the response must contain an expected element.</summary>
-    private string Ask(
-        HttpMethod method, string url, string expected, byte[]? body = null, (string, string)[]? headers = null)
+    private IOException Lacks(string what) =>
+        new($"{location}: the response of the server has no {what}: check AWS_ENDPOINT_URL");
+
+    private void Put(string name, ArraySegment<byte> content) => client.Call(s3 => s3.PutObjectAsync(new()
     {
-        using HttpResponseMessage response = client.Send(method, url, body ?? default(ArraySegment<byte>), headers);
-        string text = TextOf(response);
-        return text.Contains("<" + expected, StringComparison.Ordinal) ? text : throw client.ToException(response.StatusCode, text);
-    }
+        BucketName = bucket.Name,
+        Key = prefix + name,
+        ContentType = ContentType,
+        InputStream = StreamOf(content),
+        MD5Digest = ChecksumOf(content),
+        UseChunkEncoding = false,
+        ServerSideEncryptionMethod = Encryption,
+        ServerSideEncryptionKeyManagementServiceKeyId = bucket.KmsKey,
+    }));
 
-    private void Complete(string name, string upload, string parts)
+    private PartETag PutPart(string name, string upload, int number, ArraySegment<byte> content) => new(
+        number,
+        client.Call(s3 => s3.UploadPartAsync(new()
+        {
+            BucketName = bucket.Name,
+            Key = prefix + name,
+            UploadId = upload,
+            PartNumber = number,
+            PartSize = content.Count,
+            InputStream = StreamOf(content),
+            MD5Digest = ChecksumOf(content),
+            UseChunkEncoding = false,
+        })).ETag);
+
+    private void Complete(string name, string upload, List<PartETag> tags)
     {
         try
         {
-            Ask(HttpMethod.Post, $"{UrlOf(name)}?{upload}", "ETag", Encoding.UTF8.GetBytes(parts));
+            _ = client.Call(s3 => s3.CompleteMultipartUploadAsync(
+                    new() { BucketName = bucket.Name, Key = prefix + name, UploadId = upload, PartETags = tags }))
+                .ETag ?? throw Lacks("ETag");
         }
-        catch (IOException e) when (e.Message.Contains("NoSuchUpload", StringComparison.Ordinal))
+        catch (IOException e) when (e.InnerException is AmazonS3Exception { ErrorCode: "NoSuchUpload" })
         {
             // An earlier attempt may have succeeded without its response arriving. If not, this read fails.
             Read(name, 0, new byte[1]);
         }
     }
 
-    private void Abort(string upload)
+    private void Abort(string name, string upload)
     {
         try
         {
-            client.Send(HttpMethod.Delete, upload).Dispose();
+            client.Call(s3 => s3.AbortMultipartUploadAsync(bucket.Name, prefix + name, upload));
         }
         catch (IOException)
         {

@@ -12,7 +12,8 @@ public static class ArchiveFlags
     /// <summary>For the help of such commands.</summary>
     public const string LocationHelp =
         "The location is a directory or s3://BUCKET/PREFIX. For S3, set AWS_REGION or AWS_ENDPOINT_URL, and provide "
-        + "credentials as keys (AWS_ACCESS_KEY_ID), a profile, a web identity or a container endpoint.";
+        + "credentials as keys (AWS_ACCESS_KEY_ID), a profile, a web identity, a container endpoint or an EC2 "
+        + "instance role (NETCD_S3_INSTANCE_ROLE=true).";
 
     /// <summary>The key.</summary>
     public static readonly Flag KeyFile = Flag.Text("key-file", "file with the key that encrypts the backup");

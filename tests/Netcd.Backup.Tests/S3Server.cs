@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using Netcd.Backup.Stores;
+using Netcd.Processes;
 using Netcd.Storage.Disk.Local;
 using Netcd.TestSupport;
 
-namespace Netcd.Interop.Tests.Care;
+namespace Netcd.Backup.Tests;
 
 /// <summary>rclone as an S3 server that checks signatures, with one bucket named <c>bucket</c>.</summary>
 internal sealed class S3Server : IDisposable

@@ -1,11 +1,10 @@
 using Netcd.Backup.Stores;
-using Netcd.Client;
-using Netcd.Interop.Tests.Support;
+using Netcd.Processes;
 using Netcd.TestSupport;
 
-namespace Netcd.Interop.Tests.Care;
+namespace Netcd.Backup.Tests;
 
-public sealed class S3Tests : IDisposable
+public sealed class S3ServerTests : SdkTest, IDisposable
 {
     private readonly S3Server _s3 = new();
 
@@ -37,17 +36,20 @@ public sealed class S3Tests : IDisposable
     public async Task A_member_serves_and_raises_the_alarm_while_its_bucket_is_away()
     {
         await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { Arguments = ["--backup-to=s3://bucket/etcd"], Environment = _s3.Variables });
-        await using var client = new EtcdClient(server.Endpoint);
-        await client.Kv.PutAsync("k", "v");
+        Assert.Equal(0, Run(NetcdServer.Tools.Etcdctl!, "--endpoints", server.Endpoint, "put", "k", "v").ExitCode);
         await Soon.Async(server.Log.LineAsync("backup is failing"));
-        await Soon.TrueAsync(() => OwnCtl.RunHere(["doctor"], null, server.Endpoint, "3").StdoutText.Contains("The backup of n0 is failing", StringComparison.Ordinal));
+        await Soon.TrueAsync(() => Run(NetcdServer.Tools.Etcdctl!, "--endpoints", server.Endpoint, "doctor")
+            .StdoutText.Contains("The backup of n0 is failing", StringComparison.Ordinal));
 
         await _s3.StartAsync();
         await Soon.Async(server.Log.LineAsync("saved a full backup"));
-        await client.Kv.PutAsync("k", "w");
+        Assert.Equal(0, Run(NetcdServer.Tools.Etcdctl!, "--endpoints", server.Endpoint, "put", "k", "w").ExitCode);
         await server.TerminateAsync();
-        CommandResult verified = OwnUtl.Run("backup", "verify", _s3.Bucket + "/etcd");
+        CommandResult verified = Run(NetcdServer.Tools.Etcdutl!, "backup", "verify", "s3://bucket/etcd");
         Assert.True(verified.ExitCode == 0, $"{verified.StderrText}\n{server.Log.Tail()}");
         Assert.Contains("restored up to revision 3", verified.StdoutText);
     }
+
+    private CommandResult Run(string program, params string[] arguments) =>
+        ProcessRunner.Run(program, arguments, Ctl.Timeout, environment: _s3.Variables);
 }
