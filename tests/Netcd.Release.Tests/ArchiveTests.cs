@@ -78,6 +78,7 @@ public sealed class ArchiveTests(ReleaseFiles release)
         using JsonDocument bill = JsonDocument.Parse(File.ReadAllText(Directory.GetFiles(release.Folder, "*.cdx.json").Single()));
         string[] parts = [.. bill.RootElement.GetProperty("components").EnumerateArray().Select(static c => c.GetProperty("name").GetString()!)];
         Assert.Contains("Google.Protobuf", parts);
+        Assert.Contains("AWSSDK.S3", parts);
         Assert.Contains("preact", parts);
         Assert.Contains("debian", parts);
         Assert.Contains("&upstream=glibc", bill.RootElement.GetRawText());
