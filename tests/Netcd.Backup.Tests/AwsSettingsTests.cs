@@ -58,6 +58,12 @@ public sealed class AwsSettingsTests
         Assert.Equal(new AwsEndpoint("https://s3.test", "eu-west-1", false, false), AwsEndpoint.Of("S3", settings));
     }
 
+    [Theory]
+    [InlineData("\"/opt/my tools/keys\" --name \"a b\"")]
+    [InlineData("sh -c 'login ; keys'")]
+    public void Credential_process_is_read_as_written(string command) =>
+        Assert.Equal(command, Configure("", "credential_process = " + command).Profile["credential_process"]);
+
     [Fact]
     public void Profile_may_be_saved_as_UTF16()
     {

@@ -39,6 +39,11 @@ internal sealed record AwsProfileFile(string Path, string Text)
                 {
                     parent ??= (key + ".", indent);
                 }
+                else if (key.Equals("credential_process", StringComparison.OrdinalIgnoreCase) && parent is null)
+                {
+                    // Quotes and semicolons are a part of the command.
+                    settings[prefix + "credential_process"] = raw.Split(['=', ':'], 2)[1].Trim();
+                }
                 else
                 {
                     settings[(prefix + parent?.Name + key).ToLowerInvariant()] =
