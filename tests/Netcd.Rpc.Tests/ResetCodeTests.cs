@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
 
 namespace Netcd.Rpc.Tests;

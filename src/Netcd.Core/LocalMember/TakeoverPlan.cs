@@ -54,7 +54,7 @@ internal sealed class TakeoverPlan
     private static IEnumerable<Member> Added(Entry entry) =>
         RaftCodec.TryDecodeConfChange(entry.Data, out ConfChange change)
         && MembershipChange.Parse((int)change.Type, change.NodeId, change.Context.Span) is
-            { Kind: MembershipChangeKind.Add or MembershipChangeKind.AddLearner } addition
+        { Kind: MembershipChangeKind.Add or MembershipChangeKind.AddLearner } addition
             ? [addition.Member]
             : [];
 }

@@ -112,5 +112,6 @@ public sealed class ReplacementPlanTests
         Assert.Contains(error, Assert.Throws<CommandException>(plan).Message, StringComparison.Ordinal);
 
     private ReplacementPlan Plan(string old, string urls = "", string name = "") => ReplacementPlan.Make(
-        _members, new(_up, _hasWitness, _maxLearners), old, name, urls.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        _members, new(_up, _hasWitness, _maxLearners),
+        old, name, urls.Split(',', StringSplitOptions.RemoveEmptyEntries));
 }

@@ -139,7 +139,8 @@ public sealed class TakeoverTests
     {
         Start(members: 2, survivors: 0, joins: false);
         TestMember learner = _cluster.Add(
-            "n2", static o => o with { IsNewCluster = false, InitialCluster = o.InitialCluster + ",n2=http://n2:2380" });
+            "n2",
+            static o => o with { IsNewCluster = false, InitialCluster = o.InitialCluster + ",n2=http://n2:2380" });
         Assert.Equal(EtcdError.None, MemberChanges.Add(_cluster, 0, learner.Url, isLearner: true));
         learner.Start();
         Pass(5);

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Security;
 using Netcd.Client;
-using Netcd.Interop.Tests.Support;
 using Netcd.Server.Tests.Tls;
 using Netcd.TestSupport;
 
