@@ -229,7 +229,8 @@ public sealed partial class EtcdMember
         _ = _takeover.RunAsync(Fault, _stop.Token);
         _ = _headStart.RunAsync(_lostData.Released, _stop.Token);
         _integrity.Start(Fault, _stop.Token);
-        _ = new SpaceRecovery(_environment, Store, Alarms, Proposer, Quota.LimitBytes).RunAsync(_stop.Token);
+        _ = new SpaceRecovery(_environment, Store, Alarms, Proposer, Quota.LimitBytes, () => Raft.View.IsLeader)
+            .RunAsync(_stop.Token);
         if (_environment.Options.AutoPromoteLearners)
         {
             _ = new LearnerPromoter(Members, _environment.Clock, _environment.Log).RunAsync(_stop.Token);

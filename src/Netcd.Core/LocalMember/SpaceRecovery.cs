@@ -1,4 +1,5 @@
 using Netcd.Core.Alarms;
+using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Protocol.Codec;
@@ -8,13 +9,15 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
 
-/// <summary>Shrinks the database file and clears this member's NOSPACE alarm once compaction has made room.</summary>
+/// <summary>Shrinks the database file and clears the NOSPACE alarm once compaction has made room.</summary>
 /// <remarks>
 /// Only the first member that reaches the quota raises the alarm, but the files of the others are just as full. Every
-/// member therefore shrinks its file during any member's alarm, and the alarm's owner leaves them time to finish.
+/// member therefore shrinks its file during any member's alarm, and the alarm's owner leaves them time to finish. The
+/// leader stands in for an owner that is down or was removed.
 /// </remarks>
 internal sealed class SpaceRecovery(
-    MemberEnvironment environment, MvccStore store, AlarmStore alarms, Proposer proposer, long quota)
+    MemberEnvironment environment, MvccStore store, AlarmStore alarms, Proposer proposer, long quota,
+    Func<bool> isLeader)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
@@ -70,14 +73,17 @@ internal sealed class SpaceRecovery(
 
             // A compaction from before the alarm counts only if the file was full and still holds what it freed.
             bool isFreed = store.CompactedRevision > (wasFull ? 0 : compactedBefore) && inUse <= _maxSize;
+            isFreed |= inUse <= _maxSize && alarms.Get(AlarmType.Nospace).All(IsOfRemovedMember);
             bool isCompacting = store.Backend.SizeInUse < inUse;
             if (isFreed && !isCompacting && IsSound)
             {
                 long started = _clock.GetTimestamp();
                 if (store.Backend.Size <= _maxSize || await ShrinkAsync())
                 {
+                    // An owner that is only restarting gets the same time to return.
+                    AlarmRecord[] due = [.. alarms.Get(AlarmType.Nospace).Where(IsResponsibleFor)];
                     await Task.Delay(_clock.GetElapsedTime(started) + Grace, _clock, cancellation);
-                    await ClearAsync();
+                    await ClearAsync(due);
                 }
                 else
                 {
@@ -112,27 +118,41 @@ internal sealed class SpaceRecovery(
         return store.Backend.Size <= _maxSize;
     }
 
-    private async Task ClearAsync()
+    private bool IsOfRemovedMember(AlarmRecord alarm) => environment.Files.Membership.View.IsRemoved(alarm.MemberId);
+
+    // An alarm that was raised by hand with the ID of no member belongs to nobody.
+    private bool IsResponsibleFor(AlarmRecord alarm) =>
+        alarm.MemberId == environment.Files.MemberId
+        || (isLeader() && (IsOfRemovedMember(alarm)
+            || (environment.Files.Membership.View.Find(alarm.MemberId) is not null
+                && environment.Peers.ActiveSince(alarm.MemberId) is null)));
+
+    private async Task ClearAsync(AlarmRecord[] due)
     {
-        var own = new AlarmRecord(environment.Files.MemberId, AlarmType.Nospace);
         bool isTooSoon = _lastClear is { } last && _clock.GetElapsedTime(last) < MinTimeBetweenClears;
-        if (isTooSoon || !IsSound || store.Backend.Size > _maxSize || !alarms.Get(own.Alarm).Contains(own))
+        if (isTooSoon || !IsSound || store.Backend.Size > _maxSize)
         {
             return;
         }
 
-        var request = new AlarmRequest
+        foreach (AlarmRecord alarm in due.Intersect(alarms.Get(AlarmType.Nospace)).Where(IsResponsibleFor))
         {
-            Action = AlarmRequest.Types.AlarmAction.Deactivate,
-            MemberID = own.MemberId,
-            Alarm = own.Alarm,
-        };
-        if ((await proposer.ProposeAsync(InternalRequestKind.Alarm, request)).Error == EtcdError.None)
-        {
-            _lastClear = _clock.GetTimestamp();
-            environment.Log.Info(
-                "cleared the NOSPACE alarm because the database has room again",
-                [("current-db-size-bytes", store.Backend.Size), ("quota-size-bytes", quota)]);
+            var request = new AlarmRequest
+            {
+                Action = AlarmRequest.Types.AlarmAction.Deactivate,
+                MemberID = alarm.MemberId,
+                Alarm = alarm.Alarm,
+            };
+            if ((await proposer.ProposeAsync(InternalRequestKind.Alarm, request)).Error == EtcdError.None)
+            {
+                _lastClear = _clock.GetTimestamp();
+                environment.Log.Info(
+                    "cleared the NOSPACE alarm because the database has room again",
+                    [
+                        ("current-db-size-bytes", store.Backend.Size), ("quota-size-bytes", quota),
+                        ("alarm-member-id", MemberIds.ToText(alarm.MemberId)),
+                    ]);
+            }
         }
     }
 }

@@ -104,7 +104,7 @@ internal static partial class FlagTable
         new("auto-compaction-mode", FlagKind.String, "periodic", FlagGroup.Clustering,
             "How --auto-compaction-retention is interpreted: periodic (a time) or revision (a number of revisions)."),
         new("auto-disarm-nospace", FlagKind.Bool, "true", FlagGroup.Clustering,
-            "Defragment and clear this member's NOSPACE alarm once compaction has freed a quarter of the quota.")
+            "Defragment and clear the NOSPACE alarm once compaction has freed a quarter of the quota.")
             { Set = Into.Member((o, v) => o with { AutoDisarmNoSpace = v.IsTrue }) },
         new("auto-compaction-size", FlagKind.UInt64, "0", FlagGroup.Clustering,
             "Compact the older half of the history whenever more than this many bytes of the database are in use (0 "

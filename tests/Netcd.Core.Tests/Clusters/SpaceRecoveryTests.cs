@@ -1,3 +1,4 @@
+using Netcd.Core.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -38,6 +39,31 @@ public sealed class SpaceRecoveryTests
         Assert.True(HasAlarmAfter(cluster, 100));
         Assert.True(HasAlarmAfter(cluster, 100));
         Assert.False(HasAlarmAfter(cluster, 100));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_leader_clears_the_alarm_of_a_member_that_is_down_or_removed(bool isRemoved)
+    {
+        TestCluster cluster = Start(isEnabled: true);
+        Fill(cluster);
+        cluster.RunFor(TimeSpan.FromSeconds(10));
+        (TestMember owner, TestMember other) = (cluster.Members[0], cluster.Members[1]);
+        ulong id = owner.Id;
+        Assert.Contains(other.Member!.Alarms.Get(AlarmType.Nospace), alarm => alarm.MemberId == id);
+        owner.Crash();
+        cluster.RunFor(TimeSpan.FromSeconds(20));
+        if (isRemoved)
+        {
+            cluster.Do(async () => await other.Member.Proposer.ProposeAsync(MembershipChange.Remove(id)));
+        }
+
+        Assert.True(other.Member.Alarms.AnyActive);
+        Compact(cluster);
+        cluster.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Equal(EtcdError.None, cluster.Do(() => other.PutAsync("k", "v")));
     }
 
     [Fact]
