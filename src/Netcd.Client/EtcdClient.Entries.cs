@@ -70,7 +70,19 @@ public sealed partial class EtcdClient : IEtcdClient
             lease = (await Tell(Leases.GrantAsync((long)Math.Ceiling(options.TimeToLive.TotalSeconds), cancellation: cancellation)).ConfigureAwait(false)).ID;
         }
 
-        PutResponse written = await Tell(Kv.PutAsync(key, value, lease, cancellation)).ConfigureAwait(false);
+        PutResponse written;
+        try
+        {
+            written = await Tell(Kv.PutAsync(key, value, lease, cancellation)).ConfigureAwait(false);
+        }
+        catch (EtcdException e) when (lease != options.LeaseId && !e.MayHaveHappened
+            && e.Code is not (RpcStatusCode.Unavailable or RpcStatusCode.DeadlineExceeded))
+        {
+            // etcd stores the put that fills its database although it refuses it, so the lease may have the key.
+            await Leases.RevokeIfUnusedAsync(lease, cancellation).ConfigureAwait(false);
+            throw;
+        }
+
         if (lease != options.LeaseId && _keyLeases.Exchange(Options.Namespace.Append(key), lease) is not 0 and var old)
         {
             await Leases.RevokeIfUnusedAsync(old, cancellation).ConfigureAwait(false);

@@ -47,8 +47,9 @@ public class EtcdException : Exception
         RpcStatusCode.Unavailable => InnerException is not RpcException { IsLasting: true },
         RpcStatusCode.DeadlineExceeded or RpcStatusCode.Aborted or RpcStatusCode.Canceled => true,
 
-        // The same code also reports a full database and a message that is too large.
-        RpcStatusCode.ResourceExhausted => RetryAfter is not null || Mentions("too many requests"),
+        // The same code also reports a full database or prefix, a blocked client and a message that is too large.
+        RpcStatusCode.ResourceExhausted => RetryAfter is not null || Mentions("too many requests")
+            || Mentions("written bytes per second") || Mentions("an operator has throttled"),
         RpcStatusCode.InvalidArgument => Mentions("revision of auth store is old"),
         RpcStatusCode.Internal => !Mentions("marshalling"),
 

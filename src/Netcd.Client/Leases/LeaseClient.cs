@@ -81,7 +81,7 @@ public sealed class LeaseClient
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
         {
-            // The write that made the lease unnecessary has succeeded, and must not be reported as failed.
+            // The caller must report the outcome of its write, and not that of this cleanup.
         }
     }
 
