@@ -34,6 +34,22 @@ public sealed class PingTests
     }
 
     [Fact]
+    public async Task Clients_that_ping_too_often_are_logged_once_a_second()
+    {
+        (var clock, var log) = (new ManualClock(), new TestSupport.RecordingLog());
+        await using TestServer server =
+            await TestServer.StartAsync(static _ => { }, new RpcServerOptions { Clock = clock, Log = log });
+        foreach (int seconds in (int[])[0, 0, 1])
+        {
+            clock.Advance(TimeSpan.FromSeconds(seconds));
+            using RawHttp2Client connection = await RawHttp2Client.OpenAsync(server);
+            await AssertPingsAsync(connection, clock, TimeSpan.Zero, isFine: false);
+        }
+
+        Assert.Equal(2, log.Texts.Count(static line => line.StartsWith("Warn") && line.Contains("too_many_pings")));
+    }
+
+    [Fact]
     public async Task Pings_between_answers_do_not_count()
     {
         var clock = new ManualClock();

@@ -46,6 +46,9 @@ public abstract class HttpServerOptions
     /// <summary>Called for unexpected exceptions of handlers (not cancellation, not <see cref="RpcException"/>) after the call has failed. The host decides whether the process may continue.</summary>
     public Action<Exception>? OnHandlerCrash { get; init; }
 
+    /// <summary>Logs the connections that the server closes.</summary>
+    internal ProtocolErrorLog ProtocolErrors => field ??= new(this);
+
     /// <summary>Whether one of these time limits has passed. Zero and infinite ones never do.</summary>
     /// <param name="limit">The limit.</param>
     /// <param name="since">When it began, a timestamp of <see cref="Clock"/>.</param>

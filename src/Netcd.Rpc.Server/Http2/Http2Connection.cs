@@ -96,7 +96,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         }
         catch (Http2ConnectionException e)
         {
-            _options.Log.Debug("closed HTTP/2 connection", [("remote-addr", Peer), ("error", e.Message)]);
+            _options.ProtocolErrors.Write(Peer, e.Message);
             GoAway(e.Error, e.Message);
             await LingerAsync();
         }

@@ -1,3 +1,4 @@
+using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http2.Frames;
 
 namespace Netcd.Rpc.Http2;
@@ -25,7 +26,7 @@ internal sealed class PingPolicy(TimeSpan minInterval, TimeProvider clock)
     {
         if (IsTooEarly(hasStreams) && ++_strikes > MaxStrikes)
         {
-            throw new Http2ConnectionException(Http2Error.EnhanceYourCalm, "too_many_pings");
+            throw new Http2ConnectionException(Http2Error.EnhanceYourCalm, ProtocolErrorLog.TooManyPings);
         }
     }
 
