@@ -7,6 +7,7 @@ using Netcd.Core.Leases;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
+using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
 using Netcd.Core.World;
 using Netcd.Protocol.Codec;
@@ -71,6 +72,9 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     /// </summary>
     public bool RenewsKnownAtOnce { get; init; }
 
+    /// <summary>Limits the grants of users, or null for no limits.</summary>
+    internal QuotaWrites? Quotas { get; init; }
+
     /// <summary>Whether a renewal is waiting at this leader, which also delays the others on its stream.</summary>
     internal bool HasWaitingRenewal => Volatile.Read(ref _waitingRenewals) > 0;
 
@@ -91,7 +95,9 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         }
 
         byte[] grant = FinalTtl.Encode(request, Lessor.Options.MinTtlSeconds);
-        return _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller);
+        return Quotas?.OfUser(caller) is { } user
+            ? GrantWithinAsync(user, request.ID, grant, caller)
+            : _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller);
     }
 
     /// <summary>Revokes a lease and deletes its keys.</summary>
@@ -269,6 +275,10 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         (await _proposer.ProposeAsLeaderAsync(InternalRequestKind.LeaseCheckpoint, request)).Error == EtcdError.None;
 
     private static ValueTask<ApplyResult> Refused(EtcdError error) => new(ApplyResult.Failed(error));
+
+    // This is a separate method so that a grant without a quota does not allocate a closure.
+    private ValueTask<ApplyResult> GrantWithinAsync(QuotaAccount user, long id, byte[] grant, AuthCaller caller) =>
+        Quotas!.GrantAsync(user, id, () => _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller));
 
     private EtcdError MayRead(in AuthCaller caller, long leaseId) => RequestPermissions.LeaseReads(_auth.PermitOf(caller), leaseId, Lessor);
 

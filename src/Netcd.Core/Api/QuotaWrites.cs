@@ -26,6 +26,12 @@ internal sealed class QuotaWrites(
 
     private volatile QuotaTable? _table;
 
+    /// <summary>The users of the leases, which the apply loop keeps current.</summary>
+    public LeaseOwners Owners { get; } = new(lessor, store);
+
+    /// <summary>The accounts of the rules in force.</summary>
+    public IReadOnlyList<QuotaAccount> Accounts => _table?.All ?? [];
+
     /// <summary>Replaces the rules. Calls must not overlap.</summary>
     public void SetRules(IEnumerable<QuotaRule> rules)
     {
@@ -61,27 +67,48 @@ internal sealed class QuotaWrites(
         InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, RequestCost cost,
         in RequestOrigin origin)
     {
-        // The proposer refuses a forbidden write, which must neither reveal nor use up another tenant's quota.
-        if (_table is { } table && kind != InternalRequestKind.DeleteRange
-            && RequestPermissions.Entry(auth.PermitOf(caller), kind, request, lessor) == EtcdError.None)
+        if (_table is not { } table || kind == InternalRequestKind.DeleteRange)
         {
-            var demand = new QuotaDemand(table, table.OfUser(caller.Name));
-            try
+            return next.ProposeAsync(kind, request, caller, cost, origin);
+        }
+
+        return DemandOf(table, kind, request, caller) switch
+        {
+            null => new(ApplyResult.Failed(DatabaseRules.DamageError(membership))),
+            { Accounts.Count: 0 } => next.ProposeAsync(kind, request, caller, cost, origin),
+            var demand => AdmitAsync(table, demand, kind, request.ToArray(), caller, cost, origin),
+        };
+    }
+
+    /// <summary>Returns the account that limits the lease grants of a user, or null.</summary>
+    public QuotaAccount? OfUser(in AuthCaller caller) => _table?.OfUser(caller.Name);
+
+    /// <summary>Proposes a lease grant if it is within the limits of its user.</summary>
+    public async ValueTask<ApplyResult> GrantAsync(QuotaAccount user, long lease, Func<ValueTask<ApplyResult>> propose)
+    {
+        string name = user.Rule.Name;
+        if (user.Rule.Leases is { } limit && !Owners.TryReserve(name, lease, limit))
+        {
+            // The read barrier makes a revocation through another member count.
+            if (await raft.Reads.WaitAsync() is not EtcdError.None and var error)
             {
-                demand.Add(store, kind, request);
-            }
-            catch (InvalidDatabaseException)
-            {
-                return new(ApplyResult.Failed(DatabaseRules.DamageError(membership)));
+                return ApplyResult.Failed(error);
             }
 
-            if (demand.Accounts.Count > 0)
+            if (!Owners.TryReserve(name, lease, limit))
             {
-                return AdmitAsync(demand, kind, request.ToArray(), caller, cost, origin);
+                return Refused(user, $"{limit} leases");
             }
         }
 
-        return next.ProposeAsync(kind, request, caller, cost, origin);
+        try
+        {
+            return await PaceAsync([(user, WriteRate.RecordOverhead)]) ?? await propose();
+        }
+        finally
+        {
+            Owners.Release(name, lease);
+        }
     }
 
     private static ApplyResult Refused(QuotaAccount account, string limit) => new(
@@ -112,8 +139,13 @@ internal sealed class QuotaWrites(
             return false;
         }
 
-        if (now is { } time && auth.PermitOf(caller).Write(put.Key, []) == EtcdError.None)
+        if (now is { } time)
         {
+            if (auth.PermitOf(caller).Write(put.Key, []) != EtcdError.None)
+            {
+                return false;
+            }
+
             user?.Charge(size + WriteRate.RecordOverhead, time);
             for (QuotaAccount? account = first; account is not null; account = account.Parent)
             {
@@ -124,64 +156,133 @@ internal sealed class QuotaWrites(
         return true;
     }
 
-    private async ValueTask<ApplyResult> AdmitAsync(
-        QuotaDemand demand, InternalRequestKind kind, byte[] request, AuthCaller caller, RequestCost cost,
-        RequestOrigin origin)
+    /// <summary>Returns null if the database is damaged.</summary>
+    private QuotaDemand? DemandOf(
+        QuotaTable table, InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller)
     {
-        var reserved = new List<QuotaAccount>();
         try
         {
-            foreach ((QuotaAccount account, (KeyUsage growth, _)) in demand.Accounts)
-            {
-                if (!account.TryReserve(growth) && await MeasureAsync(account, growth, request.Length) is { } refusal)
-                {
-                    return refusal;
-                }
-
-                reserved.Add(account);
-            }
-
-            long now = store.Clock.GetTimestamp();
-            QuotaAccount slowest = reserved.MaxBy(account => account.Rate?.WaitAt(now) ?? default)!;
-            TimeSpan wait = slowest.Rate?.WaitAt(now) ?? default;
-            if (wait > MaxDelay)
-            {
-                return Refused(slowest, $"{slowest.Rule.WriteRate} written bytes per second");
-            }
-
-            reserved.ForEach(account => account.Rate?.Charge(demand.Accounts[account].Written, now));
-            await Task.Delay(wait, store.Clock);
-            return origin.IsGone
-                ? ApplyResult.Failed(EtcdError.RequestCanceled)
-                : await next.ProposeAsync(kind, request, caller, cost, origin);
+            var demand = new QuotaDemand(table, table.OfUser(caller.Name));
+            demand.Add(store, kind, request);
+            return demand;
         }
-        finally
+        catch (InvalidDatabaseException)
         {
-            reserved.ForEach(account => account.Release(demand.Accounts[account].Growth));
+            return null;
         }
     }
 
-    /// <summary>Reserves room according to a new measurement, or returns the refusal.</summary>
-    private async Task<ApplyResult?> MeasureAsync(QuotaAccount account, KeyUsage growth, int requestBytes)
+    private async ValueTask<ApplyResult> AdmitAsync(
+        QuotaTable table, QuotaDemand demand, InternalRequestKind kind, byte[] request, AuthCaller caller,
+        RequestCost cost, RequestOrigin origin)
     {
-        int memory = requestBytes + SmallPutBytes;
+        var reserved = new List<(QuotaAccount Account, KeyUsage Growth)>();
         try
         {
-            // The read barrier makes a deletion through another member count.
-            bool isCrowded = account.AddWaiting(memory) - memory > scheduler!.Budget.Queue;
-            EtcdError error = isCrowded ? EtcdError.TooManyRequests : await raft.Reads.WaitAsync();
-            error = error == EtcdError.None ? await account.RefreshAsync(scheduler.Work) : error;
+            if (Permission() != EtcdError.None || !demand.Accounts.All(a => TryReserve(a.Key, a.Value.Growth)))
+            {
+                ReleaseAll();
+                if (await ReserveCaughtUpAsync() is { } refusal)
+                {
+                    return refusal;
+                }
+            }
+
+            return await PaceAsync([.. demand.Accounts.Select(static a => (a.Key, a.Value.Written))])
+                ?? (origin.IsGone
+                    ? ApplyResult.Failed(EtcdError.RequestCanceled)
+                    : await next.ProposeAsync(kind, request, caller, cost, origin));
+        }
+        finally
+        {
+            ReleaseAll();
+        }
+
+        EtcdError Permission() => RequestPermissions.Entry(auth.PermitOf(caller), kind, request, lessor);
+
+        bool TryReserve(QuotaAccount account, KeyUsage growth)
+        {
+            bool fits = account.TryReserve(growth);
+            reserved.Add((account, fits ? growth : default));
+            return fits;
+        }
+
+        void ReleaseAll()
+        {
+            reserved.ForEach(static entry => entry.Account.Release(entry.Growth));
+            reserved.Clear();
+        }
+
+        // This member may not have applied an acknowledged put, deletion or permission yet. Every refusal therefore
+        // rests on a second look after a read barrier.
+        async Task<ApplyResult?> ReserveCaughtUpAsync()
+        {
+            int memory = request.Length + SmallPutBytes;
+            QuotaAccount queue = demand.Accounts.Keys.First();
+            try
+            {
+                bool isCrowded = queue.AddWaiting(memory) - memory > scheduler!.Budget.Queue;
+                EtcdError error = isCrowded ? EtcdError.TooManyRequests : await raft.Reads.WaitAsync();
+
+                // A forbidden write must neither reveal nor use up another tenant's quota.
+                error = error == EtcdError.None ? Permission() : error;
+                if (error != EtcdError.None || DemandOf(table, kind, request, caller) is not { } current)
+                {
+                    return ApplyResult.Failed(error == EtcdError.None ? DatabaseRules.DamageError(membership) : error);
+                }
+
+                demand = current;
+                foreach ((QuotaAccount account, (KeyUsage growth, _)) in demand.Accounts)
+                {
+                    if (!TryReserve(account, growth))
+                    {
+                        if (await MeasureAsync(account, growth, demand.IsDeletion) is { } refusal)
+                        {
+                            return refusal;
+                        }
+
+                        reserved.Add((account, growth));
+                    }
+                }
+
+                return null;
+            }
+            finally
+            {
+                queue.AddWaiting(-memory);
+            }
+        }
+    }
+
+    /// <summary>Charges a write to the rates of its accounts and waits for its turn, or returns the refusal.</summary>
+    private async ValueTask<ApplyResult?> PaceAsync((QuotaAccount Account, long Bytes)[] charges)
+    {
+        long now = store.Clock.GetTimestamp();
+        QuotaAccount slowest = charges.MaxBy(charge => charge.Account.Rate?.WaitAt(now) ?? default).Account;
+        TimeSpan wait = slowest.Rate?.WaitAt(now) ?? default;
+        if (wait > MaxDelay)
+        {
+            return Refused(slowest, $"{slowest.Rule.WriteRate} written bytes per second");
+        }
+
+        Array.ForEach(charges, charge => charge.Account.Rate?.Charge(charge.Bytes, now));
+        await Task.Delay(wait, store.Clock);
+        return null;
+    }
+
+    /// <summary>Reserves room according to a new measurement, or returns the refusal.</summary>
+    private async Task<ApplyResult?> MeasureAsync(QuotaAccount account, KeyUsage growth, bool isDeletion)
+    {
+        try
+        {
+            EtcdError error = await account.RefreshAsync(scheduler!.Work);
             return error != EtcdError.None ? ApplyResult.Failed(error)
-                : account.Reserve(growth) is { } limit ? Refused(account, limit)
+                : account.Reserve(growth, isDeletion) is { } limit ? Refused(account, limit)
                 : null;
         }
         catch (InvalidDatabaseException)
         {
             return ApplyResult.Failed(DatabaseRules.DamageError(membership));
-        }
-        finally
-        {
-            account.AddWaiting(-memory);
         }
     }
 }

@@ -8,10 +8,15 @@ namespace Netcd.Core.Apply;
 /// <content>Lease requests.</content>
 public sealed partial class V3Applier
 {
-    private ApplyResult GrantLease(ReadOnlySpan<byte> body)
+    private ApplyResult GrantLease(ReadOnlySpan<byte> body, ReadOnlySpan<byte> user)
     {
         LeaseGrantRequest request = LeaseGrantRequest.Parser.ParseFrom(body);
         LeaseGrant grant = _lessor.Grant(request.ID, request.TTL, FinalTtl.IsMarked(body), _backend);
+        if (grant.Error == EtcdError.None)
+        {
+            LeaseOwners?.OnGranted(request.ID, user);
+        }
+
         return new(grant.Error, Revision, null, new LeaseGrantResponse { ID = request.ID, TTL = grant.Ttl });
     }
 
@@ -26,6 +31,7 @@ public sealed partial class V3Applier
 
         _kv.DeleteKeys(sortedKeys);
         _lessor.CompleteRevoke(request.ID, _backend);
+        LeaseOwners?.OnRevoked(request.ID);
         return new(EtcdError.None, Revision);
     }
 

@@ -54,6 +54,9 @@ public sealed partial class V3Applier
     /// <summary>The alarm to raise when a write exceeds the space quota.</summary>
     public required SpaceAlarm SpaceAlarm { get; init; }
 
+    /// <summary>Learns which user has each lease. It has no effect on how entries are applied.</summary>
+    internal Quotas.LeaseOwners? LeaseOwners { get; init; }
+
     /// <summary>The store revision after the last applied request, which may not be visible to readers yet.</summary>
     public long Revision => Store.AppliedRevision;
 
@@ -79,7 +82,7 @@ public sealed partial class V3Applier
         InternalRequestKind.Txn => Guarded(request, From(_kv.Txn(request.Body, isWaiting))),
         InternalRequestKind.Range => isWaiting ? From(_kv.Range(request.Body, isWaiting)) : new(EtcdError.None, Revision),
         InternalRequestKind.Compaction => Compact(request.Body),
-        InternalRequestKind.LeaseGrant => Guarded(request, GrantLease(request.Body)),
+        InternalRequestKind.LeaseGrant => Guarded(request, GrantLease(request.Body, request.Username)),
         InternalRequestKind.LeaseRevoke => RevokeLease(request.Body),
         InternalRequestKind.LeaseCheckpoint => CheckpointLeases(request.Body),
         InternalRequestKind.Alarm => ApplyAlarm(request.Body),

@@ -101,6 +101,7 @@ public sealed partial class EtcdMember
         Membership = new MembershipRequests(Membership, Backend),
         Store = Store,
         SpaceAlarm = spaceAlarm,
+        LeaseOwners = Kv.Quotas.Owners,
     };
 
     private ApplyLoop NewApplyLoop(EntryApplier applier, ConfChangeApplier confChanges, SnapshotTaker snapshots, ForeignEntries foreign, MemoryLogTrimmer memoryLog, RaftMetrics raftMetrics)

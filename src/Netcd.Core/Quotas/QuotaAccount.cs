@@ -18,12 +18,21 @@ internal sealed class QuotaAccount(QuotaRule rule, MvccStore store)
     /// <summary>The pause after a measurement, as a multiple of its duration.</summary>
     private const int PauseFactor = 3;
 
+    /// <summary>The same for a measurement that no write waits for.</summary>
+    private const int IdlePauseFactor = 100;
+
+    /// <summary>Deletions by Kubernetes may exceed the quota by a quarter plus this many bytes.</summary>
+    private const int DeletionBytes = 64 << 10;
+
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private volatile Measurement? _measured;
     private Task<EtcdError>? _measuring;
     private long _waitingBytes;
+
+    // The lowest measured size, or the limit if that is higher. It never grows, so repeated updates cannot creep.
+    private long _floor = long.MaxValue;
 
     // These totals only grow. The apply loop writes the first three, and the others change under the lock.
     private long _changes;
@@ -40,6 +49,15 @@ internal sealed class QuotaAccount(QuotaRule rule, MvccStore store)
 
     /// <summary>The account of the longest other prefix that contains this one.</summary>
     public QuotaAccount? Parent { get; set; }
+
+    /// <summary>The result of the last measurement, or null if there was none.</summary>
+    public KeyUsage? Used => _measured?.Used;
+
+    /// <summary>Returns whether a measurement that only serves reports may start.</summary>
+    /// <param name="affordable">A measurement that takes less time than this needs no pause.</param>
+    public bool IsDue(TimeSpan affordable) => rule is not { Bytes: null, Keys: null }
+        && (_measured is not { } last || last.Took < affordable
+            || store.Clock.GetElapsedTime(last.Ended) >= last.Took * IdlePauseFactor);
 
     /// <summary>Changes the size of the requests that this account holds back, and returns the new size.</summary>
     public long AddWaiting(long bytes) => Interlocked.Add(ref _waitingBytes, bytes);
@@ -72,13 +90,17 @@ internal sealed class QuotaAccount(QuotaRule rule, MvccStore store)
     }
 
     /// <summary>Reserves room after <see cref="RefreshAsync"/>, or returns the limit that is in the way.</summary>
-    public string? Reserve(KeyUsage growth)
+    /// <param name="growth">What the write adds.</param>
+    /// <param name="isDeletion">Whether it grows only objects that Kubernetes is deleting.</param>
+    public string? Reserve(KeyUsage growth, bool isDeletion)
     {
         lock (_lock)
         {
             KeyUsage after = _measured!.Used + _reserved - _measured.Released + growth;
+            _floor = Math.Min(_floor, Math.Max(_measured.Used.LiveBytes, rule.Bytes ?? 0));
+            bool isExcused = isDeletion && after.LiveBytes <= _floor + (_floor / 4) + DeletionBytes;
             string? limit = growth.Keys > 0 && after.Keys > rule.Keys ? $"{rule.Keys} keys"
-                : after.LiveBytes > rule.Bytes ? $"{rule.Bytes} bytes"
+                : after.LiveBytes > rule.Bytes && !isExcused ? $"{rule.Bytes} bytes"
                 : null;
             _reserved += limit is null ? growth : default;
             return limit;

@@ -11,6 +11,9 @@ internal sealed class QuotaDemand(QuotaTable table, QuotaAccount? user)
     /// <summary>The growth of the live data, and the bytes that count against the write rate.</summary>
     public Dictionary<QuotaAccount, (KeyUsage Growth, long Written)> Accounts { get; } = [];
 
+    /// <summary>Whether every put that adds data may be part of a deletion by Kubernetes.</summary>
+    public bool IsDeletion { get; private set; } = true;
+
     /// <summary>Adds an encoded put or transaction.</summary>
     public void Add(MvccStore store, InternalRequestKind kind, ReadOnlySpan<byte> request)
     {
@@ -47,6 +50,7 @@ internal sealed class QuotaDemand(QuotaTable table, QuotaAccount? user)
             ? put.Key.Length + state.Decoded(found.Revision).Value.Length
             : 0;
         int size = put.IgnoreValue ? old : put.Key.Length + put.Value.Length;
+        IsDeletion &= size <= old || (old > 0 && KubernetesDeletion.MayBePartOf(put.Value, size - old));
         for (; account is not null; account = account.Parent)
         {
             Add(account, new KeyUsage(old == 0 ? 1 : 0, Math.Max(0, size - old)), size + WriteRate.RecordOverhead);
@@ -61,6 +65,7 @@ internal sealed class QuotaDemand(QuotaTable table, QuotaAccount? user)
     private void Add(in ReadState state, in TxnRequestView txn)
     {
         (QuotaDemand success, QuotaDemand failure) = (Branch(state, txn.Success), Branch(state, txn.Failure));
+        IsDeletion &= success.IsDeletion && failure.IsDeletion;
         foreach (QuotaAccount account in success.Accounts.Keys.Union(failure.Accounts.Keys))
         {
             (KeyUsage a, long writtenA) = success.Accounts.GetValueOrDefault(account);

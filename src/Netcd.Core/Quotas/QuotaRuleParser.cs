@@ -62,11 +62,14 @@ internal static class QuotaRuleParser
             {
                 (["bytes", var size], { IsUser: false, Bytes: null }) => rule with { Bytes = AmountOf(size, word, 0) },
                 (["keys", var count], { IsUser: false, Keys: null }) => rule with { Keys = AmountOf(count, word, 0) },
+                (["leases", var count], { IsUser: true, Leases: null }) =>
+                    rule with { Leases = AmountOf(count, word, 0) },
                 (["write-rate", var rate], { WriteRate: null }) =>
                     rule with { WriteRate = AmountOf(rate is [.. var size, '/', 's'] ? size : rate, word, 1) },
                 _ => throw new FormatException(
-                    $"unexpected \"{word}\"; a {kind} takes {(rule.IsUser ? "" : "bytes=SIZE, keys=NUMBER and ")}"
-                    + "write-rate=SIZE/s, at most once and without spaces"),
+                    $"unexpected \"{word}\"; a {kind} takes write-rate=SIZE/s"
+                    + (rule.IsUser ? " and leases=NUMBER" : ", bytes=SIZE and keys=NUMBER")
+                    + ", at most once and without spaces"),
             };
         }
 
@@ -81,6 +84,11 @@ internal static class QuotaRuleParser
             [.. var start, ('k' or 'm' or 'g' or 't') and var letter] => (start, "kmgt".IndexOf(letter) + 1, 1000),
             var plain => (plain, 0, 1),
         };
+        if (power == 0 && digits.Contains('.'))
+        {
+            throw new FormatException($"\"{word}\" needs a whole number without separators, such as 10000 or 10k");
+        }
+
         return double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double number)
             && Math.Round(number * Math.Pow(unit, power)) is < 1e18 and var amount && amount >= least
             ? (long)amount

@@ -10,7 +10,7 @@ internal sealed class QuotaTable
 
     public QuotaTable(IEnumerable<QuotaRule> rules, MvccStore store)
     {
-        QuotaAccount[] all = [.. rules.Select(rule => new QuotaAccount(rule, store))];
+        QuotaAccount[] all = All = [.. rules.Select(rule => new QuotaAccount(rule, store))];
         _users = all.Where(static account => account.Rule.IsUser).ToDictionary(static account => account.Rule.Name);
         _prefixes = [.. all.Where(static account => !account.Rule.IsUser)];
         Array.Sort(_prefixes, static (a, b) => a.Prefix.AsSpan().SequenceCompareTo(b.Prefix));
@@ -19,6 +19,8 @@ internal sealed class QuotaTable
             _prefixes[i].Parent = Enclosing(_prefixes[i - 1], _prefixes[i].Prefix);
         }
     }
+
+    public QuotaAccount[] All { get; }
 
     public QuotaAccount? OfUser(string? name) =>
         name is not null && _users.TryGetValue(name, out QuotaAccount? account) ? account : null;

@@ -31,6 +31,12 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Lar
         where TResponse : class, new()
     {
         ApplyResult found = await result;
+        if (found.Response is QuotaRefusal refusal)
+        {
+            call.Fail(RpcStatusCode.ResourceExhausted, refusal.Message);
+            return null;
+        }
+
         if (found.Error != EtcdError.None)
         {
             Fail(call, found.Error);

@@ -117,7 +117,10 @@ internal sealed class QuotaFile : IDisposable
         {
             QuotaRule[] rules = Parse(_path, text);
             _apply(rules);
-            string normal = string.Concat(rules.Select(static r => $"{r.Subject} {r.Bytes} {r.Keys} {r.WriteRate}\n"));
+
+            // Rules without a lease limit keep the hash that they have on netcd 0.3.
+            string normal = string.Concat(rules.Select(static r =>
+                $"{r.Subject} {r.Bytes} {r.Keys} {r.WriteRate}{(r.Leases is null ? "" : $" {r.Leases}")}\n"));
             (_loaded, Hash) = (text, Crc32C.Append(0, Encoding.UTF8.GetBytes(normal)));
             _log.Info("loaded the quota file", [("path", _path), ("rules", rules.Length)]);
         }

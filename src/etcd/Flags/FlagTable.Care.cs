@@ -60,7 +60,7 @@ internal static partial class FlagTable
             { Set = Into.Member((o, v) => o with { FairScheduling = v.IsTrue }) },
         new("quota-file", FlagKind.String, "", FlagGroup.Overload,
             "Path to a file that limits the size, number of keys and write rate of key prefixes, and the write rate "
-            + "of users. Changes take effect without a restart.")
+            + "and leases of users. Changes take effect without a restart.")
             { Set = Into.Limits((o, v) => o with { QuotaFile = v.Text }) },
         new("max-user-rate", FlagKind.UInt, "0", FlagGroup.Overload,
             "Maximum requests per second for each user (0 is unlimited). A large request counts as one extra request "

@@ -21,6 +21,9 @@ public sealed class QuotaRuleParserTests
     [InlineData("prefix \"/b/ keys=1", "not closed")]
     [InlineData("user bob keys=1", "a user takes write-rate")]
     [InlineData("user bob write-rate=0", "at least 1")]
+    [InlineData("prefix /b/ keys=10.000", "whole number")]
+    [InlineData("prefix /b/ bytes=10.000B", "whole number")]
+    [InlineData("prefix /b/ leases=1", "a prefix takes")]
     public void An_error_names_its_line(string line, string cause) => Assert.Matches(
         $"^line 2: .*{cause}",
         Assert.Throws<FormatException>(() => QuotaRuleParser.Parse("prefix /a/ keys=1\n" + line)).Message);
