@@ -59,18 +59,22 @@ public sealed class WatchApi
     /// <param name="credentials">The caller's credentials.</param>
     /// <param name="stream">The client's stream.</param>
     /// <param name="request">The range to watch and the start revision.</param>
-    public async ValueTask CreateAsync(Credentials credentials, WatchStream stream, WatchCreateRequest request)
+    public async ValueTask CreateAsync(Credentials credentials, WatchStream stream, WatchCreateRequest request) =>
+        await TryCreateAsync(credentials, stream, request);
+
+    /// <summary>Does the same, and returns the error if the caller is unknown or lacks the permission.</summary>
+    internal async ValueTask<EtcdError> TryCreateAsync(
+        Credentials credentials, WatchStream stream, WatchCreateRequest request)
     {
         await _auth.WaitForTokenAsync(credentials);
         EtcdError error = _auth.Identify(credentials, out AuthCaller caller);
         if (error == EtcdError.None)
         {
-            Create(caller, stream, request);
+            return Create(caller, stream, request);
         }
-        else
-        {
-            stream.Create(request, error);
-        }
+
+        stream.Create(request, error);
+        return error;
     }
 
     /// <summary>Returns the number of synced watchers on this member whose range contains a key.</summary>
@@ -86,16 +90,19 @@ public sealed class WatchApi
         stream.Dispose();
     }
 
-    private void Create(in AuthCaller caller, WatchStream stream, WatchCreateRequest request)
+    private EtcdError Create(in AuthCaller caller, WatchStream stream, WatchCreateRequest request)
     {
         AuthView view = _auth.View;
         _users[stream] = caller.Name;
         WatchRange range = WatchRange.Normalize(request);
-        stream.Create(request, view.PermitOf(caller).Read(range.Key.Span, range.RangeEnd.Span));
+        EtcdError error = view.PermitOf(caller).Read(range.Key.Span, range.RangeEnd.Span);
+        stream.Create(request, error);
         if (view != _auth.View)
         {
             EndForbidden(stream, caller.Name);
         }
+
+        return error;
     }
 
     /// <summary>

@@ -26,6 +26,8 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
     /// <summary>Users that parts of this process have identified already, by a secret that stands for them.</summary>
     private readonly ConcurrentDictionary<string, string> _vouched = new(StringComparer.Ordinal);
 
+    private readonly ConcurrentDictionary<string, string> _tokens = new(StringComparer.Ordinal);
+
     /// <summary>Whether the name in a client certificate counts as a user.</summary>
     public bool CertificatesNameUsers => certificatesNameUsers;
 
@@ -55,12 +57,12 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
     }
 
     /// <summary>A token for calls that a part of this process makes for somebody whose certificate it has seen. It never leaves the process.</summary>
-    public string Vouch(string user)
+    public string Vouch(string user) => _tokens.GetOrAdd(user, user =>
     {
         string token = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
         _vouched[token] = user;
         return token;
-    }
+    });
 
     private static string? TokenOf(RpcCall call)
     {

@@ -10,6 +10,12 @@ internal static class ClientAddress
     /// <summary>The metadata in which the gateway names its client. Random, so that no client can name an address itself.</summary>
     public static string Metadata { get; } = "netcd-client-" + RandomNumberGenerator.GetHexString(16, lowercase: true);
 
+    /// <summary>The host that the console calls. It is random, so that no client can pose as the console.</summary>
+    public static string ConsoleHost { get; } = RandomNumberGenerator.GetHexString(16, lowercase: true) + ".invalid";
+
+    /// <summary>Returns whether the member's console makes a call.</summary>
+    public static bool IsConsole(RpcCall call) => call.Authority.StartsWith(ConsoleHost, StringComparison.Ordinal);
+
     /// <summary><c>ip:port</c>; <c>@</c> for a unix socket and for clients inside this process.</summary>
     public static string Of(RpcCall call) => (call.RemoteAddress is null ? call.GetMetadata(Metadata) : null) ?? call.Peer;
 

@@ -23,6 +23,9 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
     /// <summary>A larger response is encoded piece by piece.</summary>
     private const int LargeBytes = 128 << 10;
 
+    /// <summary>Logs the watches that are denied, or null for no log.</summary>
+    public RefusalLog? Refusals { get; init; }
+
     public void Register(RpcServiceTable table) => table.BidiStream("/etcdserverpb.Watch/Watch", Watch);
 
     private async ValueTask Watch(RpcCall call)
@@ -60,7 +63,13 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
             switch (request.RequestUnionCase)
             {
                 case WatchRequest.RequestUnionOneofCase.CreateRequest:
-                    await watches.CreateAsync(callers.CredentialsOf(call), stream, request.CreateRequest);
+                    WatchCreateRequest create = request.CreateRequest;
+                    EtcdError error = await watches.TryCreateAsync(callers.CredentialsOf(call), stream, create);
+                    if (error != EtcdError.None)
+                    {
+                        Refusals?.Write(call, create.Key.Span, error.Message());
+                    }
+
                     break;
                 case WatchRequest.RequestUnionOneofCase.CancelRequest:
                     stream.Cancel(request.CancelRequest.WatchId);

@@ -1,5 +1,6 @@
 using Netcd.Core.Api;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Quotas;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
@@ -23,8 +24,7 @@ internal sealed class CallAccounting(
     private const int SampleInterval = 128;
     private const int LargeBytes = 16 << 10;
 
-    private readonly RateBuckets _linesPerClient = new(1, clock);
-    private readonly RateBuckets _lines = new(50, clock);
+    private readonly RefusalLog _refusals = new(callers, clock, log);
     private int _exactLeft = ExactMessages;
     private int _untilSample;
 
@@ -48,7 +48,7 @@ internal sealed class CallAccounting(
     /// <inheritdoc/>
     public override void OnCompleted(RpcCall call)
     {
-        if (call.Status.Code == RpcStatusCode.ResourceExhausted)
+        if (RefusalLog.Covers(call))
         {
             OnRefused(call);
         }
@@ -58,41 +58,52 @@ internal sealed class CallAccounting(
     {
         if (Overload.AppliesTo(call.Method) || call.Method.Name is "Watch" or "LeaseKeepAlive" or "Snapshot")
         {
-            Flow flow = FlowOf(call, out bool isWrite);
-            totals.Add(flow, new FlowCost
+            using RequestBytes request = RequestOf(call);
+            long written = call.Method.Name switch
             {
-                Requests = times * call.SentMessages,
-                Written = isWrite ? times * call.ReceivedMessageSize : 0,
-                Read = times * call.SentMessages * call.SentMessageSize,
-            });
+                "Put" or "DeleteRange" => call.ReceivedMessageSize,
+                "Txn" when QuotaCost.HasPut(request.Span) => call.ReceivedMessageSize,
+                "LeaseGrant" => WriteRate.RecordOverhead,
+                _ => 0,
+            };
+
+            // An operator who looks for the busiest client in the console must not become it.
+            if (written > 0 || !ClientAddress.IsConsole(call))
+            {
+                totals.Add(FlowOf(call, KeyOf(call, request.Span)), new FlowCost
+                {
+                    Requests = times * call.SentMessages,
+                    Written = times * written,
+                    Read = times * call.SentMessages * call.SentMessageSize,
+                });
+            }
         }
     }
 
     private void OnRefused(RpcCall call)
     {
+        using RequestBytes request = RequestOf(call);
+        ReadOnlySpan<byte> key = KeyOf(call, request.Span);
+        _refusals.Write(call, key, call.Status.Message);
+
         // A full queue has already counted its refusal.
-        Flow flow = FlowOf(call, out _);
-        bool isCounted = call.Status.Message == EtcdError.TooManyRequests.Message();
-        totals.Add(flow, new FlowCost { Refused = isCounted ? 0 : 1 });
-        if (_linesPerClient.Reserve(flow.Client, default) == default && _lines.Reserve("", default) == default)
+        if (call.Status.Code == RpcStatusCode.ResourceExhausted
+            && call.Status.Message != EtcdError.TooManyRequests.Message())
         {
-            log.Warn("refused a request",
-            [
-                ("user", callers.UserOf(call) ?? ""), ("remote", ClientAddress.Of(call)), ("method", call.Path),
-                ("prefix", flow.Prefix), ("error", call.Status.Message),
-            ]);
+            totals.Add(FlowOf(call, key), new FlowCost { Refused = 1 });
         }
     }
 
-    private Flow FlowOf(RpcCall call, out bool isWrite)
-    {
-        string method = call.Method.Name;
-        bool hasKey = method is "Range" or "Put" or "DeleteRange" or "Txn";
-        using RequestBytes request = RequestBytes.Of(hasKey ? call.ReceivedMessage : default);
-        isWrite = method is "Put" or "DeleteRange" || (method == "Txn" && QuotaCost.HasPut(request.Span));
-        Flow flow = scheduling.OriginOf(call).FlowOf(RequestCost.FirstKey(request.Span, method == "Txn"));
+    private static RequestBytes RequestOf(RpcCall call) => RequestBytes.Of(
+        call.Method.Name is "Range" or "Put" or "DeleteRange" or "Txn" ? call.ReceivedMessage : default);
 
+    private static ReadOnlySpan<byte> KeyOf(RpcCall call, ReadOnlySpan<byte> request) =>
+        RequestCost.FirstKey(request, call.Method.Name == "Txn");
+
+    private Flow FlowOf(RpcCall call, ReadOnlySpan<byte> key)
+    {
         // A client that connects for each request would otherwise be spread over many cheap flows.
+        Flow flow = scheduling.OriginOf(call).FlowOf(key);
         return flow with { Connection = ClientAddress.HostOf(flow.Connection) + ":" };
     }
 }

@@ -29,7 +29,10 @@ internal static class MemberServices
         var large = new LargeResponseSender(member.Header, member.Kv, scheduling, inflight);
         var responses = new ResponseWriter(member.Header, new CallErrors(member.Members.Release), large);
         new KvService(member.Kv, callers, responses, scheduling).Register(table);
-        new WatchService(member.Watches, callers, member.Members.Release.IsSince(EtcdRelease.V37.Line) ? new WatchSendMetrics(metrics, TimeProvider.System) : null).Register(table);
+        new WatchService(member.Watches, callers, member.Members.Release.IsSince(EtcdRelease.V37.Line) ? new WatchSendMetrics(metrics, TimeProvider.System) : null)
+        {
+            Refusals = new RefusalLog(callers, TimeProvider.System, log),
+        }.Register(table);
         new LeaseService(member.Leases, callers, responses, scheduling).Register(table);
         new ClusterService(member.Members, callers, responses).Register(table);
         new MaintenanceService(member.Maintenance, callers, responses, BackupStatus.LastBackupIn(metrics), log).Register(table);
