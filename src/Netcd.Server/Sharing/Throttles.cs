@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Netcd.Core.Api;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -78,12 +79,12 @@ internal sealed class Throttles(AuthApi auth, CallerAuthenticator callers, TimeP
         string user = callers.UserOf(call) ?? "";
         if ((Overload.AppliesTo(call.Method) || call.Method.Name is "Watch" or "Proclaim") && !IsRoot(user))
         {
-            await WaitAsync(user, "");
-            await WaitAsync("", ClientAddress.HostOf(ClientAddress.Of(call)));
+            await WaitAsync(call, user, "");
+            await WaitAsync(call, "", ClientAddress.HostOf(ClientAddress.Of(call)));
         }
     }
 
-    private async ValueTask WaitAsync(string user, string address)
+    private async ValueTask WaitAsync(RpcCall call, string user, string address)
     {
         if (!_entries.TryGetValue((user, address), out Entry? entry) || TimeLeft(entry) <= 0)
         {
@@ -93,7 +94,9 @@ internal sealed class Throttles(AuthApi auth, CallerAuthenticator callers, TimeP
         // A refusal is delayed too, because a client that retries immediately would otherwise keep a processor busy.
         TimeSpan wait = entry.Turns?.Reserve("", MaxWait) ?? TimeSpan.MaxValue;
         await Task.Delay(wait < MaxWait ? wait : MaxWait, clock);
-        if (wait > MaxWait)
+
+        // A caller with an expired token may be root. It logs in again only if the handler refuses it for that reason.
+        if (wait > MaxWait && auth.RequireUser(callers.CredentialsOf(call), out _) == EtcdError.None)
         {
             throw new RpcException(
                 RpcStatusCode.ResourceExhausted,
