@@ -256,6 +256,8 @@ export function answer(method, call, query, body) {
       return ok({
         largest: live().largest.map((entry) => ({ ...entry, isPrefix: true, historyBytes: 90_000, revisions: 40 })),
         mostHistory: [],
+        quotas: [{ kind: 'prefix', name: '/shop/', resource: 'bytes', limit: 100e6, used: 84e6 }],
+        leases: [{ user: 'shop', leases: 12 }],
         isEstimate: false,
         omitted: 0,
         isLocal: false,

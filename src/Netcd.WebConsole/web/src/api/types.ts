@@ -13,6 +13,7 @@ export interface Member {
   id: string;
   name: string;
   isLeader: boolean;
+  leaderPriority?: number | null;
   isLearner: boolean;
   state: 'ok' | 'slow' | 'down' | 'unknown';
   version: string | null;
@@ -37,6 +38,7 @@ export interface Risk {
   reason: string;
   command: string | null;
   member: string | null;
+  view?: string | null;
 }
 
 export interface Overview {
@@ -184,7 +186,17 @@ export interface Usage {
   revisions: number | null;
 }
 
+export interface Quota {
+  kind: 'prefix' | 'user';
+  name: string;
+  resource: 'bytes' | 'keys' | 'leases' | 'write-rate';
+  limit: number;
+  used: number | null;
+}
+
 export interface LargestPrefixes {
+  quotas: Quota[];
+  leases: { user: string; leases: number }[];
   largest: Usage[];
   mostHistory: Usage[];
   isEstimate: boolean;

@@ -6,6 +6,7 @@ import type { WatchEvent } from '../api/types';
 import { Diff } from '../parts/diff';
 import { bytes, count, plural, time } from '../parts/format';
 import { Icon } from '../parts/icon';
+import { kindOf } from '../parts/kubernetes';
 import { glimpse, KeyName } from '../parts/name';
 import { Empty, Failure } from '../parts/notice';
 import { isSecret } from '../parts/secret';
@@ -148,7 +149,7 @@ export function Changes() {
                   <span class="mark">{event.kind === 'delete' ? 'deleted' : event.previous === null ? 'created' : 'changed'}</span>
                   <KeyName of={event.key} class="name" />
                   <span class="glimpse" aria-hidden="true">
-                    {event.value !== null && (isSecret(event.value) ? '(Secret)' : glimpse(event.value))}
+                    {event.value !== null && (isSecret(event.value) ? '(Secret)' : (kindOf(event.value) ?? glimpse(event.value)))}
                   </span>
                   <small>{event.value === null ? '' : bytes(sizeOf(event.value))}</small>
                   <small>#{count(event.revision)}</small>

@@ -7,6 +7,7 @@ import { KeyName } from '../parts/name';
 import { Empty } from '../parts/notice';
 import { usePolled } from '../state/polled';
 import { link } from '../state/route';
+import { LeaseCounts, Quotas } from './quotas';
 import { Table } from './table';
 
 const SLASH = 47;
@@ -89,7 +90,7 @@ export const Largest = ({ prefix }: { prefix: string }) => (
   <>
     {prefix && <Trail prefix={prefix} />}
     <Loaded of={usePolled<LargestPrefixes>(60_000, 'largest', { prefix: keyed(prefix) })} what="the sizes">
-      {({ largest, mostHistory, isEstimate, omitted, isLocal }) => (
+      {({ largest, mostHistory, isEstimate, omitted, isLocal, quotas, leases }) => (
         <>
           {isLocal && <LocalData />}
           <p class="hint above">
@@ -98,6 +99,8 @@ export const Largest = ({ prefix }: { prefix: string }) => (
             {omitted > 0 && ` Not shown: ${plural(omitted, 'smaller entry', 'smaller entries')}.`}
           </p>
           {largest.length === 0 ? <Empty icon="keys" title="No keys" /> : <Sizes of={largest} />}
+          {quotas.length > 0 && <Quotas of={quotas} />}
+          {leases.length > 0 && <LeaseCounts of={leases} />}
           {mostHistory.length > 0 && <MostHistory of={mostHistory} />}
         </>
       )}

@@ -42,8 +42,19 @@ const Cell = ({ title, children }: { title: string; children: ComponentChildren 
   </td>
 );
 
+const ALARMS: Record<string, string> = { NOSPACE: 'Out of space', CORRUPT: 'Its data differs from that of the others' };
+
+/** Every member repeats the alarms of all members in etcd's notation, so this keeps only its own, in words. */
+function problemsOf(member: Member): string[] {
+  return member.errors.flatMap((error) => {
+    const [, id, alarm] = /^(?:memberID:(\d+)\s+)?alarm:(\w+)\s*$/.exec(error) ?? [];
+    return !alarm ? [error] : id && BigInt(id).toString(16) === member.id ? [ALARMS[alarm] ?? `Alarm ${alarm}`] : [];
+  });
+}
+
 function Row({ of: m }: { of: Member }) {
   const [isOpen, setOpen] = useState(false);
+  const problems = problemsOf(m);
   const ago = m.lastSeen === null ? null : now.value + clockAhead.value - m.lastSeen;
   return (
     <tbody role="rowgroup" class={m.state}>
@@ -56,6 +67,7 @@ function Row({ of: m }: { of: Member }) {
           <span class="name">{m.name || <em>not started yet</em>}</span>
           <span class="hidden">{STATES[m.state]}</span>
           {m.isLeader && <span class="tag accent">leader</span>}
+          {!!m.leaderPriority && <span class="tag">priority {m.leaderPriority}</span>}
           {m.isLearner && <span class="tag">learner</span>}
           {m.state === 'slow' && <span class="tag warn">slow</span>}
           {m.state === 'down' && <span class="tag bad">down</span>}
@@ -72,10 +84,10 @@ function Row({ of: m }: { of: Member }) {
         <Cell title="Version">{m.version}</Cell>
         <Cell title="Last seen">{ago === null ? null : (m.state === 'ok' || m.state === 'slow') && silentSince.value === null ? 'now' : `${span(ago)} ago`}</Cell>
       </tr>
-      {(isOpen || m.errors.length > 0) && (
+      {(isOpen || problems.length > 0) && (
         <tr role="row" class="more">
           <td role="cell" colSpan={7}>
-            {m.errors.map((error) => (
+            {problems.map((error) => (
               <p key={error} class="problem">
                 {error}
               </p>

@@ -1,6 +1,7 @@
 import type { Risk } from '../api/types';
 import { Command } from '../parts/copy';
 import { Icon } from '../parts/icon';
+import { link } from '../state/route';
 
 const ICONS = { critical: 'critical', warning: 'warning', info: 'info' } as const;
 const SAID = { critical: 'Critical', warning: 'Warning', info: 'Note' } as const;
@@ -20,7 +21,7 @@ export const Risks = ({ of, isChecked }: { of: Risk[]; isChecked: boolean }) => 
     ) : (
       <ul>
         {of.map((risk) => (
-          <li key={risk.title + (risk.member ?? '')} class={risk.severity}>
+          <li key={risk.title + risk.reason} class={risk.severity}>
             <Icon name={ICONS[risk.severity]} />
             <div>
               <h3>
@@ -30,6 +31,11 @@ export const Risks = ({ of, isChecked }: { of: Risk[]; isChecked: boolean }) => 
               </h3>
               <p>{risk.reason}</p>
               {risk.command && <Command text={risk.command} />}
+              {risk.view && (
+                <p>
+                  <a href={link(risk.view)}>Show the largest prefixes and the quotas</a>
+                </p>
+              )}
             </div>
           </li>
         ))}

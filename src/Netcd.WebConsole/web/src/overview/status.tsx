@@ -3,6 +3,7 @@ import type { Member, Overview } from '../api/types';
 import { Command } from '../parts/copy';
 import { compact, count, time } from '../parts/format';
 import { Icon } from '../parts/icon';
+import { link } from '../state/route';
 
 const ICONS = { healthy: 'check', degraded: 'warning', down: 'critical', unknown: 'warning' } as const;
 
@@ -15,12 +16,7 @@ export const Status = ({ of, error }: { of: Overview; error: ApiError | null }) 
     <div class="told">
       <h1 aria-live="polite">{error ? `Last known state: ${of.sentence}` : of.sentence}</h1>
       {error && <p>{error.message}</p>}
-      {of.next ? (
-        <div class="next">
-          <p>{of.next.text}</p>
-          {of.next.command && <Command text={of.next.command} />}
-        </div>
-      ) : null}
+      <Next of={of} />
       <div class="facts">
         {of.members.length > 0 && <Votes of={of} />}
         {of.keys !== null && <span title={count(of.keys)}>{of.keys === 1 ? '1 key' : `${compact(of.keys)} keys`}</span>}
@@ -30,6 +26,27 @@ export const Status = ({ of, error }: { of: Overview; error: ApiError | null }) 
     </div>
   </section>
 );
+
+/** Shows the next step. If that is one of the warnings, it only names it. */
+function Next({ of: { next, risks } }: { of: Overview }) {
+  if (!next) {
+    return null;
+  }
+  const risk = risks.find(({ reason }) => next.text.endsWith(reason));
+  return (
+    <div class="next">
+      {risk ? (
+        <p>
+          {risk.title}. See the warnings for the remedy{risk.view ? ', and ' : ''}
+          {risk.view && <a href={link(risk.view)}>what uses the space</a>}.
+        </p>
+      ) : (
+        <p>{next.text}</p>
+      )}
+      {!risk && next.command && <Command text={next.command} />}
+    </div>
+  );
+}
 
 const isUp = (member: Member): boolean => member.state === 'ok' || member.state === 'slow';
 

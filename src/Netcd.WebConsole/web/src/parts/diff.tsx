@@ -4,6 +4,8 @@ import { contentOf, hexdump, indent } from '../keys/forms';
 import { fromBase64 } from '../api/bytes';
 import { DiffLine } from './diff-line';
 import { count, plural } from './format';
+import { useReadable } from './kubernetes';
+import { Loading } from './notice';
 import { Masked } from './secret';
 
 const AROUND = 3;
@@ -114,9 +116,14 @@ export const Diff = (props: Props) =>
     <p class="hint">Both values are the same.</p>
   ) : (
     <Masked values={[props.before, props.after]}>
-      <Lines {...props} />
+      <Readable {...props} />
     </Masked>
   );
+
+function Readable({ before, after, label }: Props) {
+  const values = useReadable(before, after);
+  return values ? <Lines before={values[0]} after={values[1]} label={label} /> : <Loading what="the object" />;
+}
 
 function Lines({ before, after, label }: Props) {
   const [limit, setLimit] = useState(LONGEST);
