@@ -4,6 +4,7 @@ using Netcd.Client;
 using Netcd.Client.Watch;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
+using Netcd.WebConsole.Checks;
 using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Keys;
@@ -24,9 +25,7 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
     private const int LongestLogin = 16 * 1024;
 
     private readonly ViewerSessions _sessions = new(settings);
-    /// <summary>All pages get the same bytes of a look.</summary>
-    private readonly ConditionalWeakTable<ClusterSample, byte[]> _overviews = [];
-
+    private readonly ConditionalWeakTable<Viewer, ViewerDiagnosis> _diagnoses = [];
     private readonly LiveCalls _live = new(settings.Clock);
     private readonly ExpensiveCalls _longCalls = new(settings.Clock);
 
@@ -100,7 +99,7 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
             throw new ConsoleException(403, "forbidden", $"The header {OwnHeader} is missing.", $"Send '{OwnHeader}: 1' with every request that changes data.");
         }
 
-        if (isChange && call != "session" && settings.IsReadOnly)
+        if (isChange && call is not ("session" or "decode") && settings.IsReadOnly)
         {
             throw new ConsoleException(403, "readOnly", "This console is read-only.", settings.RemedyOfReadOnly);
         }
@@ -124,6 +123,7 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
             ("GET", "key") => KeyCalls.ReadAsync(exchange, viewer),
             ("PUT", "key") => KeyCalls.WriteAsync(exchange, viewer),
             ("DELETE", "key") => KeyCalls.DeleteAsync(exchange, viewer),
+            ("POST", "decode") => InTurnAsync(exchange, viewer, KeyCalls.DecodeAsync),
             ("GET", "search") => InTurnAsync(exchange, viewer, KeyCalls.SearchAsync),
             ("GET", "history") => InTurnAsync(exchange, viewer, KeyCalls.HistoryAsync),
             ("GET", "deleted") => InTurnAsync(exchange, viewer, KeyCalls.DeletedAsync),
@@ -180,10 +180,17 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
     private async ValueTask OverviewAsync(ConsoleExchange exchange, Viewer viewer)
     {
         ClusterSample sample = await viewer.Sampler.LookAsync().WaitAsync(exchange.Aborted);
-        bool isStranger = exchange.Restriction is { HidesMembers: true }
-            || (await viewer.Access.ReadAsync(exchange.Aborted)).NeedsLogin;
-        await (isStranger
-            ? exchange.WriteAsync(Overview.ForStrangers(sample))
-            : exchange.WriteAsync(200, JsonReply.Type, _overviews.GetValue(sample, sample => JsonReply.BytesOf(Overview.Of(sample, viewer.Sampler.History.Growth)).ToArray())));
+        KeyAccess? access =
+            exchange.Restriction is { HidesMembers: true } ? null : await viewer.Access.ReadAsync(exchange.Aborted);
+        if (access is null or { NeedsLogin: true })
+        {
+            await exchange.WriteAsync(Overview.ForStrangers(sample));
+            return;
+        }
+
+        Findings more = exchange.Restriction is { } restriction
+            ? ViewerDiagnosis.Skipped(restriction.Reason)
+            : await _diagnoses.GetValue(viewer, static v => new(v.Client)).ReadAsync(sample, access, exchange.Aborted);
+        await exchange.WriteAsync(Overview.Of(sample, viewer.Sampler.History.Growth, more));
     }
 }

@@ -261,6 +261,38 @@ public sealed class VerdictTests
             static risk => Assert.Equal("The members have different quota rules", risk.Title));
     }
 
+    [Fact]
+    public void A_member_without_metrics_is_not_reported_as_healthy()
+    {
+        OverviewAnswer overview = Overview.Of(Sample(Member(0, true) with { MetricsProblem = "refused" }), 0);
+
+        Assert.Equal("unknown", overview.State);
+        Assert.Contains("backups, certificates, clock and peer connections were not checked", overview.Next!.Text);
+    }
+
+    [Fact]
+    public void With_a_member_down_the_remedy_clears_the_alarm_although_defragmentation_fails()
+    {
+        MemberSample a = Member(0, true);
+        a.Status!.Errors.Add("memberID:3 alarm:NOSPACE ");
+
+        OverviewAnswer overview = Overview.Of(Sample(a, Member(1, true), Member(2, false)), 0);
+
+        Assert.EndsWith("defrag --cluster; etcdctl alarm disarm", overview.Next!.Command);
+    }
+
+    [Fact]
+    public void A_member_that_lacks_a_throttle_is_named()
+    {
+        MemberReport[] reports =
+            [new() { Name = "a", Throttles = { new Throttle { User = "u" } } }, new() { Name = "b" }];
+        ClusterSample sample = Sample(Member(0, true));
+
+        RiskAnswer risk = Assert.Single(SharingRisks.Of(new() { Members = { reports } }, sample, sample));
+
+        Assert.Equal("A throttle is missing at b", risk.Title);
+    }
+
     private static MemberSample Witness(string[] reached) =>
         Member(0, true) with { Figures = new MemberFigures { At = Now, MemberId = "1", Reached = reached } };
 

@@ -16,7 +16,7 @@ internal static class AuditDetails
         "Put" or "DeleteRange" or "Txn" or "LeaseGrant" or "LeaseRevoke" or "Lock" or "Unlock" or "Campaign" or "Proclaim" or "Resign" => AuditEvent.Writes,
         "Range" or "RangeStream" or "Watch" or "LeaseTimeToLive" or "LeaseLeases" or "Leader" or "Observe" or "MemberList" or "Status" or "Hash" or "HashKV"
             or "AuthStatus" or "UserGet" or "UserList" or "RoleGet" or "RoleList"
-            or "Usage" or "Load" => AuditEvent.Reads,
+            or "Usage" or "Load" or "Inspect" => AuditEvent.Reads,
         _ => AuditEvent.Admin,
     };
 

@@ -36,6 +36,8 @@ public static class ServerMetrics
             "netcd_max_learners", "The value of --max-learners on this member.", () => options.Cluster.MaxLearners);
         registry.GaugesFrom("etcd_cluster_version", "Which version is running. 1 for 'cluster_version' label with current cluster version", ["cluster_version"], () =>
             cluster.Membership.ClusterVersion is { } version ? [new([version.MajorMinor], 1)] : []);
+        registry.GaugeFrom(
+            "netcd_leader_priority", "The member's --leader-priority.", () => options.Member.LeaderPriority);
         V2StoreMetrics.Register(registry, v2.Store);
         if (cluster.Release.IsSince(EtcdRelease.V36.Line))
         {

@@ -66,6 +66,7 @@ internal sealed class LoadMeter : IDisposable
                 Prefix = row.Key.Prefix,
                 Requests = row.Value.Requests / seconds,
                 WrittenBytes = row.Value.Written / seconds,
+                WrittenTotal = row.Value.Written,
                 ReadBytes = row.Value.Read / seconds,
                 CpuSeconds = row.Value.Worked.TotalSeconds / seconds,
                 WaitSeconds = row.Value.Waited.TotalSeconds / seconds,

@@ -1,18 +1,18 @@
-using Netcd.Client;
 using Netcd.Core.Auth;
 using Netcd.Core.LocalMember;
+using Netcd.Core.Quotas;
 using Netcd.Core.Usage;
+using Netcd.Network.Peers;
 using Netcd.Protocol.Errors;
-using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Audit;
 using Netcd.Server.Grpc;
 using Netcd.Server.Hosting;
 using Netcd.Storage;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Server.Sharing;
@@ -23,47 +23,62 @@ namespace Netcd.Server.Sharing;
 /// </summary>
 internal sealed class SharingService : IDisposable
 {
-    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
-
     private readonly EtcdMember _member;
     private readonly CallerAuthenticator _callers;
     private readonly CallScheduling _scheduling;
-    private readonly QuotaFile _quotas;
-    private readonly ILog _log;
+    private readonly LocalReports _local;
 
     public SharingService(
-        EtcdMember member, LimitOptions limits, CallerAuthenticator callers, CallScheduling scheduling,
-        MetricRegistry metrics, ILog log)
+        EtcdMember member, EtcdOptions options, CallerAuthenticator callers, CallScheduling scheduling,
+        PeerHttpClient? peers, AuditLog? audit, MetricRegistry metrics, ILog log)
     {
-        (_member, _callers, _scheduling, _log) = (member, callers, scheduling, log);
+        (_member, _callers, _scheduling) = (member, callers, scheduling);
         TimeProvider clock = TimeProvider.System;
-        _quotas = new QuotaFile(limits.QuotaFile, member.Kv.Quotas.SetRules, clock, metrics, log);
-        Throttles = new Throttles(member.Auth, callers, clock);
+        var quotas = new QuotaMonitor(member, metrics, log);
+        _local = new LocalReports(member, metrics, audit, log)
+        {
+            Throttles = new Throttles(member.Auth, callers, clock),
+            Meter = new LoadMeter(member.Scheduler.Totals, member.Watches, clock),
+            QuotaFile = new QuotaFile(options.Limits.QuotaFile, SetRules, clock, metrics, log),
+            Quotas = quotas,
+        };
+        Members = new OperatorCalls(member.Members, _local, peers, options);
+        PeerEndpoint = new OperatorEndpoint(member.Members, _local);
         Accounting = new CallAccounting(member.Scheduler.Totals, scheduling, callers, clock, log);
-        Meter = new LoadMeter(member.Scheduler.Totals, member.Watches, clock);
         Meter.WindowBegan += Accounting.BeginWindow;
         Meter.WindowBegan += Throttles.DropExpired;
+        Meter.WindowBegan += quotas.Update;
+
+        void SetRules(QuotaRule[] rules)
+        {
+            member.Kv.Quotas.SetRules(rules);
+            quotas.LogWarnings();
+        }
     }
 
-    /// <summary>Lists the members and provides the credentials to call them.</summary>
-    public required IClusterSource Cluster { get; init; }
+    /// <summary>Calls any member on behalf of an operator.</summary>
+    public OperatorCalls Members { get; }
 
-    public Throttles Throttles { get; }
+    /// <summary>Serves such calls from the other members.</summary>
+    public OperatorEndpoint PeerEndpoint { get; }
+
+    public Throttles Throttles => _local.Throttles;
 
     public CallAccounting Accounting { get; }
 
-    public LoadMeter Meter { get; }
+    public LoadMeter Meter => _local.Meter;
 
     public void Register(RpcServiceTable table)
     {
         table.Unary(SharingCalls.Usage, UsageRequest.Parser, UsageAsync);
         table.Unary(SharingCalls.Load, LoadRequest.Parser, LoadAsync);
         table.Unary(SharingCalls.Throttle, ThrottleRequest.Parser, ThrottleAsync);
+        table.Unary(SharingCalls.Inspect, InspectRequest.Parser, InspectAsync);
     }
 
     public void Dispose()
     {
-        _quotas.Dispose();
+        _local.QuotaFile.Dispose();
         Meter.Dispose();
     }
 
@@ -89,83 +104,45 @@ internal sealed class SharingService : IDisposable
             // An operator who looks for the most expensive client must not become it.
             bool isCharged = permit.Admin != EtcdError.None;
             Require(await scan.RunAsync(_scheduling.Work, _scheduling.OriginOf(call), isCharged));
+            UsageResponse usage = scan.Finish();
+            await _local.Quotas.AddToAsync(usage, request, permit);
+            return usage;
         }
         catch (InvalidDatabaseException)
         {
             Require(_member.Kv.DamageError);
+            throw;
         }
-
-        return scan.Finish();
     }
 
-    private async ValueTask<ClusterReport?> LoadAsync(RpcCall call, LoadRequest request)
+    private async ValueTask<MemberReport?> InspectAsync(RpcCall call, InspectRequest request)
+    {
+        // Every user may read a member's status, and its metrics page needs no user at all.
+        Require(_member.Auth.RequireUser(_callers.CredentialsOf(call), out _));
+        await Task.Yield();
+        ulong id = request.MemberId == 0 ? _member.MemberId : request.MemberId;
+        return await Members.AskAsync(id, new OperatorRequest { Inspect = request });
+    }
+
+    private ValueTask<ClusterReport?> LoadAsync(RpcCall call, LoadRequest request) =>
+        GatherAsync(call, new OperatorRequest { Load = request }, request.Local);
+
+    private ValueTask<ClusterReport?> ThrottleAsync(RpcCall call, ThrottleRequest request) =>
+        GatherAsync(call, new OperatorRequest { Throttle = request.Throttle ?? new() }, request.Local);
+
+    private async ValueTask<ClusterReport?> GatherAsync(RpcCall call, OperatorRequest request, bool isLocal)
     {
         Require(_member.Auth.RequireRoot(_callers.CredentialsOf(call), out _));
+        request.User = _callers.UserOf(call) ?? "";
 
         // Counting many watches would hold up the other calls on this connection.
         await Task.Yield();
-        var own = new MemberReport
-        {
-            Clients = { Meter.Recent() },
-            Writers = { Meter.Writers() },
-            QuotaHash = _quotas.Hash,
-            QuotaError = _quotas.Error,
-        };
-        return await GatherAsync(own, request.Local ? null : static peer => peer.LoadAsync(isLocal: true));
-    }
-
-    private async ValueTask<ClusterReport?> ThrottleAsync(RpcCall call, ThrottleRequest request)
-    {
-        Require(_member.Auth.RequireRoot(_callers.CredentialsOf(call), out _));
-        Throttle throttle = request.Throttle ?? new();
-        Throttles.Set(throttle);
-        _log.Warn(throttle.Milliseconds > 0 ? "throttled a client" : "lifted a throttle",
-        [
-            ("user", throttle.User), ("address", throttle.Address), ("rate", throttle.Rate),
-            ("duration", TimeSpan.FromMilliseconds(throttle.Milliseconds)), ("by", _callers.UserOf(call) ?? ""),
-            ("remote", ClientAddress.Of(call)),
-        ]);
-        return await GatherAsync(new(), request.Local ? null : peer => peer.ThrottleAsync(throttle, isLocal: true));
-    }
-
-    private async Task<ClusterReport> GatherAsync(MemberReport own, Func<EtcdClient, Task<ClusterReport>>? forward)
-    {
-        (own.Id, own.Name) = (_member.MemberId, _member.Membership.View.Find(_member.MemberId)?.Name ?? "");
-        own.Throttles.AddRange(Throttles.List());
-        bool isAlone = forward is null || _member.Membership.View.Members.Length == 1;
-        IEnumerable<Member> members = isAlone ? [] : await Cluster.ListAsync(CancellationToken.None);
+        MemberReport own = _local.Serve(request, ClientAddress.Of(call));
 
         // A member without a name has never started, so it has no clients.
-        MemberReport[] others = await Task.WhenAll(
-            members.Where(peer => peer.ID != own.Id && peer.Name.Length > 0).Select(peer => AskAsync(peer, forward!)));
+        MemberReport[] others = await Task.WhenAll(_member.Membership.View.Members
+            .Where(peer => !isLocal && peer.Id != own.Id && peer.Name.Length > 0)
+            .Select(peer => Members.AskAsync(peer.Id, request)));
         return new() { Members = { others.Append(own).OrderBy(static m => m.Name, StringComparer.Ordinal) } };
-    }
-
-    private async Task<MemberReport> AskAsync(Member member, Func<EtcdClient, Task<ClusterReport>> forward)
-    {
-        string problem = "it is not connected";
-        try
-        {
-            if (_member.Members.IsConnected(member.ID) && Cluster.SettingsOf(member) is { } settings)
-            {
-                await using var peer = new EtcdClient(settings with { RequestTimeout = PeerTimeout });
-                if ((await forward(peer)).Members is [var report] && report.Id == member.ID)
-                {
-                    return report;
-                }
-
-                problem = "its address leads to another member";
-            }
-        }
-        catch (RpcException e) when (e.Code == RpcStatusCode.Unimplemented)
-        {
-            problem = "it runs etcd or an older release of netcd";
-        }
-        catch (Exception e) when (e is RpcException or ArgumentException or IOException)
-        {
-            problem = e.Message;
-        }
-
-        return new MemberReport { Id = member.ID, Name = member.Name, Problem = problem };
     }
 }

@@ -60,7 +60,7 @@ public sealed class EtcdServer : IAsyncDisposable
         }
 
         var guard = new MemberGuard(member.Members, options.Raft.ElectionTimeout, TimeProvider.System);
-        _api = new ServerApi(member, options, listeners, guard, peers.Statistics, outputs.Audit, metrics, log);
+        _api = new ServerApi(member, options, listeners, guard, peers, outputs.Audit, metrics, log);
         _monitors =
         [
             guard,
@@ -68,7 +68,7 @@ public sealed class EtcdServer : IAsyncDisposable
             .. options.Classic.IsUsed ? [new ActiveSizeMonitor(member.Members, member.V2, options.Classic.Size, TimeProvider.System, log)] : (IDisposable[])[],
             .. options.Classic.GraphiteHost is { Length: > 0 } host ? [new GraphiteSender(host, options.Name, peers.Statistics.Timers!, TimeProvider.System, log)] : (IDisposable[])[],
         ];
-        peers.Open(listeners.PeerHttp, member, hasAdmin: options.Classic.IsUsed, outputs.Audit);
+        peers.Open(listeners.PeerHttp, member, hasAdmin: options.Classic.IsUsed, outputs.Audit, _api.OperatorRoute);
     }
 
     /// <summary>

@@ -41,7 +41,11 @@ internal sealed class HttpConsoleExchange(
     /// <inheritdoc/>
     public override CancellationToken Aborted => exchange.Aborted;
 
-    /// <summary>Makes the user's calls come from the browser's address, which the audit log records.</summary>
+    /// <inheritdoc/>
+    internal override IPAddress? Address =>
+        IPEndPoint.TryParse(exchange.Peer, out IPEndPoint? peer) ? peer.Address : null;
+
+    /// <summary>Makes the user's calls come from the browser's address, for throttles and the audit log.</summary>
     public override EtcdClientOptions ClientOptions(EtcdClientOptions shared)
     {
         // The session outlives this request, so the delegate must not hold on to it.

@@ -25,20 +25,20 @@ internal sealed class MemberConsole : IAsyncDisposable
     /// <param name="options">How the server was started.</param>
     /// <param name="callers">Knows users that were identified here.</param>
     /// <param name="calls">Remembers what clients asked for.</param>
-    /// <param name="meter">Measures the clients, and sets the pace of the charts.</param>
+    /// <param name="sharing">Reaches the other members, measures the clients, and sets the pace of the charts.</param>
     /// <param name="dialAsync">Connects to the member's gRPC methods without a socket.</param>
     /// <param name="metrics">The metrics of this member.</param>
-    public MemberConsole(EtcdMember member, EtcdOptions options, CallerAuthenticator callers, RecentCalls calls, LoadMeter meter, Func<IPEndPoint?, ValueTask<Stream>> dialAsync, MetricRegistry metrics)
+    public MemberConsole(EtcdMember member, EtcdOptions options, CallerAuthenticator callers, RecentCalls calls, SharingService sharing, Func<IPEndPoint?, ValueTask<Stream>> dialAsync, MetricRegistry metrics)
     {
         // The name stands for the connection; no network knows it.
-        var strangers = new EtcdClientOptions { Endpoints = ["http://member.invalid"], Dial = (_, _) => dialAsync(null) };
+        var strangers = new EtcdClientOptions { Endpoints = [$"http://{ClientAddress.ConsoleHost}"], Dial = (_, _) => dialAsync(null) };
         _insight = new MemberInsight(calls, member.Header, member.Auth, member.Watches, TimeProvider.System)
         {
-            Meter = meter,
+            Meter = sharing.Meter,
         };
         _site = new ConsoleSite(new ConsoleSettings(strangers)
         {
-            Source = new MemberSource(member.Members, member.Maintenance, member.Header, member.Auth, strangers, options, metrics),
+            Source = new MemberSource(member.Members, sharing.Members),
             Insight = _insight,
             ClientOfCertificate = name => new EtcdClient(strangers with { Token = callers.Vouch(name) }),
             IsReadOnly = options.Http.IsConsoleReadOnly,
@@ -49,7 +49,7 @@ internal sealed class MemberConsole : IAsyncDisposable
         });
         var access = new ConsoleAccess(options, () => _insight.AsksForUsers);
         Handler = new ConsoleHandler(_site, options.Tls.Client.ClientCertAuth, access, dialAsync);
-        meter.WindowBegan += Sample;
+        sharing.Meter.WindowBegan += Sample;
 
         void Sample()
         {

@@ -123,9 +123,16 @@ internal sealed record LargestListAnswer(IReadOnlyList<LargestAnswer> Largest, b
     /// <summary>The number of smaller entries that are known but not listed.</summary>
     public long Omitted { get; init; }
 
+    /// <summary>The limits that concern the prefix.</summary>
+    public IReadOnlyList<QuotaAnswer> Quotas { get; init; } = [];
+
+    /// <summary>The users with the most leases.</summary>
+    public IReadOnlyList<LeaseCountAnswer> Leases { get; init; } = [];
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json.Put("largest", Largest).Put("isLocal", IsLocal)
-        .Put("mostHistory", MostHistory).Put("isEstimate", IsEstimate).Put("omitted", Omitted);
+        .Put("mostHistory", MostHistory).Put("isEstimate", IsEstimate).Put("omitted", Omitted)
+        .Put("quotas", Quotas).Put("leases", Leases);
 }
 
 /// <summary>A lease with its keys.</summary>

@@ -46,6 +46,9 @@ internal sealed record MemberAnswer(string Id, string Name, string State) : IAns
     /// <summary>Whether it leads.</summary>
     public bool IsLeader { get; init; }
 
+    /// <summary>Its <c>--leader-priority</c>, or null if that is not known.</summary>
+    public long? LeaderPriority { get; init; }
+
     /// <summary>Whether it only listens and has no vote.</summary>
     public bool IsLearner { get; init; }
 
@@ -91,6 +94,7 @@ internal sealed record MemberAnswer(string Id, string Name, string State) : IAns
         .Put("name", Name)
         .Put("state", State)
         .Put("isLeader", IsLeader)
+        .Put("leaderPriority", LeaderPriority)
         .Put("isLearner", IsLearner)
         .Put("version", Version)
         .Put("clientUrls", ClientUrls)
@@ -114,6 +118,10 @@ internal sealed record MemberAnswer(string Id, string Name, string State) : IAns
 /// <param name="Member">Name of the member it is about; null: the cluster.</param>
 internal sealed record RiskAnswer(string Severity, string Title, string Reason, string? Command = null, string? Member = null) : IAnswer
 {
+    /// <summary>The view of the console that shows more, such as <c>live/largest</c>, or null.</summary>
+    public string? View { get; init; }
+
     /// <inheritdoc/>
-    public void WriteTo(Utf8JsonWriter json) => json.Put("severity", Severity).Put("title", Title).Put("reason", Reason).Put("command", Command).Put("member", Member);
+    public void WriteTo(Utf8JsonWriter json) => json.Put("severity", Severity).Put("title", Title).Put("reason", Reason).Put("command", Command).Put("member", Member)
+        .Put("view", View);
 }

@@ -1,14 +1,16 @@
 using System.ComponentModel;
 using Netcd.Client;
 using Netcd.Protocol.Rpc;
+using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
+using Repeat = Netcd.Client.Connection.Repeat;
 
 namespace Netcd.WebConsole.Cluster;
 
 /// <summary>Members as a client of the cluster finds them: asked for with its rights, reached at their client URLs.</summary>
 /// <param name="client">The client.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClientSource(EtcdClient client) : IClusterSource
+public sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberInspector
 {
     private volatile IReadOnlyList<Member> _known = [];
 
@@ -31,6 +33,21 @@ public sealed class ClientSource(EtcdClient client) : IClusterSource
 
     /// <inheritdoc/>
     public EtcdClientOptions? SettingsOf(Member member) => member.ClientURLs.Count == 0 ? null : client.Options with { Endpoints = member.ClientURLs };
+
+    bool IMemberInspector.IsDirect => false;
+
+    async Task<MemberReport> IMemberInspector.InspectAsync(InspectRequest request, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.Maintenance.Calls.CallAsync(
+                IMemberInspector.Method, request, MemberReport.Parser, Repeat.IfUnavailable, cancellation);
+        }
+        catch (RpcException e)
+        {
+            return new() { Problem = $"{e.Code}: {e.Message}", IsUnsupported = e.Code == RpcStatusCode.Unimplemented };
+        }
+    }
 
     /// <inheritdoc/>
     public StatusResponse? StatusOf(Member member) => null;

@@ -17,6 +17,7 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
     private readonly CancellationTokenSource _ended = new();
     private readonly Dictionary<(ulong Id, string Url), MemberProbe> _probes = [];
     private readonly Dictionary<ulong, DateTimeOffset> _lastSeen = [];
+    private readonly MemberInspections? _inspections = source is IMemberInspector asked ? new(asked, clock) : null;
     private DateTimeOffset _lastAsked;
     private bool _wasHealthy;
     private Task _running = Task.CompletedTask;
@@ -129,7 +130,15 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
         {
             MemberSample[] probes =
                 await Task.WhenAll(given.Concat(members).Select(member => LookAtAsync(member, isFresh, cancellation)));
-            return Liveness.Of(probes[..given.Length], probes[given.Length..]);
+            MemberSample[] judged = _inspections is null
+                ? Liveness.Of(probes[..given.Length], probes[given.Length..])
+                : await _inspections.CompleteAsync(probes[..given.Length], probes[given.Length..], cancellation);
+            return
+            [
+                .. judged.Select(static member => member is { Answers: true, Figures: null, MetricsProblem: null }
+                    ? member with { MetricsProblem = "its address leads to a proxy or to several members" }
+                    : member),
+            ];
         }
     }
 
@@ -160,6 +169,11 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
             _probes[key] = probe = new MemberProbe(source, settings);
         }
 
-        return probe.LookAsync(member, isFresh, cancellation);
+        return _inspections is { IsDirect: true }
+            ? InspectFirstAsync()
+            : probe.LookAsync(member, isFresh, cancellation);
+
+        async Task<MemberSample> InspectFirstAsync() =>
+            await _inspections.LookAsync(member, cancellation) ?? await probe.LookAsync(member, isFresh, cancellation);
     }
 }

@@ -14,7 +14,7 @@ public sealed record MemberFigures
         "netcd_last_backup_timestamp_seconds", "netcd_backup_failing", "netcd_backup_gaps_total", "netcd_audit_lost_events_total", "process_start_time_seconds",
         "etcd_debugging_mvcc_compact_revision", "etcd_server_id", "etcd_server_has_leader",
         "netcd_disk_wal_stall_seconds", "netcd_disk_backend_stall_seconds",
-        "netcd_certificate_file_expiry_timestamp_seconds",
+        "netcd_certificate_file_expiry_timestamp_seconds", "netcd_leader_priority",
         .. IntegrityReport.Names,
     ];
 
@@ -84,6 +84,9 @@ public sealed record MemberFigures
     /// <summary>The hexadecimal ID of the member that wrote the page, or null if a proxy wrote it.</summary>
     internal string? MemberId { get; init; }
 
+    /// <summary>The member's <c>--leader-priority</c>, or null if it does not report one.</summary>
+    internal long? LeaderPriority { get; init; }
+
     /// <summary>Whether the member has a leader, or null if the page does not say.</summary>
     internal bool? HasLeader { get; init; }
 
@@ -128,6 +131,7 @@ public sealed record MemberFigures
             Reached = [.. LabelsOf(page, "etcd_network_active_peers", "Remote")],
             MemberId = LabelsOf(page, "etcd_server_id", "server_id").FirstOrDefault(),
             HasLeader = page.Sum("etcd_server_has_leader") is { } hasLeader ? hasLeader > 0 : null,
+            LeaderPriority = (long?)page.Sum("netcd_leader_priority"),
             DiskStall = DiskStallOf(page),
             Integrity = IntegrityReport.Of(page, [.. LabelsOf(page, IntegrityReport.DivergentName, "member_id")]),
             Unreached = [.. page.Values("etcd_network_active_peers").Where(static peer => peer.Value <= 0).Select(static peer => LabelOf(peer.Labels, "Remote"))],

@@ -16,6 +16,7 @@ internal sealed class MemberProbe : IDisposable
     private readonly EtcdClient _client;
     private MemberFigures? _figures;
     private MemberFigures? _figuresBefore;
+    private string? _metricsProblem;
     private bool _isConnected;
     private string _problem = "";
 
@@ -63,6 +64,7 @@ internal sealed class MemberProbe : IDisposable
 
         TimeSpan roundTrip = Settings.Clock.GetElapsedTime(begun);
         await reading;
+        sample = sample with { MetricsProblem = _figures is null ? _metricsProblem : null };
         return sample with { RoundTrip = sample.Answers ? roundTrip : null, Figures = _figures, FiguresBefore = _figuresBefore };
     }
 
@@ -89,6 +91,7 @@ internal sealed class MemberProbe : IDisposable
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
         {
             (_figuresBefore, _figures) = (null, null);
+            _metricsProblem = e is OperationCanceledException ? "no response in time" : e.GetBaseException().Message;
         }
     }
 }

@@ -17,13 +17,16 @@ internal sealed record MemberSample(Member Member, bool Answers)
     /// <summary>Whether it is known to run. It may still be unreachable from this machine.</summary>
     public bool IsUp => Answers || IsSeenByPeers;
 
+    /// <summary>Whether it has responded at an address that this machine can reach.</summary>
+    public bool IsReachable => Answers && Problem.Length == 0;
+
     /// <summary>Whether the cluster itself has no connection to it.</summary>
     public bool IsDown => !IsUp && !IsUnknown;
 
     /// <summary>What it told of itself; null: it did not answer, or it tells only users.</summary>
     public StatusResponse? Status { get; init; }
 
-    /// <summary>Why it did not answer; empty when it did.</summary>
+    /// <summary>Why its address gave no response, or empty. It may still have responded through a member.</summary>
     public string Problem { get; init; } = "";
 
     /// <summary>Time until it answered.</summary>
@@ -34,6 +37,9 @@ internal sealed record MemberSample(Member Member, bool Answers)
 
     /// <summary>What its metrics tell; null: they cannot be read.</summary>
     public MemberFigures? Figures { get; init; }
+
+    /// <summary>Why its metrics could not be read although it responds, or null.</summary>
+    public string? MetricsProblem { get; init; }
 
     /// <summary>How long its disk has been stalled, or null if it is not known to be.</summary>
     public TimeSpan? DiskStall { get; init; }

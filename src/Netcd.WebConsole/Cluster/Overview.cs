@@ -10,9 +10,10 @@ internal static class Overview
     /// <summary>The answer for somebody who may see the members.</summary>
     /// <param name="sample">The newest look.</param>
     /// <param name="growth">Bytes per second by which the data grows; 0: not known, or it does not.</param>
-    public static OverviewAnswer Of(ClusterSample sample, double growth)
+    /// <param name="more">The results of the checks that need calls of their own, or null for none.</param>
+    public static OverviewAnswer Of(ClusterSample sample, double growth, Findings? more = null)
     {
-        IReadOnlyList<RiskAnswer> risks = RiskList.Of(sample, growth);
+        IReadOnlyList<RiskAnswer> risks = RiskList.Of(sample, growth, more ?? Findings.None);
         Verdict verdict = Verdict.Of(sample, risks);
         int working = sample.Voters.Count(static member => member is { IsUp: true, DiskStall: null });
         return new OverviewAnswer(
@@ -49,6 +50,7 @@ internal static class Overview
     private static MemberAnswer Of(ClusterSample sample, MemberSample member) => new(member.Id, member.Member.Name, StateOf(member))
     {
         IsLeader = sample.Leader == member.Member.ID && !member.IsDown && !sample.IsDown,
+        LeaderPriority = member.Figures?.LeaderPriority,
         IsLearner = member.Member.IsLearner,
         Version = member.Status?.Version,
         ClientUrls = member.Member.ClientURLs,

@@ -6,7 +6,6 @@ namespace Netcd.WebConsole.Cluster;
 /// <summary>Finds what will hurt, or already does. Pure.</summary>
 internal static class RiskList
 {
-    private const string Defragment = "etcdctl defrag --cluster";
     private const double SlowSyncMs = 25;
     private const double SlowNetworkMs = 100;
     private const long FarBehind = 5000;
@@ -18,14 +17,16 @@ internal static class RiskList
     /// <summary>The risks, the worst first.</summary>
     /// <param name="sample">The newest look.</param>
     /// <param name="growth">Bytes per second by which the data grows; 0: not known, or it does not.</param>
-    public static IReadOnlyList<RiskAnswer> Of(ClusterSample sample, double growth) =>
+    /// <param name="more">The results of the checks that need calls of their own.</param>
+    public static IReadOnlyList<RiskAnswer> Of(ClusterSample sample, double growth, Findings more) =>
     [
         .. Alarms(sample)
+            .Concat(SpaceRisks.Of(sample, growth, more.Space))
             .Concat(IntegrityRisks.Of(sample))
             .Concat(StalledDisks(sample))
             .Concat(Outages(sample))
             .Concat(sample.Members.Where(static member => member.Answers).SelectMany(member => OfMember(sample, member)))
-            .Concat(Quotas(sample, growth))
+            .Concat(CoverageRisks.Of(sample))
             .Concat(Connections(sample))
             .Concat(Clocks(sample))
             .Concat(Backups(sample))
@@ -34,23 +35,18 @@ internal static class RiskList
             .Concat(Redundancy(sample))
             .Concat(Versions(sample))
             .MergeMembers()
+            .Concat(more.Risks)
             .OrderBy(static risk => Severity.Rank(risk.Severity)),
     ];
 
     private static IEnumerable<RiskAnswer> Alarms(ClusterSample sample)
     {
-        foreach ((AlarmType alarm, MemberSample? member) in sample.Alarms)
+        foreach ((AlarmType alarm, MemberSample? member)
+            in sample.Alarms.Where(static a => a.Alarm != AlarmType.Nospace))
         {
             string name = member?.Name ?? "A removed member";
-            string quota = member?.Quota is { } bytes ? $" of {Amounts.OfBytes(bytes)}" : "";
             RiskAnswer risk = alarm switch
             {
-                AlarmType.Nospace => new(
-                    Severity.Critical,
-                    $"{name} is out of space",
-                    $"Its database has reached the quota{quota}, so the whole cluster rejects writes. Compact, "
-                    + $"defragment, then clear the alarm. {CompactionDeletes(sample.Revision)}",
-                    $"{CompactAll(sample)}{Defragment} && etcdctl alarm disarm"),
                 AlarmType.Corrupt => new(
                     Severity.Critical,
                     $"{name} has data that differs from the other members'",
@@ -63,21 +59,12 @@ internal static class RiskList
         }
     }
 
-    // Compacting twice to the same revision fails, which would skip the remaining commands.
-    private static string CompactAll(ClusterSample sample) =>
-        sample.Members.Max(static member => member.Figures?.Compacted) >= sample.Revision
-            ? ""
-            : $"etcdctl compact --physical {sample.Revision} && ";
-
-    private static string CompactionDeletes(long revision) =>
-        $"Compaction permanently deletes the history before revision {revision}, including deleted keys.";
-
     private static IEnumerable<RiskAnswer> StalledDisks(ClusterSample sample) =>
         sample.Members.Where(static member => member.DiskStall is not null).Select(static member => new RiskAnswer(
             Severity.Critical,
             $"The disk of {member.Name} has stalled",
             $"A write has been waiting for {Amounts.Of(member.DiskStall!.Value)}. "
-            + (member.Answers ? "The member serves from memory" : "The member refuses requests")
+            + (member.IsReachable ? "The member serves from memory" : "The member refuses requests")
             + " and does not count toward the quorum. Check the disk, or replace the member.",
             Member: member.Member.Name));
 
@@ -112,13 +99,6 @@ internal static class RiskList
                     Member: member.Member.Name);
         }
     }
-
-    /// <summary>Every member has the same data, and the fullest one stops all writes, so only it is reported.</summary>
-    private static IEnumerable<RiskAnswer> Quotas(ClusterSample sample, double growth) =>
-        sample.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Nospace)
-            ? []
-            : sample.Members.OrderByDescending(static member => (double?)member.Status?.DbSize / member.Quota)
-                .Select(member => QuotaRisk(member, growth)).OfType<RiskAnswer>().Take(1);
 
     private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member)
     {
@@ -164,33 +144,6 @@ internal static class RiskList
                 null,
                 name);
         }
-    }
-
-    private static RiskAnswer? QuotaRisk(MemberSample member, double growth)
-    {
-        if (member.Status is not { } status || member.Quota is not { } quota)
-        {
-            return null;
-        }
-
-        string name = member.Member.Name;
-        double used = (double)status.DbSize / quota;
-        bool isMostlyFree = status.DbSizeInUse > 0 && status.DbSizeInUse < status.DbSize / 2;
-        TimeSpan? left = growth > 0 && (quota - status.DbSize) / growth is < 365 * 86400.0 and var seconds ? TimeSpan.FromSeconds(Math.Max(0, seconds)) : null;
-        if (used < 0.8 && !(left < TimeSpan.FromDays(7)))
-        {
-            return null;
-        }
-
-        string when = left is { } time ? $" At the current rate it will be full in {Amounts.Of(time)}." : "";
-        return new RiskAnswer(
-            used >= 0.95 || left < TimeSpan.FromDays(1) ? Severity.Critical : Severity.Warning,
-            $"The database of {name} has used {used:P0} of its quota".Replace(" %", "%", StringComparison.Ordinal),
-            $"At {Amounts.OfBytes(quota)} the cluster rejects writes.{when} " + (isMostlyFree
-                ? $"Defragmenting frees {Amounts.OfBytes(status.DbSize - status.DbSizeInUse)} and deletes no data."
-                : "Delete keys that you do not need and compact, or raise --quota-backend-bytes on every member."),
-            isMostlyFree ? Defragment : null,
-            name);
     }
 
     private static IEnumerable<RiskAnswer> Connections(ClusterSample sample)
@@ -297,7 +250,7 @@ internal static class RiskList
                 "The history was never compacted",
                 $"All {Amounts.Count(sample.Revision, "revision")} are kept, so the database will grow to its quota. "
                 + "Kubernetes compacts automatically unless its --etcd-compaction-interval is 0. Otherwise, start the "
-                + $"members with --auto-compaction-retention=1h. {CompactionDeletes(revision)}",
+                + $"members with --auto-compaction-retention=1h. {SpaceRisks.CompactionDeletes(revision)}",
                 $"etcdctl compact --physical {revision}");
         }
     }

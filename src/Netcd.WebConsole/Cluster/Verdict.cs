@@ -68,14 +68,19 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
             return new("unknown", reached, new NextStep(Check, null));
         }
 
+        bool isBlind = sample.Members.Any(static member => member is { Answers: true, MetricsProblem: not null })
+            || sample.Members.All(static member => member.Status is null);
+        string[] skipped = [.. sample.Members.Where(static m => m.IsUp && m.Status is null).Select(static m => m.Name)];
+        string except = skipped.Length > 0 ? $" Not fully checked: {Amounts.List(skipped)}." : "";
         string tolerance =
             spare == 0 ? "One more failure stops writes" : $"Tolerates {Amounts.Count(spare, "more failure")}";
         return down.Length > 0 ? new("degraded", $"Degraded. {up}. {tolerance}.", Restart(down, 1, sample.At))
             : risks is [{ Severity: Severity.Critical }, ..]
                 ? new("degraded", $"At risk. {up}, but a critical problem needs attention.", First(risks))
-            : total == 1 ? new("healthy", "Healthy. Single member, no fault tolerance.", First(risks))
-            : spare == 0 ? new("healthy", $"Healthy. {up}; no fault tolerance.", First(risks))
-            : new("healthy", $"Healthy. {up}; tolerates {Amounts.Count(spare, "failure")}.", First(risks));
+            : isBlind ? new("unknown", $"Unknown. {up}, but some checks could not run.", First(risks))
+            : total == 1 ? new("healthy", $"Healthy. Single member, no fault tolerance.{except}", First(risks))
+            : spare == 0 ? new("healthy", $"Healthy. {up}; no fault tolerance.{except}", First(risks))
+            : new("healthy", $"Healthy. {up}; tolerates {Amounts.Count(spare, "failure")}.{except}", First(risks));
     }
 
     /// <summary>Returns the step for the worst finding that cannot wait.</summary>

@@ -25,6 +25,9 @@ public abstract class ConsoleExchange
     /// <summary>The restriction that the server's settings put on this request, or null if there is none.</summary>
     public virtual ConsoleRestriction? Restriction => null;
 
+    /// <summary>The address for which <see cref="ClientOptions"/> makes calls, or null if it has no effect.</summary>
+    internal virtual System.Net.IPAddress? Address => null;
+
     /// <summary>Cancelled when the client has left.</summary>
     public abstract CancellationToken Aborted { get; }
 

@@ -3,6 +3,7 @@ using Netcd.Client.Kv;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Sessions;
+using Netcd.WebConsole.Values;
 
 namespace Netcd.WebConsole.Keys;
 
@@ -11,6 +12,8 @@ internal static class KeyCalls
 {
     /// <summary>etcd takes 1.5 MiB in a request; base64 and JSON make it longer. Servers may be set to take more.</summary>
     private const int LongestWrite = 32 << 20;
+
+    private const int LongestDecode = 6 << 20;
 
     /// <summary><c>GET keys</c>.</summary>
     public static async ValueTask ListAsync(ConsoleExchange exchange, Viewer viewer)
@@ -43,6 +46,20 @@ internal static class KeyCalls
             ?? throw ConsoleException.NotFound(
                 revision == 0 ? "The key does not exist." : $"The key did not exist at revision {revision}.",
                 "Its history may show earlier values."));
+    }
+
+    /// <summary>Handles <c>POST decode</c>, with which the page compares Kubernetes objects.</summary>
+    public static async Task<IAnswer> DecodeAsync(ConsoleExchange exchange, Viewer viewer)
+    {
+        if ((await viewer.Access.ReadAsync(exchange.Aborted)).NeedsLogin)
+        {
+            throw ConsoleException.Unauthenticated("This cluster requires authentication.");
+        }
+
+        // The caller has sent the whole value, so hiding the data of a Secret would protect nothing.
+        PutKeyRequest request = await exchange.ReadAsync(LongestDecode, PutKeyRequest.Of);
+        return KubernetesValue.Decode(request.Value, reveals: true)
+            ?? throw ConsoleException.Invalid("The value is not a Kubernetes object.", "Send it as base64 in value.");
     }
 
     /// <summary><c>PUT key</c>.</summary>

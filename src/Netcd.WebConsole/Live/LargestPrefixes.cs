@@ -35,6 +35,8 @@ internal static class LargestPrefixes
             MostHistory = [.. usage.MostHistory.Select(Of)],
             IsEstimate = usage.IsEstimate,
             Omitted = usage.Omitted,
+            Quotas = [.. usage.Quotas.Select(static use => new QuotaAnswer(use))],
+            Leases = [.. usage.Leases.Select(static count => new LeaseCountAnswer(count))],
         };
     }
 

@@ -21,7 +21,7 @@ internal sealed class ViewerSessions : IAsyncDisposable
 
     private readonly ConsoleSettings _settings;
     private readonly ConcurrentDictionary<string, SignIn> _sessions = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, Viewer> _byCertificate = new(StringComparer.Ordinal);
+    private readonly AddressViewers _withoutSession;
     private readonly Viewer _nobody;
 
     public ViewerSessions(ConsoleSettings settings)
@@ -29,6 +29,7 @@ internal sealed class ViewerSessions : IAsyncDisposable
         _settings = settings;
         var client = new EtcdClient(settings.Client);
         _nobody = new Viewer(client, settings.Client.User, new ClusterSampler(settings.Source ?? new ClientSource(client), settings.Clock), settings.Insight);
+        _withoutSession = new AddressViewers(settings, _nobody);
     }
 
     /// <summary>The samples that all viewers of a member's console share.</summary>
@@ -42,9 +43,7 @@ internal sealed class ViewerSessions : IAsyncDisposable
             return session.Viewer;
         }
 
-        return exchange.CertificateUser is { Length: > 0 } name && _settings.ClientOfCertificate is { } clientOf
-            ? _byCertificate.GetOrAdd(name, name => new Viewer(clientOf(name), name, _nobody.Sampler, _nobody.Insight))
-            : _nobody;
+        return _withoutSession.Find(exchange);
     }
 
     /// <summary>Signs a user in and sets the cookie.</summary>
@@ -95,11 +94,7 @@ internal sealed class ViewerSessions : IAsyncDisposable
             await EndAsync(token);
         }
 
-        foreach (Viewer viewer in _byCertificate.Values)
-        {
-            viewer.Client.Dispose();
-        }
-
+        _withoutSession.Dispose();
         await _nobody.Sampler.DisposeAsync();
         _nobody.Client.Dispose();
     }

@@ -36,6 +36,7 @@ internal static class LoadRanking
         {
             Requests = group.Sum(static row => row.Requests),
             WrittenBytes = group.Sum(static row => row.WrittenBytes),
+            WrittenTotal = group.Sum(static row => row.WrittenTotal),
             ReadBytes = group.Sum(static row => row.ReadBytes),
             CpuSeconds = group.Sum(static row => row.CpuSeconds),
             WaitSeconds = group.Sum(static row => row.WaitSeconds),

@@ -12,6 +12,7 @@ internal static class SharingCalls
     public const string Usage = "/netcd.Sharing/Usage";
     public const string Load = "/netcd.Sharing/Load";
     public const string Throttle = "/netcd.Sharing/Throttle";
+    public const string Inspect = Cluster.IMemberInspector.Method;
 
     public static Task<UsageResponse> UsageAsync(
         this EtcdClient client, ByteString prefix, int limit, CancellationToken cancellation = default) =>

@@ -1,99 +1,24 @@
-using Google.Protobuf;
-using Netcd.Client;
-using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
-using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
 
 namespace Netcd.WebConsole.Sharing;
 
-/// <summary>
-/// Names the keys and clients behind a full database or an overload, and checks the quota rules. The calls are made as
-/// the user, so only root learns about other users.
-/// </summary>
+/// <summary>Names the clients behind a growing database or an overload, and checks quotas and throttles.</summary>
 internal static class SharingRisks
 {
-    private const int MaxDepth = 3;
-
-    /// <summary>Returns the findings, or none if the server is not netcd.</summary>
-    public static async Task<RiskAnswer[]> FindAsync(EtcdClient client, ClusterSample before, ClusterSample now)
-    {
-        var risks = new List<RiskAnswer>();
-        try
-        {
-            ClusterReport report = await client.LoadAsync().IfOfferedAsync() ?? new();
-            risks.AddRange(Of(report, before, now));
-            double? used = now.Members.Max(static member => (double?)member.Status?.DbSizeInUse / member.Quota);
-            bool isFull = used >= 0.8 || now.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Nospace);
-            if ((isFull || used >= 0.5) && await LargestAsync(client, report, isFull) is { } largest)
-            {
-                risks.Insert(0, largest);
-            }
-        }
-        catch (RpcException e)
-        {
-            risks.Add(new(Severity.Info, "Clients and prefixes were not fully checked", e.Message));
-        }
-
-        return [.. risks];
-    }
-
     /// <summary>Returns the findings that follow from the members' reports.</summary>
     public static IEnumerable<RiskAnswer> Of(ClusterReport report, ClusterSample before, ClusterSample now)
     {
         ClientCost[] load = [.. report.Members.SelectMany(static member => member.Clients)];
         RiskAnswer?[] risks = [Growth(load, before, now), Overload(load), Refusals(load), Throttles(report)];
-        return risks.OfType<RiskAnswer>().Concat(Rules(report)).MergeMembers();
+        return risks.OfType<RiskAnswer>().Concat(Rules(report)).Concat(Limits(report)).MergeMembers();
     }
 
-    private static string Who(ClientCost row) =>
+    public static string Who(ClientCost row) =>
         row.User.Length > 0 ? $"user {row.User} at {row.Address}" : row.Address;
 
-    private static string Where(ClientCost row) => row.Prefix.Length > 0 ? $", mostly under {row.Prefix}" : "";
-
-    private static long SizeOf(UsageEntry entry) => entry.LiveBytes + entry.HistoryBytes;
-
-    private static async Task<RiskAnswer?> LargestAsync(EtcdClient client, ClusterReport report, bool isFull)
-    {
-        if (await client.UsageAsync(ByteString.Empty, 1).IfOfferedAsync() is not { Entries: [var largest] } all)
-        {
-            return null;
-        }
-
-        for (int depth = 1; depth < MaxDepth && largest.IsPrefix; depth++)
-        {
-            UsageResponse below = await client.UsageAsync(largest.Name, 1);
-            if (below.Entries is not [var inner] || SizeOf(inner) < 0.7 * SizeOf(largest))
-            {
-                break;
-            }
-
-            largest = inner;
-        }
-
-        string name = largest.Name.ToStringUtf8();
-        string reason = $"It has {Amounts.OfBytes(largest.LiveBytes)} in {Amounts.Count(largest.Keys, "key")} and "
-            + $"{Amounts.OfBytes(largest.HistoryBytes)} of history. All keys that you can read use "
-            + $"{Amounts.OfBytes(SizeOf(all.Total))}.";
-        if (all.MostHistory is [var hot, ..] && hot.HistoryBytes > SizeOf(all.Total) / 10)
-        {
-            reason += $" The key {hot.Name.ToStringUtf8()} has {Amounts.Count(hot.Revisions, "old revision")}.";
-        }
-
-        // Writes are recorded by their first two directories.
-        int directories = name.Skip(1).Count(static c => c == '/');
-        IEnumerable<ClientCost> writers = report.Members.SelectMany(static member => member.Writers).Where(row =>
-            (largest.IsPrefix && row.Prefix.StartsWith(name, StringComparison.Ordinal))
-            || (name.StartsWith(row.Prefix, StringComparison.Ordinal)
-                && row.Prefix.Skip(1).Count(static c => c == '/') == Math.Min(2, directories)));
-        if (LoadRanking.Group(writers, "client", "written").FirstOrDefault() is { } writer)
-        {
-            reason += $" Since the members started, {Who(writer)} has written the most{Where(writer)}.";
-        }
-
-        return new(isFull ? Severity.Warning : Severity.Info, $"{name} uses the most space", reason, "etcdctl du");
-    }
+    public static string Where(ClientCost row) => row.Prefix.Length > 0 ? $", mostly under {row.Prefix}" : "";
 
     private static RiskAnswer? Growth(ClientCost[] load, ClusterSample before, ClusterSample now)
     {
@@ -103,6 +28,7 @@ internal static class SharingRisks
         double? left = now.Members.Min(static member => member.Quota - member.Status?.DbSizeInUse);
         bool isFast = Math.Min(rate, load.Sum(static row => row.WrittenBytes)) * TimeSpan.SecondsPerDay > left;
         return rate > 0 && isFast && LoadRanking.Group(load, "client", "written").FirstOrDefault() is { } writer
+            && writer.WrittenBytes + (SpaceCauses.RecordBytes * writer.Requests) >= rate / 20
             ? new(
                 rate * TimeSpan.SecondsPerHour > left ? Severity.Warning : Severity.Info,
                 $"The database is growing by {Amounts.OfBytes(rate)} per second",
@@ -133,10 +59,51 @@ internal static class SharingRisks
                 "etcdctl top --by=client")
             : null;
 
-    private static RiskAnswer? Throttles(ClusterReport report) =>
-        report.Members.Any(static member => member.Throttles.Count > 0)
-            ? new(Severity.Info, "Clients are throttled", "Each throttle expires by itself.", "etcdctl throttle list")
+    private static RiskAnswer? Throttles(ClusterReport report)
+    {
+        const string List = "etcdctl throttle list";
+        (string, string)[] all = [.. report.Members.SelectMany(ClientsOf).Distinct()];
+        string[] lacking =
+        [
+            .. report.Members.Where(member => member.Problem.Length == 0 && all.Except(ClientsOf(member)).Any())
+                .Select(static member => member.Name),
+        ];
+        return lacking.Length > 0
+            ? new(
+                Severity.Warning,
+                $"A throttle is missing at {Amounts.List(lacking)}",
+                "A member forgets its throttles when it restarts. Set the throttle again, or lift it.",
+                List)
+            : all.Length > 0 ? new(Severity.Info, "Clients are throttled", "Each throttle expires by itself.", List)
             : null;
+
+        static IEnumerable<(string, string)> ClientsOf(MemberReport member) =>
+            member.Throttles.Select(static throttle => (throttle.User, throttle.Address));
+    }
+
+    private static IEnumerable<RiskAnswer> Limits(ClusterReport report)
+    {
+        foreach (string warning in report.Members.SelectMany(static member => member.QuotaWarnings).Distinct())
+        {
+            yield return new(
+                Severity.Warning, "A quota rule probably limits nothing", $"In the quota file, {warning}.");
+        }
+
+        foreach (QuotaUse use in report.Members.SelectMany(static member => member.Quotas)
+            .OrderByDescending(static use => use.Used).DistinctBy(static use => (use.Kind, use.Name, use.Resource)))
+        {
+            string Amount(long number) => use.Resource == "bytes" ? Amounts.OfBytes(number) : $"{number}";
+            yield return new(
+                Severity.Warning,
+                $"The {use.Kind} {use.Name} has used {100 * use.Used / use.Limit}% of its {use.Resource} quota",
+                $"It has {Amount(use.Used)} of {Amount(use.Limit)}, and requests that would exceed the limit are "
+                + "refused. Free some, or raise the limit in the quota file.",
+                "etcdctl du")
+            {
+                View = SpaceRisks.View,
+            };
+        }
+    }
 
     private static IEnumerable<RiskAnswer> Rules(ClusterReport report)
     {
@@ -157,6 +124,14 @@ internal static class SharingRisks
                     Severity.Warning,
                     $"The quota rules of {member.Name} are unknown",
                     $"Writes through it may not be limited. It did not report its rules: {member.Problem}.",
+                    Member: member.Name);
+            }
+            else if (member.Problem.Length > 0)
+            {
+                yield return new(
+                    Severity.Info,
+                    $"The clients of {member.Name} were not checked",
+                    $"It did not report them: {member.Problem}.",
                     Member: member.Name);
             }
         }

@@ -34,6 +34,7 @@ internal sealed class TopAnswer(IReadOnlyList<MemberLoad> members) : Answer
         }
 
         output.Write(table);
+        WritePriorities(output);
         foreach (MemberLoad member in members)
         {
             foreach (string error in member.Errors)
@@ -44,7 +45,11 @@ internal sealed class TopAnswer(IReadOnlyList<MemberLoad> members) : Answer
     }
 
     /// <inheritdoc/>
-    public override void WriteTable(TextOutput output, PrintStyle style) => output.Write(TableText.Draw(style.Release, Titles, [.. members.Select(Cells)]));
+    public override void WriteTable(TextOutput output, PrintStyle style)
+    {
+        output.Write(TableText.Draw(style.Release, Titles, [.. members.Select(Cells)]));
+        WritePriorities(output);
+    }
 
     /// <inheritdoc/>
     public override void WriteJson(TextOutput output, PrintStyle style) => output.Line(new JsonText().List(members, static (json, member) =>
@@ -62,8 +67,25 @@ internal sealed class TopAnswer(IReadOnlyList<MemberLoad> members) : Answer
             json.Raw(rate is { } known ? string.Create(CultureInfo.InvariantCulture, $",\"{name}\":{known:0.#}") : "");
         }
 
+        if (member.LeaderPriority is { } priority)
+        {
+            json.Raw(",\"leaderPriority\":").Number(priority);
+        }
+
         json.Raw(",\"errors\":").List(member.Errors, static (list, error) => list.Text(error)).Raw("}");
     }).Utf8);
+
+    private void WritePriorities(TextOutput output)
+    {
+        if (members.Any(static member => member.LeaderPriority > 0))
+        {
+            string list = string.Join(", ", members.Select(Of));
+            output.Write(Wrapped(TerminalText.Printable($"Leader priorities: {list}")));
+        }
+
+        static string Of(MemberLoad member) =>
+            $"{(member.Name.Length > 0 ? member.Name : member.Endpoint)} {(object?)member.LeaderPriority ?? "unknown"}";
+    }
 
     private static string[] ShortCells(MemberLoad member)
     {

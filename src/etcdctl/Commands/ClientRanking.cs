@@ -37,7 +37,9 @@ internal sealed class ClientRanking(FlagValues flags)
         try
         {
             return IsAlone ? LoadRanking.Of(await call.RequireNetcdAsync(), _by, _order, MaxRows)
-                : LoadRanking.Of(await call, _by, _order, SummaryRows) is { Rows.Count: > 0 } load ? load : null;
+                : LoadRanking.Of(await call, _by, _order, SummaryRows) is var load
+                    && load.Rows!.Count + load.Missing.Count > 0 ? load
+                : null;
         }
         catch (RpcException)
         {

@@ -5,8 +5,8 @@ using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
+using Netcd.WebConsole.Checks;
 using Netcd.WebConsole.Cluster;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Etcdctl.Commands;
 
@@ -29,7 +29,8 @@ internal static class DoctorCommand
             growing database or an overload.
 
             A member counts as down only if the other members have no connection to it. Exits with status 0 if all
-            voting members are up and no finding is critical, and otherwise with status 1:
+            voting members are up, the metrics of every responding member could be read, and no finding is critical.
+            Otherwise it exits with status 1:
 
               etcdctl doctor || send-alert
             """,
@@ -72,14 +73,8 @@ internal static class DoctorCommand
         context.ShowProgress("");
         commands.ExtendsTimeout = !session.Flags.IsSet(GlobalFlags.CommandTimeout)
             && sample.Members.Any(static member => member.Status?.DbSize > LargeDatabaseBytes);
-        OverviewAnswer found = Overview.Of(sample, sampler.History.Growth);
-        if (found.State != "down" && sample.Members.Any(static member => member.Answers))
-        {
-            RiskAnswer[][] more = await Task.WhenAll(
-                SharingRisks.FindAsync(client, before, sample), KubernetesChecks.FindAsync(client.Kv));
-            found = found with { Risks = [.. found.Risks.Concat(more.SelectMany(static risks => risks)).OrderBy(static risk => Severity.Rank(risk.Severity))] };
-        }
-
+        Findings more = await new Diagnosis(client).RunAsync(before, sample);
+        OverviewAnswer found = Overview.Of(sample, sampler.History.Growth, more);
         found = found with
         {
             Next = found.Next is { } next ? next with { Command = commands.Complete(next.Command) } : null,
@@ -122,7 +117,12 @@ internal static class DoctorCommand
 
     private static void Write(TextOutput output, OverviewAnswer found)
     {
-        output.Line(found.Sentence);
+        output.Line(TerminalText.Printable(found.Sentence));
+        if (found.Members.Any(static member => member.LeaderPriority > 0))
+        {
+            output.Line(TerminalText.Printable("Leader priorities: " + string.Join(", ", found.Members.Select(
+                static m => $"{m.Name} {(object?)m.LeaderPriority ?? "unknown"}{(m.IsLeader ? " (leader)" : "")}"))));
+        }
 
         // A step that only repeats a finding is printed with that finding.
         if (found.Next is { } next

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Netcd.Client;
 using Netcd.Etcdctl.Session;
 using Netcd.Protocol.Rpc;
+using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.WebConsole.Cluster;
 
@@ -18,6 +19,7 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
 
     private readonly TaskCompletionSource _firstLook = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MemberLoad _latest = new(endpoint);
+    private ulong _memberId;
 
     /// <summary>Ends when the member has been looked at for rates, or is known not to answer.</summary>
     public Task FirstLook => _firstLook.Task;
@@ -61,15 +63,16 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
             OnFailure = null,
             OnRetry = attempt => Fail(attempt.Status),
         });
+        IMemberInspector inspector = new ClientSource(client);
         Counts? before = null;
         while (true)
         {
-            Task<Counts?> counting = CountAsync(cancellation);
+            Task<Counts?> counting = CountAsync(inspector, cancellation);
             try
             {
                 StatusResponse status = await client.Maintenance.StatusAsync(cancellation);
                 Counts? now = await counting;
-                _latest = Load(status, before, now);
+                _latest = Load(now?.Status ?? status, before, now);
                 await NameAllAsync(client, cancellation);
                 if (before is not null || now is null)
                 {
@@ -82,6 +85,7 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
             {
                 before = null;
                 Fail(e.Status);
+                await counting;
             }
 
             await Task.Delay(interval, clock, cancellation);
@@ -111,7 +115,8 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
         return new MemberLoad(endpoint)
         {
             Status = status,
-            Problem = "",
+            Problem = now is null ? "the rates are unknown, because its metrics could not be read" : "",
+            LeaderPriority = now?.LeaderPriority,
             Reads = Rate(static c => c.Reads),
             Writes = Rate(static c => c.Writes),
             Requests = Rate(static c => c.Requests),
@@ -143,13 +148,22 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
     private static string Address(string url) => url[(url.IndexOf("://", StringComparison.Ordinal) is var mark and >= 0 ? mark + 3 : 0)..].TrimEnd('/');
 
     /// <summary>Requests so far; null: the member's metrics page cannot be read.</summary>
-    private async Task<Counts?> CountAsync(CancellationToken cancellation)
+    private async Task<Counts?> CountAsync(IMemberInspector inspector, CancellationToken cancellation)
     {
         try
         {
-            MetricsPage page = await MetricsPage.FetchAsync(endpoint, settings, cancellation);
+            // Rates need the counters of one member, but a load balancer may pass each request to another.
+            MemberReport report = await inspector.InspectAsync(new() { MemberId = _memberId }, cancellation);
+            _memberId = report.Problem.Length == 0 ? report.Id : 0;
+            MetricsPage page = report.Problem.Length == 0
+                ? new MetricsPage(report.Metrics.Memory)
+                : await MetricsPage.FetchAsync(endpoint, settings, cancellation);
             double Of(params string[] methods) => page.Sum(Handled, labels => methods.Any(m => labels.Contains($"grpc_method=\"{m}\"", StringComparison.Ordinal))) ?? 0;
-            return new Counts(settings.Clock.GetUtcNow(), Of("Range"), Of("Put", "DeleteRange", "Txn"), page.Sum(Handled) ?? 0);
+            return new Counts(settings.Clock.GetUtcNow(), Of("Range"), Of("Put", "DeleteRange", "Txn", "LeaseGrant"), page.Sum(Handled) ?? 0)
+            {
+                Status = report.Status.IsEmpty ? null : StatusResponse.Parser.ParseFrom(report.Status),
+                LeaderPriority = (long?)page.Sum("netcd_leader_priority"),
+            };
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
         {
@@ -157,5 +171,10 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
         }
     }
 
-    private sealed record Counts(DateTimeOffset At, double Reads, double Writes, double Requests);
+    private sealed record Counts(DateTimeOffset At, double Reads, double Writes, double Requests)
+    {
+        public StatusResponse? Status { get; init; }
+
+        public long? LeaderPriority { get; init; }
+    }
 }

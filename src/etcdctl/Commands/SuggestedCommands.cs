@@ -13,6 +13,7 @@ internal sealed class SuggestedCommands(FlagValues flags)
 {
     private const string Tool = "etcdctl ";
     private const string And = " && ";
+    private const string Then = "; ";
 
     private static readonly string[] Omitted =
         [GlobalFlags.Password, GlobalFlags.Debug, OutputFlags.WriteOut.Name, OutputFlags.Hex.Name];
@@ -25,7 +26,10 @@ internal sealed class SuggestedCommands(FlagValues flags)
     public bool ExtendsTimeout { get; set; }
 
     /// <summary>Returns a command line with the flags added to each call of etcdctl.</summary>
-    public string? Complete(string? line) => line is null ? null : string.Join(And, line.Split(And).Select(
+    public string? Complete(string? line) =>
+        line is null ? null : string.Join(Then, line.Split(Then).Select(CompleteChain));
+
+    private string CompleteChain(string chain) => string.Join(And, chain.Split(And).Select(
         command => command.StartsWith(Tool, StringComparison.Ordinal) ? WithFlags(command) : command));
 
     private string WithFlags(string command) => command.Insert(Tool.Length, _flags)

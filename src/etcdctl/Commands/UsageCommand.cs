@@ -17,7 +17,8 @@ internal static class UsageCommand
         Description =
             "Lists the largest entries of the first level at which the keys differ, and the keys with the most "
             + "history. It counts only keys that you may read. Sizes are those of keys and values, and are estimated "
-            + "in a large database. For etcd, save a snapshot and use `etcdutl du`.",
+            + "in a large database. It also shows the quota rules in force with their use, and the number of leases "
+            + "of each user. For etcd, save a snapshot and use `etcdutl du`.",
         Flags = [UsageAnswer.Limit],
         Run = RunAsync,
     };

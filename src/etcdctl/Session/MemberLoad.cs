@@ -12,17 +12,20 @@ internal sealed record MemberLoad(string Endpoint)
     /// <summary>What it told of itself; null: it did not answer.</summary>
     public StatusResponse? Status { get; init; }
 
-    /// <summary>Why it did not answer; empty when it did.</summary>
+    /// <summary>Why it did not respond or has no rates, or empty.</summary>
     public string Problem { get; init; } = "no response yet";
 
     /// <summary>Range requests per second; null: not known.</summary>
     public double? Reads { get; init; }
 
-    /// <summary>Put, delete and transaction requests per second; null: not known.</summary>
+    /// <summary>Puts, deletes, transactions and lease grants per second, or null if unknown.</summary>
     public double? Writes { get; init; }
 
     /// <summary>All requests per second; null: not known.</summary>
     public double? Requests { get; init; }
+
+    /// <summary>Its <c>--leader-priority</c>, or null if it does not report one.</summary>
+    public long? LeaderPriority { get; init; }
 
     /// <summary>Leader, follower, learner, a member without a leader, or one that does not answer.</summary>
     public string Role =>
@@ -33,7 +36,8 @@ internal sealed record MemberLoad(string Endpoint)
         : "follower";
 
     /// <summary>What is wrong with it.</summary>
-    public IReadOnlyList<string> Errors => Status?.Errors is { } errors ? errors : [Problem];
+    public IReadOnlyList<string> Errors =>
+        [.. Status?.Errors ?? [], .. Problem.Length > 0 ? (string[])[Problem] : []];
 
     /// <summary>Entries of the log that it has not applied yet.</summary>
     public ulong Lag => Status is { } status ? status.RaftIndex - Math.Min(status.RaftAppliedIndex, status.RaftIndex) : 0;

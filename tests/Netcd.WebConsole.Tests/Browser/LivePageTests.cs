@@ -31,6 +31,44 @@ public sealed class LivePageTests(Chromium browser)
     }
 
     [ExtendedFact]
+    public async Task Kubernetes_objects_are_decoded_in_changes_and_history()
+    {
+        await using InMemoryEtcd etcd = await InMemoryEtcd.StartAsync(options: new() { OpenPorts = true });
+        await using EtcdClient client = etcd.CreateClient();
+        await using ConsolePage console = await browser.OpenAsync(etcd.Members[0].Url!);
+        Task<IResponse> watching = console.Page.WaitForResponseAsync(static r => r.Url.Contains("/api/watch"));
+        await console.GoAsync("/live");
+        await watching;
+        byte[] pod = KubernetesTests.Pod();
+        await client.PutAsync("/registry/pods/web", pod);
+        pod[pod.AsSpan().IndexOf("node-a"u8) + 5] = (byte)'b';
+        await client.PutAsync("/registry/pods/web", pod);
+
+        await Expect(console.Text("Pod (v1)")).ToHaveCountAsync(2);
+        await console.Text("Pod (v1)").First.ClickAsync();
+        await Expect(console.Page.Locator(".diff .new")).ToContainTextAsync("nodeName: node-b");
+        await console.GoAsync("/history?key=/registry/pods/web");
+        await Expect(console.Page.Locator(".diff .old")).ToContainTextAsync("nodeName: node-a");
+    }
+
+    [ExtendedFact]
+    public async Task A_full_database_is_explained_once_and_links_to_the_largest_prefixes()
+    {
+        await using InMemoryEtcd etcd =
+            await InMemoryEtcd.StartAsync(options: new() { OpenPorts = true, QuotaBytes = 200_000 });
+        await using EtcdClient client = etcd.CreateClient();
+        await client.PutAsync("large/1", new string('x', 150_000));
+        await Assert.ThrowsAsync<EtcdException>(() => client.PutAsync("large/2", new string('x', 250_000)));
+        await using ConsolePage console = await browser.OpenAsync(etcd.Members[0].Url!);
+        await console.GoAsync("");
+
+        await Expect(console.Text("the whole cluster rejects writes")).ToHaveCountAsync(1);
+        await Expect(console.Text("alarm:NOSPACE")).ToHaveCountAsync(0);
+        await console.Page.GetByRole(AriaRole.Link, new() { Name = "what uses the space" }).ClickAsync();
+        await Expect(console.Page.GetByRole(AriaRole.Link, new() { Name = "large/1" })).ToBeVisibleAsync();
+    }
+
+    [ExtendedFact]
     public async Task Leases_and_large_prefixes_are_listed()
     {
         await using InMemoryEtcd etcd = await InMemoryEtcd.StartAsync(options: new InMemoryEtcdOptions { OpenPorts = true });

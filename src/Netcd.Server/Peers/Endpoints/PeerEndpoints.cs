@@ -20,6 +20,11 @@ public sealed class PeerEndpoints : IHttpHandler
     /// <param name="transport">The traffic with other members.</param>
     /// <param name="admin">The admin endpoints of etcd 0.4; null for none.</param>
     public PeerEndpoints(HttpPeerTransport transport, IHttpHandler? admin = null)
+        : this(transport, admin, [])
+    {
+    }
+
+    internal PeerEndpoints(HttpPeerTransport transport, IHttpHandler? admin, KeyValuePair<string, IHttpHandler>[] more)
     {
         _transport = transport;
         var leases = new LeaseEndpoint(transport);
@@ -37,6 +42,7 @@ public sealed class PeerEndpoints : IHttpHandler
             new("/leases/internal", leases),
             new("/downgrade/enabled", new DowngradeEndpoint(transport)),
             new("/version", new VersionEndpoint(() => transport.Handler!.Versions)),
+            .. more,
             .. admin is null ? (KeyValuePair<string, IHttpHandler>[])[] : [new(AdminPrefix, admin)],
         ]);
     }

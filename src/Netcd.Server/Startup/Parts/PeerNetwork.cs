@@ -5,6 +5,7 @@ using Netcd.Core.LocalMember;
 using Netcd.Core.Peers;
 using Netcd.Network.Peers;
 using Netcd.Network.Tls;
+using Netcd.Rpc.Http;
 using Netcd.Server.Audit;
 using Netcd.Server.Hosting;
 using Netcd.Server.Peers;
@@ -46,16 +47,22 @@ internal sealed class PeerNetwork : IDisposable
     /// <summary>Makes other requests to peers, such as for their member list or version.</summary>
     public IPeerCalls Calls { get; }
 
+    /// <summary>The client for peer ports, or null if the peers run in this process.</summary>
+    public PeerHttpClient? Http => _http;
+
     /// <summary>Statistics about peer traffic, for <c>/v2/stats</c>.</summary>
     public PeerStatistics Statistics { get; }
 
     /// <summary>Installs the peer endpoints if the transport is HTTP.</summary>
-    public void Open(StartingHandler port, EtcdMember member, bool hasAdmin, AuditLog? audit)
+    public void Open(
+        StartingHandler port, EtcdMember member, bool hasAdmin, AuditLog? audit,
+        KeyValuePair<string, IHttpHandler> operatorRoute)
     {
         if (_overHttp is not null)
         {
             _overHttp.Audit = audit;
-            port.Open(new PeerEndpoints(_overHttp, hasAdmin ? new SizeAdminEndpoint(member.Members, member.V2) : null));
+            IHttpHandler? admin = hasAdmin ? new SizeAdminEndpoint(member.Members, member.V2) : null;
+            port.Open(new PeerEndpoints(_overHttp, admin, [operatorRoute]));
         }
     }
 

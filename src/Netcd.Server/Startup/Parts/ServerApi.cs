@@ -1,4 +1,3 @@
-using Netcd.Classic.Statistics;
 using Netcd.Core.LocalMember;
 using Netcd.Network.Http;
 using Netcd.Rpc;
@@ -35,11 +34,11 @@ internal sealed class ServerApi : IAsyncDisposable
     /// <param name="options">The server's settings.</param>
     /// <param name="listeners">The listeners to register with.</param>
     /// <param name="guard">Rejects calls that the member cannot currently serve.</param>
-    /// <param name="peers">Statistics about peer traffic.</param>
+    /// <param name="network">The connections to the other members.</param>
     /// <param name="audit">The audit log, or null.</param>
     /// <param name="metrics">Counts calls and requests.</param>
     /// <param name="log">The log.</param>
-    public ServerApi(EtcdMember member, EtcdOptions options, ServerListeners listeners, MemberGuard guard, PeerStatistics peers, AuditLog? audit, MetricRegistry metrics, ILog log)
+    public ServerApi(EtcdMember member, EtcdOptions options, ServerListeners listeners, MemberGuard guard, PeerNetwork network, AuditLog? audit, MetricRegistry metrics, ILog log)
     {
         _http = options.Http;
         _consoleHasOwnUrl = options.Urls.ListenConsole.Count > 0;
@@ -53,22 +52,17 @@ internal sealed class ServerApi : IAsyncDisposable
         member.Raft.ViewChanged += stages.OnViewChanged;
         member.Raft.Disk.RefusingChanged += refuses => listeners.Clients.RefuseHttp2(refuses || member.IsRepairing);
         MemberServices.Register(listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log);
-        _sharing = new SharingService(member, options.Limits, callers, scheduling, metrics, log)
-        {
-            Cluster = new MemberSource(
-                member.Members, member.Maintenance, member.Header, member.Auth,
-                new() { Endpoints = [] }, options, metrics),
-        };
+        _sharing = new SharingService(member, options, callers, scheduling, network.Http, audit, metrics, log);
         _sharing.Register(listeners.Services);
         _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions { Dial = (_, _) => listeners.Clients.DialAsync(listeners.InProcess), MaxSendMessageSize = int.MaxValue });
         RecentCalls? recent = null;
         if (options.Http.EnableConsole)
         {
             recent = new RecentCalls(stages, TimeProvider.System);
-            _console = new MemberConsole(member, options, callers, recent, _sharing.Meter, remote => listeners.Clients.DialAsync(listeners.InProcess, remote), metrics);
+            _console = new MemberConsole(member, options, callers, recent, _sharing, remote => listeners.Clients.DialAsync(listeners.InProcess, remote), metrics);
         }
 
-        HttpEndpoints = new ClientEndpoints(member, options, _gateway, options.Urls.ListenConsole.Count == 0 ? _console?.Handler : null, listeners.Status, peers, audit, metrics, log).Client;
+        HttpEndpoints = new ClientEndpoints(member, options, _gateway, options.Urls.ListenConsole.Count == 0 ? _console?.Handler : null, listeners.Status, network.Statistics, audit, metrics, log).Client;
         var calls = new GrpcMetrics(metrics, listeners.Services, TimeProvider.System, options.Monitoring.ExtensiveMetrics);
         _traces = options.Monitoring.EnableTracing ? new TraceExporter(options.Monitoring, TimeProvider.System, metrics, log) : null;
         RpcInterceptor?[] interceptors =
@@ -99,6 +93,9 @@ internal sealed class ServerApi : IAsyncDisposable
 
     /// <summary>The HTTP endpoints of the client ports.</summary>
     public IHttpHandler HttpEndpoints { get; }
+
+    /// <summary>The endpoint of the peer ports at which other members pass on the calls of operators.</summary>
+    public KeyValuePair<string, IHttpHandler> OperatorRoute => new(OperatorEndpoint.Path, _sharing.PeerEndpoint);
 
     /// <summary>
     /// Starts serving the console. This happens before the member has a quorum, because that is when users most need

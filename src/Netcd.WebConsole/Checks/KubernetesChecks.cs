@@ -6,25 +6,17 @@ using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
 
-namespace Netcd.Etcdctl.Commands;
+namespace Netcd.WebConsole.Checks;
 
 /// <summary>What the doctor finds in the keys of a Kubernetes below <c>/registry/</c>. No value is fetched.</summary>
 internal static class KubernetesChecks
 {
     private const int ManyEvents = 10_000;
 
-    /// <summary>The findings; none where there is no Kubernetes, or its keys cannot be read.</summary>
-    public static async Task<RiskAnswer[]> FindAsync(KvClient kv)
-    {
-        try
-        {
-            return [.. (await Task.WhenAll(EventsAsync(kv), SecretsAsync(kv))).OfType<RiskAnswer>()];
-        }
-        catch (RpcException)
-        {
-            return [];
-        }
-    }
+    /// <summary>Returns the findings, or none if there is no Kubernetes.</summary>
+    /// <exception cref="RpcException">The keys cannot be read.</exception>
+    public static async Task<RiskAnswer[]> FindAsync(KvClient kv) =>
+        [.. (await Task.WhenAll(EventsAsync(kv), SecretsAsync(kv))).OfType<RiskAnswer>()];
 
     private static async Task<RiskAnswer?> EventsAsync(KvClient kv)
     {
