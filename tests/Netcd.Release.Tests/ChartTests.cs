@@ -29,6 +29,10 @@ public sealed class ChartTests
     [InlineData("storage.size=8Gi,quotaBytes=8Gi", "Lower quotaBytes")]
     [InlineData("backup.to=/backups", "no usable volume")]
     [InlineData("podLabels.app=shop", "podLabels")]
+    [InlineData("service.annotations.netcd/instance=x", "service.annotations")]
+    [InlineData("quotaRules={prefix /a/ keys=10.000}", "is not a rule")]
+    [InlineData("quotaRules={user bob keys=1}", "is not a rule")]
+    [InlineData("leaderPriorities={1},extraArgs={--leader-priority=2}", "Remove one")]
     public void Wrong_value_is_refused(string value, string error)
     {
         CommandResult result = ProcessRunner.Run(Helm, ["template", Chart, "--set", value], TimeSpan.FromMinutes(2));
@@ -48,6 +52,8 @@ public sealed class ChartTests
     [InlineData("global.imagePullSecrets={login}", "- name: login\n")]
     [InlineData("global.storageClass=fast", "storageClassName: \"fast\"")]
     [InlineData("monitoring.enabled=true,replicas=5", "or vector(0)) < 5\n")]
+    [InlineData("quotaRules={prefix /a/ bytes=1.5MiB,user b leases=9}", "bytes=1.5MiB\\nuser b leases=9\\n")]
+    [InlineData("quotaRules={prefix /a/ write-rate=1MB/s}", "--quota-file=/quotas/rules\n")]
     public void Value_reaches_the_manifest(string values, string expected) =>
         Assert.Contains(expected, ReleaseFiles.Run(Helm, "template", "shop", Chart, "--set", values));
 
@@ -68,6 +74,33 @@ public sealed class ChartTests
         Assert.Contains("name: shop-etcd-client\n", manifest);
         Assert.Contains("- name: NETCD_ROOT_PASSWORD\n", manifest);
         Assert.DoesNotMatch("(name|app): \"?shop\"?\n", manifest);
+    }
+
+    [ExtendedFact]
+    public void Monitoring_labels_replace_those_of_the_chart()
+    {
+        string manifest = ReleaseFiles.Run(
+            Helm, "template", "shop", Chart, "-s", "templates/monitoring.yaml",
+            "--set", "monitoring.enabled=true,monitoring.labels.app=prometheus");
+
+        Assert.Equal(
+            ["    app: prometheus", "    app: prometheus"],
+            manifest.Split('\n').Where(static line => line.StartsWith("    app: ", StringComparison.Ordinal)));
+    }
+
+    [ExtendedFact]
+    public void Each_pod_gets_its_leader_priority()
+    {
+        string manifest = ReleaseFiles.Run(
+            Helm, "template", Chart, "-s", "templates/statefulset.yaml", "--set", "leaderPriorities={0,10}");
+        IList<string> command =
+            KubernetesYaml.Deserialize<V1StatefulSet>(manifest).Spec.Template.Spec.Containers[0].Command;
+
+        Assert.Equal("etcd", command[3]);
+        Assert.Equal(
+            ["a b --leader-priority=0", "a b --leader-priority=10", "a b --leader-priority=0"],
+            Enumerable.Range(0, 3).Select(pod =>
+                ReleaseFiles.Run("env", [$"MEMBER=etcd-1-{pod}", .. command.Take(3), "echo", "a b"]).Trim()));
     }
 
     [ExtendedFact]

@@ -60,6 +60,15 @@ groups:
           summary: "The database of etcd member {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
           description: "At 100%, the cluster rejects writes. Compact and defragment, or raise --quota-backend-bytes."
 
+      - alert: EtcdQuotaNearlyReached
+        expr: >-
+          max by (job, kind, name, resource) (netcd_quota_used{job="etcd"} / (netcd_quota_limit{job="etcd"} > 0)) > 0.8
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The etcd {{ $labels.kind }} {{ $labels.name }} is near its {{ $labels.resource }} quota"
+          description: "It uses {{ $value | humanizePercentage }}, and is refused above 100%. See `etcdctl du`."
+
       - alert: EtcdDatabaseFragmented
         expr: etcd_mvcc_db_total_size_in_use_in_bytes{job="etcd"} / etcd_mvcc_db_total_size_in_bytes{job="etcd"} < 0.5 and etcd_mvcc_db_total_size_in_bytes{job="etcd"} > 500e6
         for: 1h

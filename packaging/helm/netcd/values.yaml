@@ -54,6 +54,11 @@ storage:
 quotaBytes: ""
 # How long old revisions are kept. They are compacted earlier above 5/8 of the quota. "0" keeps all.
 compactionRetention: 1h
+# The lines of the quota file, such as "prefix /shop/ bytes=100MB". Members load changed rules without a restart.
+quotaRules: []
+
+# The --leader-priority of each pod, starting with pod 0. [10, 10] prefers pods 0 and 1. Other pods have priority 0.
+leaderPriorities: []
 
 backup:
   # s3://BUCKET/PREFIX, or a directory in extraVolumeMounts. An empty value turns backups off.

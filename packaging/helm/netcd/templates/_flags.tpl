@@ -69,6 +69,9 @@ be kept, or if a variable sets the size.
 {{- with include "netcd.compactionSize" (list . $quota) }}
 - --auto-compaction-size={{ . }}
 {{- end }}
+{{- if .Values.quotaRules }}
+- --quota-file=/quotas/rules
+{{- end }}
 {{- with .Values.backup.to }}
 - {{ printf "--backup-to=%s" . | quote }}
 {{- end }}

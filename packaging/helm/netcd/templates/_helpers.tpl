@@ -116,6 +116,13 @@ labels:
   {{- include "netcd.labels" $root | nindent 2 }}
 {{- end }}
 
+{{/* Nothing but Prometheus selects these objects, so monitoring.labels may replace the chart's labels. */}}
+{{- define "netcd.monitoringMetadata" -}}
+{{- $metadata := include "netcd.metadata" (list . "") | fromYaml }}
+{{- range $label, $value := .Values.monitoring.labels }}{{ $_ := set $metadata.labels $label $value }}{{ end }}
+{{- toYaml $metadata }}
+{{- end }}
+
 {{- define "netcd.serverSecret" -}}
 {{ .Values.tls.serverSecret | default (printf "%s-server-tls" (include "netcd.name" .)) }}
 {{- end }}

@@ -4,10 +4,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  {{- include "netcd.metadata" (list . "") | nindent 2 }}
-    {{- with .Values.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "netcd.monitoringMetadata" . | nindent 2 }}
 spec:
   selector:
     matchLabels:
@@ -21,10 +18,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "netcd.metadata" (list . "") | nindent 2 }}
-    {{- with .Values.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "netcd.monitoringMetadata" . | nindent 2 }}
 spec:
   {{- $alerts := .Files.Get "files/alerts.yml" | replace "job=\"etcd\"" (printf "job=%q" $job) | fromYaml }}
   groups:

@@ -76,6 +76,19 @@ spec:
         - name: etcd
           {{- include "netcd.container" . | nindent 10 }}
           command:
+            {{- with .Values.leaderPriorities }}
+            # All pods share this template, so each one picks its priority by its ordinal.
+            - sh
+            - -c
+            - |
+              case $MEMBER in
+                {{- range $ordinal, $priority := . }}
+                *-{{ $ordinal }}) priority={{ int64 $priority }} ;;
+                {{- end }}
+                *) priority=0 ;;
+              esac
+              exec "$0" "$@" --leader-priority=$priority
+            {{- end }}
             - etcd
             {{- include "netcd.flags" . | nindent 12 }}
           envFrom:
@@ -135,6 +148,9 @@ spec:
             {{- if .Values.backup.keySecret }}
             - { name: backup-key, mountPath: /backup-key, readOnly: true }
             {{- end }}
+            {{- if .Values.quotaRules }}
+            - { name: netcd-quotas, mountPath: /quotas, readOnly: true }
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -154,6 +170,10 @@ spec:
         {{- with .Values.backup.keySecret }}
         - name: backup-key
           secret: { secretName: {{ . }}, defaultMode: 0440 }
+        {{- end }}
+        {{- if .Values.quotaRules }}
+        - name: netcd-quotas
+          configMap: { name: {{ $name }}-quotas }
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

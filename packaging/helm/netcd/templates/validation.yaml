@@ -38,11 +38,30 @@
 {{- fail "With --config-file, the server would ignore all flags of the chart. Put the settings in extraArgs." }}
 {{- end }}
 
+{{- if and .Values.leaderPriorities (hasKey $flags "leader-priority") }}
+{{- fail "leaderPriorities would override --leader-priority. Remove one of them." }}
+{{- end }}
+{{- if and .Values.quotaRules (ne (get $flags "quota-file") "/quotas/rules") }}
+{{- fail "--quota-file in extraArgs would override quotaRules. Remove one of them." }}
+{{- end }}
+{{- /* A member does not start with an invalid rule. */}}
+{{- $amount := "([0-9]+|[0-9]*[.]?[0-9]+[kmgt]i?)b?" }}
+{{- $subject := `\s+("[^"]*"|'[^']*'|[^\s"'#]\S*)` }}
+{{- $rate := printf "write[-_]rate=%s(/s)?" $amount }}
+{{- $prefixRule := printf `prefix%s(\s+((bytes|keys)=%s|%s))+` $subject $amount $rate }}
+{{- $userRule := printf `user%s(\s+(leases=%s|%s))+` $subject $amount $rate }}
+{{- range .Values.quotaRules }}
+{{- if not (regexMatch (printf `(?i)^\s*(%s|%s)?\s*(#.*)?$` $prefixRule $userRule) .) }}
+{{- fail (printf "%q in quotaRules is not a rule such as: prefix /shop/ bytes=100MB keys=10000" .) }}
+{{- end }}
+{{- end }}
+
 {{- $replacements := dict
   "ETCD_ROOT_PASSWORD" "auth.existingSecret" "ETCD_ROOT_PASSWORD_FILE" "auth.existingSecret"
   "ETCD_AUTO_COMPACTION_RETENTION" "compactionRetention"
   "ETCD_START_FROM_SNAPSHOT" "restore.snapshot" "ETCD_INIT_SNAPSHOT_FILENAME" "restore.snapshot"
   "ETCD_DISASTER_RECOVERY" "backup.to" "ETCD_CONFIG_FILE" "extraArgs" "ETCD_INITIAL_CLUSTER_STATE" "extraArgs" }}
+{{- if .Values.leaderPriorities }}{{ $_ := set $replacements "ETCD_LEADER_PRIORITY" "leaderPriorities" }}{{ end }}
 {{- range $flag, $_ := $flags }}
 {{- $replacements = merge $replacements (dict (print "ETCD_" (upper $flag | replace "-" "_")) "extraArgs") }}
 {{- end }}
@@ -57,6 +76,9 @@
 }}
 {{- fail (cat "The chart finds its objects by the label" $label "so remove it from podLabels and service.labels.") }}
 {{- end }}
+{{- end }}
+{{- if hasKey ((.Values.service).annotations | default dict) "netcd/instance" }}
+{{- fail "The chart finds its installation by the annotation netcd/instance, so remove it from service.annotations." }}
 {{- end }}
 {{- if and (.Values.service).nodePort (not (has .Values.service.type (list "NodePort" "LoadBalancer"))) }}
 {{- fail "service.nodePort needs the service.type NodePort or LoadBalancer." }}
