@@ -4,7 +4,11 @@ import { printableText } from '../parts/name';
 import { Bar, Table } from './table';
 
 function amount(quota: Quota, value: number): string {
-  return quota.resource === 'bytes' ? bytes(value) : quota.resource === 'write-rate' ? `${bytes(value)}/s` : count(value);
+  return quota.resource === 'bytes'
+    ? bytes(value)
+    : quota.resource === 'write-rate'
+      ? `${bytes(value)}/s`
+      : count(value);
 }
 
 const shareOf = ({ used, limit }: Quota): number | null => (used === null || limit === 0 ? null : used / limit);
