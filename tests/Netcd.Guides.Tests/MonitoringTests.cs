@@ -16,7 +16,10 @@ public sealed partial class MonitoringTests
     public void Every_series_that_is_asked_for_is_there()
     {
         using var shell = new GuideShell();
-        shell.Open("server", "etcd --backup-to backups --auto-tls --listen-metrics-urls https://localhost:2381");
+        Assert.Equal(0, shell.Run("echo 'prefix /a/ write-rate=1MB/s' > quotas", TimeSpan.FromMinutes(1)));
+        shell.Open(
+            "server",
+            "etcd --backup-to backups --auto-tls --listen-metrics-urls https://localhost:2381 --quota-file quotas");
         Assert.Equal(0, shell.Run("until curl -sf http://localhost:2379/readyz; do :; done; curl -s http://localhost:2379/metrics", TimeSpan.FromMinutes(1)));
         var there = Declared().Matches(shell.Output).Select(static m => m.Groups[1].Value).Concat(OfPeers).ToHashSet();
         string asked = File.ReadAllText(Path.Join(Folder, "alerts.yml")) + string.Join('\n', Queries());
