@@ -46,7 +46,9 @@ public sealed class ReferencePageTests
         In `diff`, `kind` is `created`, `changed` or `deleted`, and a side without the key is omitted.
         An entry of `top` has `endpoint`, `name` and `errors`. If the member responds, it also has `memberID` (decimal),
         `version`, `role`, `term`, `index`, `applied`, `dbSize` and `dbSizeInUse`, and, where they are known,
-        `requests`, `reads` and `writes` per second. `du` has the [same fields](etcdutl.md#json-output) as in `etcdutl`.
+        `leaderPriority`, and `requests`, `reads` and `writes` per second. `du` has the
+        [same fields](etcdutl.md#json-output) as in `etcdutl`. If there are any, it adds `leases` (`user`, `leases`)
+        and `quotas` (`kind`, `name`, `resource`, `limit`, `used`).
         netcd's other commands print text only.
 
         """;
