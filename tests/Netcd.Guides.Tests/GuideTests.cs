@@ -13,11 +13,11 @@ public sealed class GuideTests
 
     private const string Moving = "docs/guides/moving.md";
 
-    /// <summary>Four guides have no commands, and Netcd.Release.Tests runs those of install.md.</summary>
+    /// <summary>Five guides have no commands that can run here, and Netcd.Release.Tests runs those of install.md.</summary>
     private static readonly string[] NotRunHere =
     [
         "docs/guides/production.md", "docs/guides/security.md", "docs/guides/upgrade.md", "docs/guides/zones.md",
-        "docs/guides/install.md", Moving,
+        "docs/guides/kubernetes.md", "docs/guides/install.md", Moving,
     ];
 
     /// <summary>Pages that do not need upstream etcd.</summary>
