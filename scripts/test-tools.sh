@@ -19,7 +19,7 @@ readonly test_tools=${NETCD_TEST_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/netcd}
 readonly debian_packages=(
   chromium-headless-shell curl dnsmasq-base etcd-discovery fonts-dejavu-core fonts-liberation gcc git gpg gpg-agent
   haproxy iproute2 jq libc6-dev nginx openssl procps prometheus python3-etcd python3-etcd3 python3-etcd3gw
-  python3-grpcio python3-protobuf rpm systemd golang-go golang-golang-x-net-dev
+  python3-grpcio python3-protobuf rpm systemd golang-go golang-golang-x-net-dev golang-etcd-server-dev strace
 )
 
 # require PROGRAM ADVICE
