@@ -45,6 +45,12 @@ install_debian_packages() {
     DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "${missing[@]}" >/dev/null
 }
 
+# debian_go ARGUMENT ...: runs Go with the libraries from Debian's packages.
+debian_go() {
+  require go "Install the Debian packages golang-go and golang-etcd-server-dev." &&
+    GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go "$@"
+}
+
 # install_conda_package NAME VERSION [PROGRAM]: installs a program from conda-forge into $test_tools/NAME-VERSION/bin.
 install_conda_package() {
   local prefix=$test_tools/$1-$2

@@ -1,0 +1,168 @@
+package trial
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"os"
+	"regexp"
+	"sort"
+	"strconv"
+	"strings"
+	"time"
+
+	"go.etcd.io/etcd/clientv3"
+
+	"../plan"
+	"../verdict"
+)
+
+const (
+	hangTime     = 30 * time.Second
+	leftoverTime = 15 * time.Second
+)
+
+var (
+	memoryError = regexp.MustCompile(`OutOfMemory|Insufficient memory|[Oo]ut of memory`)
+	stackFrame  = regexp.MustCompile(`at Netcd\.(?:\w+\.)*([\w` + "`" + `]+\.[\w<>]+)`)
+	gauge       = regexp.MustCompile(
+		`(?m)^((?:netcd_queued_requests|netcd_reserved_bytes|etcd_debugging_mvcc_watch(?:er|_stream)_total)\S*) (\S+)$`)
+)
+
+// watchMembers ends the trial early if a member dies.
+func (t *trial) watchMembers(cancel func()) {
+	for ; t.ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
+		for _, member := range t.members.Members() {
+			if !member.Alive() && member != t.stopping.Load() {
+				cancel()
+			}
+		}
+	}
+}
+
+func (t *trial) checkMembers() {
+	for i := 0; i < t.members.Size(); i++ {
+		t.checkMember(i)
+	}
+}
+
+// checkMember finds out whether a member has died, or has run out of memory and survived.
+func (t *trial) checkMember(i int) {
+	member := t.members.Member(i)
+	if member.PeakMiB() > t.outcome.PeakMiB {
+		t.outcome.PeakMiB = member.PeakMiB()
+	}
+	died := !member.Alive() && member != t.stopping.Load()
+	log, _ := os.ReadFile(t.members.LogFile(i))
+	switch place := memoryError.FindIndex(log); {
+	case place != nil:
+		fate := "survived"
+		if died {
+			fate = "died"
+		}
+		t.outcome.Add(verdict.OutOfMemory, "", "member %d ran out of memory%s and %s", i, origin(log[place[0]:]), fate)
+	case member.ExceededLimit():
+		t.outcome.Add(verdict.OutOfMemory, "", "member %d was killed at %d MiB", i, member.PeakMiB())
+	case died:
+		t.outcome.Add(verdict.Crash, "", "member %d ended (%s): %s", i, member.Exit(), t.logTail(i))
+	default:
+		return
+	}
+	t.outcome.Aborted = true
+}
+
+// origin names the innermost methods of the first stack trace in a log.
+func origin(log []byte) string {
+	var methods []string
+	for _, match := range stackFrame.FindAllSubmatch(log, 4) {
+		methods = append(methods, string(match[1]))
+	}
+	if len(methods) == 0 {
+		return ""
+	}
+	return " in " + strings.Join(methods, " < ")
+}
+
+func (t *trial) logTail(i int) string {
+	log, _ := os.ReadFile(t.members.LogFile(i))
+	if len(log) > 400 {
+		log = log[len(log)-400:]
+	}
+	return strconv.Quote(string(log))
+}
+
+// hang records a member that does not respond, unless the trial has ended for another reason.
+func (t *trial) hang(format string, arguments ...any) {
+	if t.ctx.Err() != context.Canceled {
+		t.outcome.Add(verdict.Hang, "", format, arguments...)
+	}
+	t.outcome.Aborted = true
+}
+
+// readVersions asks every member how often each ledger key was written. Its write shows that the member still works.
+func (t *trial) readVersions() {
+	for i, admin := range t.admins {
+		versions := map[string]int64{}
+		err := t.retry(hangTime, func(ctx context.Context) error {
+			if _, err := admin.Delete(ctx, "/ready"); err != nil {
+				return err
+			}
+			response, err := admin.Get(ctx, plan.LedgerPrefix, clientv3.WithPrefix(), clientv3.WithKeysOnly())
+			if err != nil {
+				return err
+			}
+			for _, pair := range response.Kvs {
+				versions[string(pair.Key)] = pair.Version
+			}
+			return nil
+		})
+		if err != nil {
+			t.hang("member %d did not serve within %v after the clients had left: %v", i, hangTime, err)
+			return
+		}
+		t.evidence.Versions = append(t.evidence.Versions, versions)
+	}
+}
+
+func (t *trial) metrics(i int) (text string, err error) {
+	err = t.retry(hangTime, func(ctx context.Context) error {
+		text, err = t.request(ctx, http.MethodGet, t.members.URL(i)+"/metrics", "")
+		return err
+	})
+	return text, err
+}
+
+// gauges returns the sizes of the queues, reservations and sets of watchers in all members.
+func (t *trial) gauges() (map[string]float64, error) {
+	values := map[string]float64{}
+	for i := 0; i < t.members.Size(); i++ {
+		metrics, err := t.metrics(i)
+		if err != nil {
+			return nil, err
+		}
+		for _, match := range gauge.FindAllStringSubmatch(metrics, -1) {
+			values[fmt.Sprintf("%s of member %d", match[1], i)], _ = strconv.ParseFloat(match[2], 64)
+		}
+	}
+	return values, nil
+}
+
+// checkLeftovers waits until the gauges are back at the values that they had before the clients came.
+func (t *trial) checkLeftovers(idle map[string]float64) {
+	err := t.retry(leftoverTime, func(context.Context) error {
+		values, err := t.gauges()
+		var leftovers []string
+		for name, value := range values {
+			if value > idle[name] {
+				leftovers = append(leftovers, fmt.Sprintf("%s is %.0f", name, value))
+			}
+		}
+		if sort.Strings(leftovers); len(leftovers) > 0 {
+			return fmt.Errorf("%s", strings.Join(leftovers, ", "))
+		}
+		return err
+	})
+	if err != nil && t.ctx.Err() == nil {
+		t.outcome.Add(verdict.Leftover, "", "%v after the clients had left, %v", leftoverTime, err)
+	}
+}
