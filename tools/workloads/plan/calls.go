@@ -85,6 +85,10 @@ func (g Group) responseBytes(d Data) int {
 // CallsPerSecond bounds the load that a group offers after the first call of each of its clients. The bound keeps the
 // database small and leaves processor time for the members.
 func (g Group) CallsPerSecond(d Data) float64 {
-	const calls, writtenBytes, readBytes = 1000, 20e6, 50e6
-	return 1 / (1.0/calls + float64(g.Size)/writtenBytes + float64(g.responseBytes(d))/readBytes)
+	const writtenBytes, readBytes = 20e6, 50e6
+	calls := 1000.0
+	if g.Clients == 1 {
+		calls = 4
+	}
+	return 1 / (1/calls + float64(g.Size)/writtenBytes + float64(g.responseBytes(d))/readBytes)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"time"
 
@@ -57,6 +58,9 @@ func (t *trial) launch() error {
 	}
 	if t.Cluster.Path == plan.HAProxy || t.Cluster.Path == plan.Nginx {
 		t.job.GRPCURL = "http://" + addresses[2*size+1]
+	}
+	for i := 0; i < size; i++ {
+		os.Remove(t.members.LogFile(i)) // The errors in a log that was kept would count against this run.
 	}
 	return t.members.LaunchAll()
 }

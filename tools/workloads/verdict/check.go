@@ -35,7 +35,7 @@ func (o *Outcome) Check(e Evidence) {
 		o.checkWatches(report, e)
 		o.checkModestCalls(report, e)
 		if g := report.Group; g.IsUnhindered() && !g.IsWatch() {
-			o.checkWriteTime(report)
+			o.checkWriteTime(report, e)
 			o.measureWork(report, e)
 		}
 	}
@@ -119,8 +119,9 @@ func (s Span) overlap(other Span) time.Duration {
 	return s.To - s.From
 }
 
-func (o *Outcome) checkWriteTime(r Report) {
-	if r.Group.Call != "put" || r.Group.Delay > 0 {
+func (o *Outcome) checkWriteTime(r Report, e Evidence) {
+	// During a restart, a call waits in the client for a connection.
+	if r.Group.Call != "put" || r.Group.Delay > 0 || e.Workload.Has(plan.Restart, plan.Kill) {
 		return
 	}
 	if r.Longest >= overdueTime {
@@ -132,9 +133,9 @@ func (o *Outcome) checkWriteTime(r Report) {
 
 // measureWork also measures the second half alone, because a good start can hide a collapse after an event.
 func (o *Outcome) measureWork(r Report, e Evidence) {
-	// With a quota, the work depends on the layout of the database, and after an outage on the timing of retries.
+	// With a quota, the work depends on the layout of the database, and with an outage on the length of that.
 	g := r.Group
-	if g.IsModest() || g.Clients == 1 || e.Workload.Cluster.QuotaMiB > 0 && g.Kind().Writes {
+	if g.Clients == 1 || len(e.Outages) > 0 || e.Workload.Cluster.QuotaMiB > 0 && g.Kind().Writes {
 		return
 	}
 	length := e.Length.Truncate(time.Second)
@@ -143,7 +144,7 @@ func (o *Outcome) measureWork(r Report, e Evidence) {
 	o.Work = append(o.Work, Work{g.Name, "the run", whole, offered})
 
 	// A group that has kept to its rate completes little at the end, where one that lagged catches up.
-	if len(e.Outages) == 0 && whole < offered*3/4 {
+	if whole < offered*3/4 {
 		o.Work = append(o.Work, Work{g.Name, "its last 4 s", late, int(4 * g.CallsPerSecond(e.Workload.Data))})
 	}
 }

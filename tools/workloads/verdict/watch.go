@@ -28,6 +28,10 @@ func NewWatchChecker() *WatchChecker { return &WatchChecker{versions: map[string
 
 // See checks the next event. A deletion has version 0.
 func (c *WatchChecker) See(key string, revision, version int64) {
+	// If etcd's client resumes a watch that has had no event, it starts one revision too early.
+	if revision <= c.Since {
+		return
+	}
 	if revision < c.revision {
 		c.flaw("revision %d arrived after revision %d", revision, c.revision)
 	}
