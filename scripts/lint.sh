@@ -43,9 +43,11 @@ lint_python() {
     { ((${#sources[@]} == 0)) || conda_tool mypy 2.3.0 --strict --cache-dir /dev/null "${sources[@]}"; }
 }
 
+# go vet needs whole packages.
 lint_go() {
-  install_debian_packages && ! gofmt -d "$@" | grep . &&
-    GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go vet "$@"
+  local packages
+  mapfile -t packages < <(dirname "${@/#/./}" | sort -u)
+  install_debian_packages && ! gofmt -d "$@" | grep . && debian_go vet "${packages[@]}"
 }
 
 lint_javascript() {

@@ -14,14 +14,11 @@
 #   FILL=75         seconds allowed for writing a scenario's data
 #   BUDGET=1200     seconds allowed in total
 #
-# Needs Linux, 8 GB in TMPDIR, and the Debian packages golang-go and golang-golang-x-net-dev.
+# Needs Linux, 8 GB in TMPDIR, and the Debian packages golang-go and golang-etcd-server-dev.
 set -euo pipefail
 if [[ $# == 0 || $1 == --help ]]; then
   sed -n '2,17s/^# \?//p' "$0" >&2
   exit 2
 fi
 
-directory=$(cd "$(dirname "$0")" && pwd)
-program=$directory/../../artifacts/overload
-GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go build -o "$program" "$directory"/*.go
-exec "$program" "$@"
+exec "$(dirname "$0")/../../tools/workloads/run.sh" --scenarios "$@"

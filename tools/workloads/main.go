@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"./cluster"
+	"./greedy"
 	"./load"
 	"./trial"
 )
@@ -32,6 +33,8 @@ func main() {
 	switch arguments := os.Args[1:]; {
 	case len(arguments) == 1 && arguments[0] == trial.ClientCommand:
 		exitOn(load.Serve(os.Stdin, os.Stdout))
+	case len(arguments) > 1 && arguments[0] == greedy.Command:
+		greedy.Main(arguments[1:])
 	default:
 		searchMain()
 	}

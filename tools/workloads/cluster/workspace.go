@@ -23,6 +23,8 @@ func NewWorkspace() (*Workspace, error) {
 	w := &Workspace{Dir: dir}
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
+	// A closed output must not skip the cleanup. It cannot stop the program either, because sockets raise it too.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	go func() {
 		fmt.Fprintf(os.Stderr, "Stopping early: %v.\n", <-signals)
 		w.Exit(2)

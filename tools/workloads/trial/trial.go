@@ -145,8 +145,13 @@ func (t *trial) runClients() error {
 
 // writeLastEvent deletes the hot key, which every watcher watches. A deletion also works if the database is full.
 func (t *trial) writeLastEvent() {
+	attempts := 0
 	t.evidence.HasLastEvent = t.retry(5*time.Second, func(ctx context.Context) error {
-		_, err := t.admins[0].Delete(ctx, plan.HotKey)
+		response, err := t.admins[0].Delete(ctx, plan.HotKey, clientv3.WithPrevKV())
+		// After a failed attempt, this may not be the first deletion.
+		if attempts++; err == nil && attempts == 1 && len(response.PrevKvs) == 1 {
+			t.evidence.LastHotVersion = response.PrevKvs[0].Version
+		}
 		return err
 	}) == nil
 }

@@ -17,13 +17,14 @@ const (
 
 // Evidence is what a run has recorded.
 type Evidence struct {
-	Workload      plan.Workload
-	Reports       []Report
-	Length        time.Duration      // The time from the start to the stop of the load.
-	Outages       []Span             // No client can expect service in these spans.
-	Versions      []map[string]int64 // The final versions of the ledger keys, as each member reports them.
-	PurgeRevision int64              // The revision that deleted the bulk keys, if one did.
-	HasLastEvent  bool               // The hot key was deleted after the stop.
+	Workload       plan.Workload
+	Reports        []Report
+	Length         time.Duration      // The time from the start to the stop of the load.
+	Outages        []Span             // No client can expect service in these spans.
+	Versions       []map[string]int64 // The final versions of the ledger keys, as each member reports them.
+	PurgeRevision  int64              // The revision that deleted the bulk keys, if one did.
+	HasLastEvent   bool               // The hot key was deleted after the stop.
+	LastHotVersion int64              // The version of the hot key before that deletion, if it is known.
 }
 
 // Check adds everything to the outcome that the clients' reports reveal.
@@ -71,6 +72,8 @@ func (o *Outcome) checkWatches(r Report, e Evidence) {
 			o.Add(WatchGap, g.Name, "watcher %d: %s", client, watch.Flaw)
 		case watch.Complete && mustSeePurge && watch.Deletions != e.Workload.Data.Keys:
 			o.Add(WatchGap, g.Name, "watcher %d saw %d of %d deletions", client, watch.Deletions, e.Workload.Data.Keys)
+		case watch.Complete && watch.HotVersion > 0 && watch.HotVersion < e.LastHotVersion:
+			o.Add(WatchGap, g.Name, "watcher %d missed version %d of %s", client, e.LastHotVersion, plan.HotKey)
 		case watch.Complete || g.Behavior == plan.Gone:
 		case mayLag && strings.Contains(watch.Ended, "compacted"):
 		case watch.Ended != "":

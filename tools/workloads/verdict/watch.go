@@ -9,11 +9,12 @@ import (
 
 // Watch is what one watcher has seen.
 type Watch struct {
-	Since     int64  `json:",omitempty"` // It must see every event after this revision.
-	Deletions int    `json:",omitempty"` // The deletions of bulk keys.
-	Complete  bool   `json:",omitempty"` // It has seen the deletion of the hot key, which ends every run.
-	Flaw      string `json:",omitempty"` // The first event that was missing, repeated or out of order.
-	Ended     string `json:",omitempty"` // The error that ended it.
+	Since      int64  `json:",omitempty"` // It must see every event after this revision.
+	Deletions  int    `json:",omitempty"` // The deletions of bulk keys.
+	Complete   bool   `json:",omitempty"` // It has seen the deletion of the hot key, which ends every run.
+	HotVersion int64  `json:",omitempty"` // The last version of the hot key that it saw before that deletion.
+	Flaw       string `json:",omitempty"` // The first event that was missing, repeated or out of order.
+	Ended      string `json:",omitempty"` // The error that ended it.
 }
 
 // WatchChecker finds missing and repeated events, because each put raises the version of its key by exactly one.
@@ -47,10 +48,10 @@ func (c *WatchChecker) See(key string, revision, version int64) {
 	if previous, known := c.versions[key]; known && version != 0 && version != previous+1 {
 		c.flaw("version %d of %s arrived after version %d", version, key, previous)
 	}
-	c.versions[key] = version
-	if key == plan.HotKey && version == 0 {
-		c.Complete = true
+	if key == plan.HotKey && version == 0 && !c.Complete {
+		c.Complete, c.HotVersion = true, c.versions[key]
 	}
+	c.versions[key] = version
 }
 
 // Expect tells the checker the version that a key had when the watch began, so that it also checks the first event.

@@ -1,6 +1,6 @@
 // This file encodes and decodes the few protobuf messages that the benchmark needs.
 
-package main
+package greedy
 
 import (
 	"crypto/rand"

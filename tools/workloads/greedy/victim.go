@@ -1,6 +1,6 @@
 // This file has the well-behaved client, and measures one scenario.
 
-package main
+package greedy
 
 import (
 	"bytes"
@@ -65,15 +65,15 @@ func (t *tally) close(all *tally) string {
 const row = "%-14s %-17s %-17s %-17s %6s %5s %-5s %6s %5s %-10s %4s %5s %-9s %s\n"
 
 func run(s scenario) error {
-	c := &cluster{name: s.name, dir: work + "/run", flags: s.flags, members: make([]*member, s.members)}
-	defer os.RemoveAll(c.dir)
-	defer c.stop(false)
+	c := newServers(s.name, work+"/run", s.members, s.flags)
+	defer os.RemoveAll(c.Dir)
+	defer c.Kill()
 	if s.data != "" {
 		from, err := seeded(s)
 		if err != nil {
 			return err
 		}
-		if out, err := exec.Command("sh", "-c", `cp -a "$1" "$2" && find "$2" -type f -exec sync {} +`, "sh", from, c.dir).CombinedOutput(); err != nil {
+		if out, err := exec.Command("sh", "-c", `cp -a "$1" "$2" && find "$2" -type f -exec sync {} +`, "sh", from, c.Dir).CombinedOutput(); err != nil {
 			return fmt.Errorf("copy: %s", out)
 		}
 	}
@@ -81,10 +81,8 @@ func run(s scenario) error {
 	syscall.Sync()
 	time.Sleep(time.Duration(setting("SETTLE", 8)) * time.Second)
 	if strings.HasPrefix(s.name, "tls-storm") {
-		c.certs = work + "/certs"
-		// The client loads its certificates only once.
-		if _, err := os.Stat(c.certs); err != nil {
-			makeCerts(c.certs)
+		if err := c.requireCertificates(); err != nil {
+			return err
 		}
 	}
 	err := c.start()
@@ -135,10 +133,9 @@ func run(s scenario) error {
 		return err
 	}
 	var base int64
-	for _, m := range c.members {
-		mb := m.memory()
-		if m.peak.Store(mb); mb > base {
-			base = mb
+	for _, m := range c.Members() {
+		if m.ResetPeak(); m.PeakMiB() > base {
+			base = m.PeakMiB()
 		}
 	}
 
@@ -148,7 +145,7 @@ func run(s scenario) error {
 	finished := make(chan bool)
 	if t := c.target(c.leader); s.greedy != nil {
 		self, _ := os.Executable()
-		greedy = exec.Command(self, "--greedy", s.name, t.addr, t.certs)
+		greedy = exec.Command(self, Command, "--greedy", s.name, t.addr, t.certs)
 		greedy.Stdout, greedy.Stderr, greedy.SysProcAttr = &report, os.Stderr, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		input, _ = greedy.StdinPipe()
 		if err := greedy.Start(); err != nil {
@@ -177,8 +174,8 @@ func run(s scenario) error {
 				break
 			}
 		}
-		for _, m := range c.members {
-			if !m.alive() {
+		for _, m := range c.Members() {
+			if !m.Alive() {
 				diedAt = time.Since(began)
 			}
 		}
@@ -186,7 +183,7 @@ func run(s scenario) error {
 		go func() { _, err := v.call("KV/Put", put("/v/key", stamp)); p(err) }()
 		go func() { _, err := v.call("KV/Range", msg{}.str(1, "/v/key")); g(err) }()
 		go func() { r(renew()) }()
-		if tick%50 == 25 && (c.token != "" || c.certs != "") {
+		if tick%50 == 25 && (c.token != "" || c.Certs != "") {
 			go func(done func(error)) {
 				method, m := "KV/Range", msg{}.str(1, "/v/key")
 				if c.token != "" {
@@ -226,7 +223,7 @@ func run(s scenario) error {
 	var all tally
 	var notes []string
 	p, g, r := puts.close(&all), gets.close(&all), renewals.close(&all)
-	if c.token != "" || c.certs != "" {
+	if c.token != "" || c.Certs != "" {
 		notes = append(notes, "victim's new session "+fresh.close(&all)+" ms")
 	}
 	errs, text := all.errors()
@@ -254,24 +251,24 @@ func run(s scenario) error {
 	}
 	var peak int64
 	fate := "up"
-	for i, m := range c.members {
-		if m.peak.Load() > peak {
-			peak = m.peak.Load()
+	for i, m := range c.Members() {
+		if m.PeakMiB() > peak {
+			peak = m.PeakMiB()
 		}
-		if m.alive() && !m.killed.Load() {
+		if m.Alive() && !m.ExceededLimit() {
 			continue
 		}
-		if <-m.gone; diedAt == 0 {
+		if m.Kill(); diedAt == 0 {
 			diedAt = time.Since(began)
 		}
-		if fate, lease = "OOM-KILL", "-"; !m.killed.Load() {
-			fate, notes = "CRASH", append(notes, m.cmd.ProcessState.String())
+		if fate, lease = "OOM-KILL", "-"; !m.ExceededLimit() {
+			fate, notes = "CRASH", append(notes, m.Exit())
 		}
 		notes = append(notes, fmt.Sprintf("m%d dead at %.1f s", i, diedAt.Seconds()))
-		if s.oneCall && c.launch(i) == nil { // the request is in the log: does it come again?
+		if s.oneCall && c.Launch(i) == nil { // the request is in the log: does it come again?
 			if c.serves(i, 12*time.Second) {
 				notes = append(notes, "restarts")
-			} else if c.members[i].alive() {
+			} else if c.Member(i).Alive() {
 				notes = append(notes, "not serving 12 s after a restart")
 			} else {
 				notes = append(notes, "DIES AGAIN on restart")

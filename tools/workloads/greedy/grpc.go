@@ -1,24 +1,24 @@
 // This file is a minimal gRPC client. A library would keep each 300 MB response in memory, while this client drops
 // the bytes as they arrive.
 
-package main
+package greedy
 
 import (
 	"bufio"
 	"bytes"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"golang.org/x/net/http2/hpack"
 	"math"
 	"net"
-	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"../cluster"
 )
 
 const recvWindow = 16 << 20 // what grpc-go grows to
@@ -63,11 +63,12 @@ func dial(t target) (*conn, error) {
 	}
 	if t.certs != "" {
 		tlsOnce.Do(func() {
-			pair, _ := tls.LoadX509KeyPair(t.certs+"/client.crt", t.certs+"/client.key")
-			ca, _ := os.ReadFile(t.certs + "/ca.crt")
-			tlsConfig = &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: x509.NewCertPool(), ServerName: "127.0.0.1",
-				NextProtos: []string{"h2"}, CurvePreferences: []tls.CurveID{tls.X25519}}
-			tlsConfig.RootCAs.AppendCertsFromPEM(ca)
+			var err error
+			if tlsConfig, err = cluster.ClientTLS(t.certs); err != nil {
+				fail(err)
+			}
+			tlsConfig.ServerName, tlsConfig.NextProtos = "127.0.0.1", []string{"h2"}
+			tlsConfig.CurvePreferences = []tls.CurveID{tls.X25519}
 		})
 		tc := tls.Client(nc, tlsConfig)
 		tc.SetDeadline(time.Now().Add(10 * time.Second))

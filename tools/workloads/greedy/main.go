@@ -1,19 +1,17 @@
-// This program measures what a greedy client does to a well-behaved one. Start it with run.sh.
-
-package main
+// Package greedy measures what a greedy client does to a well-behaved one, in fixed scenarios. Start it with
+// bench/overload/run.sh.
+package greedy
 
 import (
 	"errors"
 	"fmt"
 	"net"
 	"os"
-	"os/signal"
-	"path/filepath"
-	"runtime"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
+
+	"../cluster"
 )
 
 func setting(name string, usual int) int {
@@ -25,9 +23,12 @@ func setting(name string, usual int) int {
 
 func fail(text ...any) { fmt.Fprintln(os.Stderr, text...); os.Exit(2) }
 
-func main() {
-	runtime.LockOSThread() // the children die with the thread that started them
-	chosen, byName, args := scenarios(), map[string]scenario{}, os.Args[1:]
+// Command is the argument with which this program must run Main.
+const Command = "--scenarios"
+
+// Main runs the scenarios that the arguments of bench/overload/run.sh name.
+func Main(args []string) {
+	chosen, byName := scenarios(), map[string]scenario{}
 	for _, s := range chosen {
 		byName[s.name] = s
 	}
@@ -42,11 +43,9 @@ func main() {
 	} else if len(args) < 2 {
 		fail("usage: bench/overload/run.sh BIN PORT [SCENARIO...]")
 	}
-	bin, _ = filepath.Abs(args[0])
-	if info, err := os.Stat(bin); err != nil {
+	var err error
+	if bin, err = cluster.FindProgram(args[0]); err != nil {
 		fail(err)
-	} else if info.IsDir() {
-		bin += "/etcd"
 	}
 	port, _ = strconv.Atoi(args[1])
 	for p := port; p < port+6; p++ { // never send load to a server that somebody else started
@@ -64,21 +63,16 @@ func main() {
 			}
 		}
 	}
-	var err error
-	if work, err = os.MkdirTemp("", "greedy-client."); err != nil {
+	workspace, err := cluster.NewWorkspace()
+	if err != nil {
 		fail(err)
 	}
+	work = workspace.Dir
 	limitMB, deadline = setting("LIMIT_MB", 1024), time.Now().Add(time.Duration(setting("BUDGET", 1200)-3)*time.Second)
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
-	go func() {
-		select {
-		case <-signals:
-		case <-time.After(time.Until(deadline)):
-		}
-		os.RemoveAll(work)
-		fail("stopped early: signal or BUDGET")
-	}()
+	time.AfterFunc(time.Until(deadline), func() {
+		fmt.Fprintln(os.Stderr, "stopped early: BUDGET")
+		workspace.Exit(2)
+	})
 	fmt.Println("# Victim: 50 puts, gets and renewals (TTL 5 s) per second; ms as p50/p99/max. watch: longest ms from put to event. late: s by which an abandoned")
 	fmt.Println("# lease outlived its TTL. elect: new terms. MB: anonymous memory of the largest member, before>peak. cpu: cores the servers got. noise: longest ms the victim's own timer was late.")
 	fmt.Printf(row, "scenario", "put", "get", "renew", "watch", "errs", "lease", "late", "elect", "MB", "cpu", "noise", "server", "notes")
@@ -94,6 +88,5 @@ func main() {
 			status = 1
 		}
 	}
-	os.RemoveAll(work)
-	os.Exit(status)
+	workspace.Exit(status)
 }

@@ -1,6 +1,6 @@
 // This file has the greedy client, which runs in a process of its own.
 
-package main
+package greedy
 
 import (
 	"fmt"

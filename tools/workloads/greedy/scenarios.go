@@ -1,22 +1,11 @@
 // This file lists the scenarios and writes their data.
 
-package main
+package greedy
 
 import (
-	"crypto"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/rsa"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"math"
-	"math/big"
-	"net"
-	"os"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -29,7 +18,7 @@ type scenario struct {
 	greedy            func(target)
 	oneCall           bool // the run goes on until the call is answered, up to 14 s
 	flags             string
-	prepare           func(*cluster) error
+	prepare           func(*servers) error
 }
 
 var login = msg{}.str(1, "root").str(2, "secret")
@@ -69,7 +58,7 @@ func scenarios() []scenario {
 }
 
 // fill makes n calls, and repeats those that fail.
-func fill(c *cluster, n, inFlight int, method string, request func(i int) msg) error {
+func fill(c *servers, n, inFlight int, method string, request func(i int) msg) error {
 	cn, err := dial(c.target(c.leader))
 	if err != nil {
 		return err
@@ -105,7 +94,7 @@ func fill(c *cluster, n, inFlight int, method string, request func(i int) msg) e
 	return err
 }
 
-func fillKeys(c *cluster, format string, keys, perTxn, size int, lease int64) error {
+func fillKeys(c *servers, format string, keys, perTxn, size int, lease int64) error {
 	value := random(size)
 	return fill(c, keys/perTxn, 16, "KV/Txn", func(i int) (m msg) {
 		for k := 0; k < perTxn; k++ {
@@ -115,14 +104,14 @@ func fillKeys(c *cluster, format string, keys, perTxn, size int, lease int64) er
 	})
 }
 
-func bigLease(c *cluster) error {
+func bigLease(c *servers) error {
 	if err := fill(c, 1, 1, "Lease/LeaseGrant", same(msg{}.num(1, 3600).num(2, 7))); err != nil {
 		return err
 	}
 	return fillKeys(c, "/leased/%06d", 200000, 125, 100, 7)
 }
 
-func manyLeases(c *cluster) error {
+func manyLeases(c *servers) error {
 	began := time.Now() // 10,000 lasting leases tell how long the others will take
 	if err := fill(c, 10000, 1000, "Lease/LeaseGrant", func(i int) msg { return msg{}.num(1, 3600).num(2, int64(1e6+i)) }); err != nil {
 		return err
@@ -140,7 +129,7 @@ func manyLeases(c *cluster) error {
 	return err
 }
 
-func enableAuth(c *cluster) error {
+func enableAuth(c *servers) error {
 	t := c.target(0)
 	once(t, 20*time.Second, "Auth/UserAdd", login)
 	once(t, 20*time.Second, "Auth/RoleAdd", msg{}.str(1, "root"))
@@ -149,24 +138,4 @@ func enableAuth(c *cluster) error {
 	r, err := once(t, 20*time.Second, "Auth/Authenticate", login)
 	c.token = string(subOf(r, 2))
 	return err
-}
-
-func makeCerts(dir string) {
-	os.MkdirAll(dir, 0o700)
-	rsaKey := func() crypto.Signer { k, _ := rsa.GenerateKey(rand.Reader, 2048); return k }
-	clientKey, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader) // cheap for the client, which shares the processors
-	var ca *x509.Certificate
-	keys := []crypto.Signer{rsaKey(), rsaKey(), clientKey}
-	for i, name := range []string{"ca", "server", "client"} {
-		t := &x509.Certificate{SerialNumber: big.NewInt(int64(i + 1)), Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().Add(-time.Hour),
-			NotAfter: time.Now().Add(24 * time.Hour), IPAddresses: []net.IP{{127, 0, 0, 1}}, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageDigitalSignature,
-			ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
-		if i == 0 {
-			ca, t.IsCA, t.KeyUsage = t, true, x509.KeyUsageCertSign
-		}
-		der, _ := x509.CreateCertificate(rand.Reader, t, ca, keys[i].Public(), keys[0])
-		key, _ := x509.MarshalPKCS8PrivateKey(keys[i])
-		os.WriteFile(dir+"/"+name+".crt", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600)
-		os.WriteFile(dir+"/"+name+".key", pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}), 0o600)
-	}
 }
