@@ -54,6 +54,9 @@ func (s *search) examine(w plan.Workload) bool {
 	switch {
 	case len(judgment.Failures) > 0:
 		fmt.Printf("FAILED seed %d %s\n", w.Seed, effort)
+		if s.runs < 3 {
+			fmt.Println("  With so few runs, failures that depend on timing are not confirmed.")
+		}
 		printJudgment(w, judgment)
 		s.reduce(w, judgment.Failures)
 	case err != nil:

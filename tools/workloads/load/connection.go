@@ -67,12 +67,11 @@ func (g *group) connect(index int) (*connection, error) {
 		return &connection{http: client}, client.connect()
 	}
 
-	options := []grpc.DialOption{
+	options := append(resetCodeOptions(user != ""),
 		grpc.WithBlock(),
 		grpc.WithContextDialer(func(ctx context.Context, url string) (net.Conn, error) {
 			return dialLink(ctx, url[strings.LastIndex(url, "/")+1:], source, g)
-		}),
-	}
+		}))
 	client, err := Dial(context.Background(), g.job.GRPCURL, g.tls, user, options...)
 	return &connection{grpc: client}, err
 }

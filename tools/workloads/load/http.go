@@ -3,6 +3,7 @@ package load
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -51,11 +52,21 @@ func (h *httpClient) invoke(ctx context.Context, route string, request, response
 }
 
 func (h *httpClient) post(ctx context.Context, route string, request, response proto.Message) error {
-	var body bytes.Buffer
-	if err := (&jsonpb.Marshaler{OrigName: true}).Marshal(&body, request); err != nil {
+	body, err := encode(request)
+	if err != nil {
 		return err
 	}
-	return h.send(ctx, http.MethodPost, "/v3/"+route, body.Bytes(), response)
+	return h.send(ctx, http.MethodPost, "/v3/"+route, body, response)
+}
+
+func encode(request proto.Message) ([]byte, error) {
+	// The general encoder is slower, which matters in a flood of large puts.
+	if put, isPut := request.(*pb.PutRequest); isPut {
+		return json.Marshal(put)
+	}
+	var body bytes.Buffer
+	err := (&jsonpb.Marshaler{OrigName: true}).Marshal(&body, request)
+	return body.Bytes(), err
 }
 
 func (h *httpClient) send(ctx context.Context, method, path string, body []byte, result proto.Message) error {

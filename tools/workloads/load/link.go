@@ -43,8 +43,8 @@ func dialLink(ctx context.Context, address string, source net.IP, g *group) (net
 		return nil, err
 	}
 	l := &link{Conn: conn, group: g.Group, phases: g.phases, received: &g.received, closed: make(chan struct{})}
-	if !g.IsUnhindered() {
-		// Large buffers in the kernel would hide a slow client from the server.
+	if g.Rate > 0 {
+		// Large buffers in the kernel would hide a narrow link from the server.
 		conn.(*net.TCPConn).SetReadBuffer(128 << 10)
 	}
 	if g.Delay > 0 {

@@ -30,7 +30,7 @@ type Job struct {
 
 const (
 	callDrainTime  = 2 * time.Second
-	watchDrainTime = 15 * time.Second
+	watchDrainTime = 10 * time.Second
 	silenceTime    = 6 * time.Second
 )
 

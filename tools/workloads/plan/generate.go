@@ -33,10 +33,10 @@ func least(a, b int) int {
 func Generate(seed int64) Workload {
 	d := dice{rand.New(rand.NewSource(seed))}
 	w := Workload{Seed: seed, Cluster: drawCluster(d), Data: drawData(d)}
-	for i, crowds := 1, pick(d, 1, 1, 2); i <= crowds; i++ {
-		w.add(drawGroup(d, fmt.Sprint("crowd", i), pick(d, 10, 40, 200, 1000, 1000, 3000)))
+	for i, crowds := 1, pick(d, 1, 1, 1, 2); i <= crowds; i++ {
+		w.add(drawGroup(d, fmt.Sprint("crowd", i), pick(d, 30, 200, 1000, 3000)))
 	}
-	for i, singles := 1, pick(d, 0, 4, 8, 8); i <= singles; i++ {
+	for i, singles := 1, pick(d, 0, 4, 8); i <= singles; i++ {
 		w.add(drawGroup(d, fmt.Sprint("single", i), 1))
 	}
 	w.Events = drawEvents(d, w.Cluster)
@@ -47,7 +47,7 @@ func Generate(seed int64) Workload {
 }
 
 func drawCluster(d dice) Cluster {
-	replicated := d.chance(25)
+	replicated := d.chance(20)
 	return Cluster{
 		Replicated: replicated,
 		Follower:   d.chance(50) && replicated,
@@ -59,11 +59,11 @@ func drawCluster(d dice) Cluster {
 }
 
 func drawData(d dice) Data {
-	keys := pick(d, 5, 1000, 1000, 20_000, 100_000, 100_000, 300_000)
+	keys := pick(d, 5, 1000, 1000, 1000, 20_000, 20_000, 100_000, 100_000, 100_000, 300_000)
 	return Data{
 		Keys:         keys,
-		ValueSize:    least(pick(d, 0, 100, 10_000, largestValue), maxBulkBytes/keys),
-		HotSize:      pick(d, 0, 100_000, 1_000_000, 1_000_000, largestValue),
+		ValueSize:    least(pick(d, 0, 10_000, largestValue), maxBulkBytes/keys),
+		HotSize:      pick(d, 0, 1_000_000, 1_000_000, largestValue),
 		Compressible: d.chance(70),
 	}
 }
@@ -146,7 +146,7 @@ func drawEvents(d dice, c Cluster) (events []Event) {
 			events = append(events, Event{kind, time.Duration(d.Intn(7)) * 500 * time.Millisecond, length})
 		}
 	}
-	if d.chance(25) {
+	if d.chance(35) {
 		return nil
 	}
 	add(30, Purge, 0)

@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/http"
@@ -23,21 +24,33 @@ const (
 )
 
 var (
-	memoryError = regexp.MustCompile(`OutOfMemory|Insufficient memory|[Oo]ut of memory`)
-	stackFrame  = regexp.MustCompile(`at Netcd\.(?:\w+\.)*([\w` + "`" + `]+\.[\w<>]+)`)
-	gauge       = regexp.MustCompile(
+	loggedRPC  = regexp.MustCompile(`"(?:method|path)":"([^"]+)"`)
+	stackFrame = regexp.MustCompile(`at Netcd\.(?:\w+\.)*([^.\s]+\.[^.(\s]+)`)
+	gauge      = regexp.MustCompile(
 		`(?m)^((?:netcd_queued_requests|netcd_reserved_bytes|etcd_debugging_mvcc_watch(?:er|_stream)_total)\S*) (\S+)$`)
 )
 
-// watchMembers ends the trial early if a member dies.
+// watchMembers ends the trial early if a member dies or runs out of memory.
 func (t *trial) watchMembers(cancel func()) {
-	for ; t.ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
-		for _, member := range t.members.Members() {
-			if !member.Alive() && member != t.stopping.Load() {
+	for ; t.ctx.Err() == nil; time.Sleep(250 * time.Millisecond) {
+		for i, member := range t.members.Members() {
+			log, _ := os.ReadFile(t.members.LogFile(i))
+			if !member.Alive() && member != t.stopping.Load() || findMemoryError(log) != nil {
+				member.Wait(time.Second) // The report says whether the error was fatal.
 				cancel()
 			}
 		}
 	}
+}
+
+// findMemoryError returns the log from the line with the first such error, or nil.
+func findMemoryError(log []byte) []byte {
+	for _, message := range []string{"OutOfMemory", "Insufficient memory", "Out of memory", "out of memory"} {
+		if at := bytes.Index(log, []byte(message)); at >= 0 {
+			return log[bytes.LastIndexByte(log[:at], '\n')+1:]
+		}
+	}
+	return nil
 }
 
 func (t *trial) checkMembers() {
@@ -54,13 +67,13 @@ func (t *trial) checkMember(i int) {
 	}
 	died := !member.Alive() && member != t.stopping.Load()
 	log, _ := os.ReadFile(t.members.LogFile(i))
-	switch place := memoryError.FindIndex(log); {
-	case place != nil:
+	switch memoryError := findMemoryError(log); {
+	case memoryError != nil:
 		fate := "survived"
 		if died {
 			fate = "died"
 		}
-		t.outcome.Add(verdict.OutOfMemory, "", "member %d ran out of memory%s and %s", i, origin(log[place[0]:]), fate)
+		t.outcome.Add(verdict.OutOfMemory, "", "member %d ran out of memory%s and %s", i, origin(memoryError), fate)
 	case member.ExceededLimit():
 		t.outcome.Add(verdict.OutOfMemory, "", "member %d was killed at %d MiB", i, member.PeakMiB())
 	case died:
@@ -71,14 +84,18 @@ func (t *trial) checkMember(i int) {
 	t.outcome.Aborted = true
 }
 
-// origin names the innermost methods of the first stack trace in a log.
+// origin names the RPC that failed in the first line of a log, or else the innermost methods of its stack trace.
 func origin(log []byte) string {
+	line, _, _ := bytes.Cut(log, []byte("\n"))
+	if match := loggedRPC.FindSubmatch(line); match != nil {
+		return " in " + string(match[1])
+	}
 	var methods []string
-	for _, match := range stackFrame.FindAllSubmatch(log, 4) {
+	for _, match := range stackFrame.FindAllSubmatch(log, 3) {
 		methods = append(methods, string(match[1]))
 	}
 	if len(methods) == 0 {
-		return ""
+		return fmt.Sprintf(" (%.300s)", line)
 	}
 	return " in " + strings.Join(methods, " < ")
 }

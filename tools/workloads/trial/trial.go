@@ -138,7 +138,7 @@ func (t *trial) runClients() error {
 		return err
 	}
 	for _, r := range t.evidence.Reports {
-		t.note("%s: calls per second %v, longest %.1f s, errors %v", r.Group.Name, r.Completed, r.Longest.Seconds(), r.Errors)
+		t.note("%v", r)
 	}
 	return nil
 }

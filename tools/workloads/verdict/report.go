@@ -51,6 +51,24 @@ func NewReport(g plan.Group) Report {
 	return r
 }
 
+func (r Report) String() string {
+	if !r.Group.IsWatch() {
+		return fmt.Sprintf("%s: calls per second %v, longest %.1f s, errors %v",
+			r.Group.Name, r.Completed, r.Longest.Seconds(), r.Errors)
+	}
+	states := map[string]int{}
+	for _, watch := range r.Watches {
+		if watch.Complete {
+			states["complete"]++
+		} else if watch.Ended != "" {
+			states[watch.Ended]++
+		} else {
+			states["incomplete"]++
+		}
+	}
+	return fmt.Sprintf("%s: watches %v", r.Group.Name, states)
+}
+
 // Begin records that a client starts a call.
 func (r *Report) Begin(client int, now time.Duration) { r.open[client] = now }
 
