@@ -3,12 +3,13 @@
 #
 #   scripts/soak.sh                all stages
 #   scripts/soak.sh seeds          only the named stages
-#   MINUTES=60 scripts/soak.sh     simulate fresh seeds for an hour instead of five minutes
+#   MINUTES=60 scripts/soak.sh     try each kind of fresh seeds for an hour instead of five minutes
 #
 # Stages:
 #   seeds      simulates seeds that have never been tried; add one that fails to KnownSeedsTests
 #   planted    plants known bugs in a copy of the sources and checks that the simulator finds each (needs Python 3)
 #   processes  kills, pauses and partitions real servers under load
+#   workloads  runs fresh generated workloads beside etcd (needs what scripts/test-extended.sh needs)
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
@@ -31,6 +32,11 @@ soak_planted() {
 
 soak_processes() {
   simulate --target processes --fresh 2
+}
+
+soak_workloads() {
+  install_test_tools && publish_programs &&
+    tools/workloads/run.sh --minutes "${MINUTES:-5}" --keep artifacts/workload-logs
 }
 
 soak_clusters() {
@@ -60,10 +66,10 @@ soak_tenants() {
 }
 
 stages=("$@")
-(($# > 0)) || stages=(seeds planted processes clusters upgrade chart tenants)
+(($# > 0)) || stages=(seeds planted processes workloads clusters upgrade chart tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
-    sed -n '2,15s/^# \?//p' scripts/soak.sh >&2
+    sed -n '2,16s/^# \?//p' scripts/soak.sh >&2
     exit 2
   fi
 done

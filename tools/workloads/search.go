@@ -102,23 +102,25 @@ func (s *search) reduce(w plan.Workload, failures []verdict.Symptom) {
 		runs = 2
 	}
 	fmt.Printf("  Reducing %s for up to %v.\n", target.ID(), s.reduceTime)
-	deadline, last := time.Now().Add(s.reduceTime), verdict.Judgment{}
+	deadline, isReduced := time.Now().Add(s.reduceTime), false
 	reduced := plan.Reduce(w, func(candidate plan.Workload) bool {
 		if time.Now().After(deadline) {
 			return false
 		}
 		judgment, err := s.judge(candidate, runs)
-		if err != nil || !verdict.Contains(judgment.Failures, target.ID()) {
-			return false
-		}
-		last = judgment
-		return true
+		fails := err == nil && verdict.Contains(judgment.Failures, target.ID())
+		isReduced = isReduced || fails
+		return fails
 	})
-	if last.Failures == nil {
+	if !isReduced {
 		fmt.Println("  No simpler workload had this failure.")
 		return
 	}
-	printJudgment(reduced, last)
+	judgment, _ := s.judge(reduced, 2)
+	if !verdict.Contains(judgment.Failures, target.ID()) {
+		fmt.Println("  The reduced workload failed once, but another run did not distinguish it from the reference.")
+	}
+	printJudgment(reduced, judgment)
 	if err := s.save(reduced, target.Kind); err != nil {
 		fmt.Fprintln(os.Stderr, "Cannot save the reduced workload:", err)
 	}

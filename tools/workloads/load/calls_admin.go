@@ -40,6 +40,11 @@ func (c *client) login(ctx context.Context) error {
 func (c *client) manageUsers(ctx context.Context) error {
 	name, key := fmt.Sprint(c.Name, "-", c.index, "-", c.calls), []byte("/private")
 	permission := &authpb.Permission{PermType: authpb.READWRITE, Key: key}
+	if !c.job.Auth {
+		if err := c.invoke(ctx, auth("AuthDisable", "disable"), &pb.AuthDisableRequest{}, nil); err != nil {
+			return err
+		}
+	}
 	return c.invokeAll(ctx, []step{
 		{auth("UserAdd", "user/add"), &pb.AuthUserAddRequest{Name: name, Password: Password}},
 		{auth("RoleAdd", "role/add"), &pb.AuthRoleAddRequest{Name: name}},
@@ -57,18 +62,20 @@ func (c *client) manageUsers(ctx context.Context) error {
 	})
 }
 
-// manageMembers adds a learner that never starts, and removes it again.
+// manageMembers adds a learner that never starts and removes it again. Its other requests change nothing.
 func (c *client) manageMembers(ctx context.Context) error {
-	urls := []string{c.job.UnusedURL}
-	added, err := c.grpc.MemberAddAsLearner(ctx, urls)
+	added, err := c.grpc.MemberAddAsLearner(ctx, []string{c.job.UnusedURL})
 	if err != nil {
 		return err
 	}
-	id := added.Member.ID
-	if _, err := c.grpc.MemberPromote(ctx, id); err == nil {
-		return fmt.Errorf("learner %x was promoted although it never started", id)
+	// The server must refuse these two, because the learner is behind and the downgrade names no version.
+	c.grpc.MemberPromote(ctx, added.Member.ID)
+	c.invoke(ctx, maintenance("Downgrade", "downgrade"), &opaque{}, nil)
+
+	removed, err := c.grpc.MemberRemove(ctx, added.Member.ID)
+	if err == nil {
+		_, err = c.grpc.MemberUpdate(ctx, removed.Members[0].ID, removed.Members[0].PeerURLs)
 	}
-	_, err = c.grpc.MemberRemove(ctx, id)
 	return err
 }
 

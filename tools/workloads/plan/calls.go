@@ -13,8 +13,8 @@ type Call struct {
 }
 
 var (
-	gateway     = []Protocol{JSON, Chunked}
-	allProtocol = []Protocol{JSON, Chunked, V2}
+	gateway      = []Protocol{JSON, Chunked}
+	allProtocols = []Protocol{JSON, Chunked, V2}
 )
 
 const keyOverhead = 50
@@ -28,12 +28,12 @@ func smallBytes(Data) int   { return SmallKeys * keyOverhead }
 
 // Calls lists every call. The weights follow how common a call is in practice.
 var Calls = []Call{
-	{Name: "put", Weight: 28, Protocols: allProtocol, Writes: true},
+	{Name: "put", Weight: 28, Protocols: allProtocols, Writes: true},
 	{Name: "put-and-list", Weight: 8, Protocols: gateway, Writes: true, Response: bulkBytes},
 	{Name: "publish", Response: hotBytes},
 	{Name: "delete", Weight: 1, Protocols: gateway, MaxClients: 30, Response: smallBytes},
-	{Name: "get", Weight: 8, Protocols: allProtocol, Response: hotBytes},
-	{Name: "list", Weight: 12, Protocols: allProtocol, Response: bulkBytes},
+	{Name: "get", Weight: 10, Protocols: allProtocols, Response: hotBytes},
+	{Name: "list", Weight: 12, Protocols: allProtocols, Response: bulkBytes},
 	{Name: "list-small", Weight: 1, Protocols: gateway, Response: smallBytes},
 	{Name: "list-sorted", Weight: 1, Protocols: gateway, Response: bulkBytes},
 	{Name: "list-in-txn", Weight: 1, Protocols: gateway, Response: bulkBytes},
@@ -46,7 +46,7 @@ var Calls = []Call{
 	{Name: "watch-all", Weight: 2, MaxClients: 10, Response: dataBytes},
 	{Name: "grant-and-revoke", Weight: 1, Protocols: gateway},
 	{Name: "keep-alive", Weight: 1},
-	{Name: "lease-keys", Weight: 4, Protocols: gateway, Response: keyBytes},
+	{Name: "lease-keys", Weight: 5, Protocols: gateway, Response: keyBytes},
 	{Name: "lease-list", Weight: 2, Protocols: gateway, Response: leaseBytes},
 	{Name: "lock", Weight: 1, Protocols: gateway, MaxClients: 300},
 	{Name: "elect", Weight: 1, MaxClients: 300},
@@ -85,8 +85,8 @@ func (g Group) responseBytes(d Data) int {
 // CallsPerSecond bounds the load that a group offers after the first call of each of its clients. The bound keeps the
 // database small and leaves processor time for the members.
 func (g Group) CallsPerSecond(d Data) float64 {
-	const writtenBytes, readBytes = 20e6, 50e6
-	calls := 1000.0
+	const writtenBytes, readBytes = 10e6, 20e6
+	calls := 500.0
 	if g.Clients == 1 {
 		calls = 4
 	}

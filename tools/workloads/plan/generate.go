@@ -36,6 +36,10 @@ func Generate(seed int64) Workload {
 	for i, crowds := 1, pick(d, 1, 1, 1, 2); i <= crowds; i++ {
 		w.add(drawGroup(d, fmt.Sprint("crowd", i), pick(d, 30, 200, 1000, 3000)))
 	}
+	// Writing many keys takes most of a run's processor time, so few workloads do that unless a crowd reads them.
+	if !d.chance(10) && !w.readsBulk() {
+		w.Data.Keys = least(w.Data.Keys, 20_000)
+	}
 	for i, singles := 1, pick(d, 0, 4, 8); i <= singles; i++ {
 		w.add(drawGroup(d, fmt.Sprint("single", i), 1))
 	}
@@ -44,6 +48,15 @@ func Generate(seed int64) Workload {
 		w.Cluster.QuotaMiB = 12 + (3*dataBytes(w.Data)+300*(w.Data.Keys+w.Data.Leases))>>20
 	}
 	return w
+}
+
+func (w Workload) readsBulk() bool {
+	for _, g := range w.Groups {
+		if g.responseBytes(w.Data) > g.responseBytes(Data{HotSize: w.Data.HotSize, Leases: w.Data.Leases}) {
+			return true
+		}
+	}
+	return false
 }
 
 func drawCluster(d dice) Cluster {
@@ -81,7 +94,7 @@ func drawCall(d dice) Call {
 func drawGroup(d dice, name string, clients int) Group {
 	call := drawCall(d)
 	g := Group{Name: name, Call: call.Name, Clients: clients}
-	if len(call.Protocols) > 0 && d.chance(30) {
+	if len(call.Protocols) > 0 && d.chance(25) {
 		g.Protocol = pick(d, call.Protocols...)
 	}
 	if g.Protocol == GRPC && clients > 1 {
@@ -91,7 +104,7 @@ func drawGroup(d dice, name string, clients int) Group {
 	if call.Writes {
 		g.Size = pick(d, 0, 100, 20_000, 200_000, 1_000_000, 1_000_000, largestValue)
 	}
-	g.Gzip = d.chance(30)
+	g.Gzip = d.chance(35)
 	g.PrevKV = (g.IsWatch() || g.Call == "delete") && d.chance(60)
 
 	// A single client that is fast and steady would add little to the modest ones.
@@ -129,7 +142,11 @@ func (w *Workload) add(g Group) {
 		w.Cluster.Auth = true
 	}
 
-	g.Clients = least(g.Clients, maxGroupBytes/(1+g.Size+g.responseBytes(w.Data)))
+	inFlight := maxGroupBytes
+	if w.Cluster.MemoryMiB > 0 {
+		inFlight = least(inFlight, 2*w.Cluster.MemoryMiB<<20)
+	}
+	g.Clients = least(g.Clients, inFlight/(1+g.Size+g.responseBytes(w.Data)))
 	if limit := g.Kind().MaxClients; limit > 0 {
 		g.Clients = least(g.Clients, limit)
 	}
@@ -149,12 +166,12 @@ func drawEvents(d dice, c Cluster) (events []Event) {
 	if d.chance(35) {
 		return nil
 	}
-	add(30, Purge, 0)
-	add(45, Compact, 0)
+	add(40, Purge, 0)
+	add(60, Compact, 0)
 	add(10, Defragment, 0)
 	add(10, Snapshot, 0)
-	add(25, Restart, 0)
-	add(8, Kill, 0)
+	add(30, Restart, 0)
+	add(6, Kill, 0)
 	add(20, SlowDisk, pick(d, 10*time.Millisecond, 50*time.Millisecond, 200*time.Millisecond))
 	if c.Replicated {
 		add(50, LoseQuorum, pick(d, 3*time.Second, 13*time.Second, 13*time.Second))

@@ -92,8 +92,10 @@ func (o *Outcome) checkModestCalls(r Report, e Evidence) {
 		for _, outage := range e.Outages {
 			excused += call.overlap(outage)
 		}
-		isFull := e.Workload.Cluster.QuotaMiB > 0 && strings.Contains(call.Error, noSpace)
-		if call.Error != "" && excused == 0 && !isFull {
+		// Both servers refuse calls when the quota is reached, and calls that overlap a change of the users.
+		hasCause := e.Workload.Cluster.QuotaMiB > 0 && strings.Contains(call.Error, noSpace) ||
+			strings.Contains(call.Error, "revision of auth store is old")
+		if call.Error != "" && excused == 0 && !hasCause {
 			o.Add(ModestError, r.Group.Name, "a call at %.1f s failed: %s", call.From.Seconds(), call.Error)
 		}
 
