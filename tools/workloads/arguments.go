@@ -31,7 +31,7 @@ func parseWorkloads(arguments []string) (workloads []plan.Workload, err error) {
 		first, firstErr := strconv.ParseInt(from, 10, 32)
 		last, lastErr := strconv.ParseInt(to, 10, 32)
 		if firstErr != nil || lastErr != nil || last < first || last-first >= maxSeedsInRange {
-			return nil, fmt.Errorf("%q is not a seed, a range such as 1-50 or a .json file; options come first", argument)
+			return nil, fmt.Errorf("%q is not a seed, a range like 1-9 or a .json file; options go first", argument)
 		}
 		for seed := first; seed <= last; seed++ {
 			workloads = append(workloads, plan.Generate(seed))

@@ -19,7 +19,7 @@ import (
 
 // MakeCerts writes a CA, a server certificate for the host and a client certificate to a new directory.
 func MakeCerts(dir, host string) error {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
 	var ca *x509.Certificate

@@ -37,6 +37,8 @@ func (w *Workspace) Exit(status int) {
 	w.exiting.Lock()
 	os.Stdout.Close() // The killed members must not be reported as crashes.
 	killAll()
-	os.RemoveAll(w.Dir)
+	// Other goroutines may still create files, so one pass can fail.
+	for attempt := 0; attempt < 100 && os.RemoveAll(w.Dir) != nil; attempt++ {
+	}
 	os.Exit(status)
 }

@@ -26,8 +26,9 @@ func newServers(name, dir string, members int, flags string) *servers {
 	logs := os.Getenv("LOGS")
 	if logs == "" {
 		logs = work
+	} else {
+		os.MkdirAll(logs, 0o755)
 	}
-	os.MkdirAll(logs, 0o755)
 	options := cluster.Options{
 		Program: bin, Dir: dir, LogPrefix: logs + "/" + name + ".", LimitMiB: limitMB,
 		Flags: strings.Fields(flags + " " + os.Getenv("FLAGS")),

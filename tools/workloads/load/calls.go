@@ -96,7 +96,8 @@ func (c *client) fillAndDelete(ctx context.Context) error {
 		}
 	}
 	keys := over(prefix, pb.RangeRequest{})
-	return c.invoke(ctx, kvDelete, &pb.DeleteRangeRequest{Key: keys.Key, RangeEnd: keys.RangeEnd, PrevKv: c.PrevKV}, nil)
+	request := &pb.DeleteRangeRequest{Key: keys.Key, RangeEnd: keys.RangeEnd, PrevKv: c.PrevKV}
+	return c.invoke(ctx, kvDelete, request, nil)
 }
 
 func (c *client) get(ctx context.Context) error {

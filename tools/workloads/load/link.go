@@ -13,7 +13,8 @@ import (
 const (
 	chunkSize = 16 << 10
 
-	// A client pauses in the middle of its first large message, or after this time if it has none.
+	// A client pauses in the middle of its first large message: after these bytes and half of the value that it
+	// writes. If it has no large message, it pauses after this time.
 	pauseAfterBytes = 32 << 10
 	pauseAfterTime  = time.Second
 )
@@ -98,7 +99,8 @@ func (l *link) hinder(bytes int) {
 	if l.group.Rate > 0 {
 		sleep(time.Duration(bytes)*time.Second/time.Duration(l.group.Rate), l.phases.stopped)
 	}
-	if l.moved.Add(int64(bytes)) < pauseAfterBytes && time.Since(l.phases.start) < pauseAfterTime {
+	moved := int(l.moved.Add(int64(bytes)))
+	if moved < pauseAfterBytes+l.group.Size/2 && time.Since(l.phases.start) < pauseAfterTime {
 		return
 	}
 	switch l.group.Behavior {

@@ -33,7 +33,7 @@ func (w Workload) Validate() error {
 		case g.Kind().Name == "":
 			return fmt.Errorf("the call %q is unknown", g.Call)
 		case g.Protocol != GRPC && (!isOneOf(g.Protocol, g.Kind().Protocols...) || g.Connections != 0):
-			return fmt.Errorf("%s cannot use the protocol %q with this call or with shared connections", g.Name, g.Protocol)
+			return fmt.Errorf("%s cannot use %q with this call or with shared connections", g.Name, g.Protocol)
 		case !isOneOf(g.Behavior, Steady, Paused, Gone, Canceling):
 			return fmt.Errorf("the behavior %q is unknown", g.Behavior)
 		case g.Clients < 1 || g.Size < 0:

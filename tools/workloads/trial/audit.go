@@ -25,7 +25,7 @@ const (
 
 var (
 	loggedRPC  = regexp.MustCompile(`"(?:method|path)":"([^"]+)"`)
-	stackFrame = regexp.MustCompile(`at Netcd\.(?:\w+\.)*([^.\s]+\.[^.(\s]+)`)
+	stackFrame = regexp.MustCompile(`at Netcd\.(?:\w+\.)*(\w+\.\w+)`)
 	gauge      = regexp.MustCompile(
 		`(?m)^((?:netcd_queued_requests|netcd_reserved_bytes|etcd_debugging_mvcc_watch(?:er|_stream)_total)\S*) (\S+)$`)
 )
@@ -44,13 +44,13 @@ func (t *trial) watchMembers(cancel func()) {
 }
 
 // findMemoryError returns the log from the line with the first such error, or nil.
-func findMemoryError(log []byte) []byte {
+func findMemoryError(log []byte) (rest []byte) {
 	for _, message := range []string{"OutOfMemory", "Insufficient memory", "Out of memory", "out of memory"} {
-		if at := bytes.Index(log, []byte(message)); at >= 0 {
-			return log[bytes.LastIndexByte(log[:at], '\n')+1:]
+		if at := bytes.Index(log, []byte(message)); at >= 0 && len(log)-at > len(rest) {
+			rest = log[bytes.LastIndexByte(log[:at], '\n')+1:]
 		}
 	}
-	return nil
+	return rest
 }
 
 func (t *trial) checkMembers() {
@@ -91,7 +91,7 @@ func origin(log []byte) string {
 		return " in " + string(match[1])
 	}
 	var methods []string
-	for _, match := range stackFrame.FindAllSubmatch(log, 3) {
+	for _, match := range stackFrame.FindAllSubmatch(line, 3) {
 		methods = append(methods, string(match[1]))
 	}
 	if len(methods) == 0 {

@@ -37,7 +37,8 @@ func (t *trial) launch() error {
 		options.Env = cluster.ContainerEnv(t.Cluster.MemoryMiB)
 	}
 	if count := t.Cluster.Processors; count > 0 {
-		options.Env = append(options.Env, fmt.Sprint("DOTNET_PROCESSOR_COUNT=", count), fmt.Sprint("GOMAXPROCS=", count))
+		options.Env = append(options.Env,
+			fmt.Sprint("DOTNET_PROCESSOR_COUNT=", count), fmt.Sprint("GOMAXPROCS=", count))
 	}
 	if t.Cluster.Path == plan.TLS {
 		options.Certs = t.Dir + "/certs"

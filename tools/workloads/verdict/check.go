@@ -101,7 +101,8 @@ func (o *Outcome) checkModestCalls(r Report, e Evidence) {
 
 		waited := call.To - call.From - excused
 		if waited >= stallTime {
-			o.Add(ModestStall, r.Group.Name, "a call at %.1f s waited for %.1f s", call.From.Seconds(), waited.Seconds())
+			o.Add(ModestStall, r.Group.Name, "a call at %.1f s waited for %.1f s",
+				call.From.Seconds(), waited.Seconds())
 		}
 		// A server that refuses a call has not shown that it could have served it.
 		if waited >= doubtfulStallTime || call.Error != "" && excused == 0 {

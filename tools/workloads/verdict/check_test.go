@@ -26,7 +26,8 @@ func expect(t *testing.T, e Evidence, want string) {
 }
 
 func TestLedgers(t *testing.T) {
-	timeout, full := errors.New("etcdserver: request timed out"), errors.New("etcdserver: mvcc: database space exceeded")
+	timeout := errors.New("etcdserver: request timed out")
+	full := errors.New("etcdserver: mvcc: database space exceeded")
 	for name, test := range map[string]struct {
 		results []error
 		isOpen  bool
@@ -88,7 +89,8 @@ func TestWatchEvents(t *testing.T) {
 			for _, e := range test.events {
 				checker.See(e.key, e.revision, e.version)
 			}
-			report := Report{Group: plan.Group{Name: "g", Call: "watch-prefix"}, Watches: []Watch{checker.Watch}, Silent: true}
+			group := plan.Group{Name: "g", Call: "watch-prefix"}
+			report := Report{Group: group, Watches: []Watch{checker.Watch}, Silent: true}
 			expect(t, Evidence{
 				Workload: plan.Workload{Data: plan.Data{Keys: 2}}, Reports: []Report{report}, PurgeRevision: 20,
 				HasLastEvent: true, LastHotVersion: 4,
@@ -99,7 +101,8 @@ func TestWatchEvents(t *testing.T) {
 
 func TestOnlyAWatchThatMayLagMayBeCompacted(t *testing.T) {
 	ended := func(call, message string) Evidence {
-		return Evidence{Reports: []Report{{Group: plan.Group{Name: "g", Call: call}, Watches: []Watch{{Ended: message}}}}}
+		group := plan.Group{Name: "g", Call: call}
+		return Evidence{Reports: []Report{{Group: group, Watches: []Watch{{Ended: message}}}}}
 	}
 	expect(t, ended("watch-prefix", "required revision has been compacted"), "watch-ended/g")
 	expect(t, ended("watch-history", "required revision has been compacted"), "")

@@ -21,7 +21,8 @@ func (o Outcome) Suspicions() []Symptom {
 	})
 	for _, work := range o.Work {
 		detail := fmt.Sprintf("%d of %d calls were completed in %s", work.Completed, work.Offered, work.Period)
-		if lag := (Symptom{LessWork, work.Group, detail}); 2*work.Completed < work.Offered && !Contains(suspicions, lag.ID()) {
+		lag := Symptom{LessWork, work.Group, detail}
+		if 2*work.Completed < work.Offered && !Contains(suspicions, lag.ID()) {
 			suspicions = append(suspicions, lag)
 		}
 	}
@@ -32,9 +33,11 @@ func (o Outcome) Suspicions() []Symptom {
 func Differences(subject, reference Outcome) (differences []Symptom) {
 	for _, symptom := range subject.Suspicions() {
 		switch {
+		case Contains(reference.Symptoms, symptom.ID()) || Contains(reference.Doubts, symptom.ID()):
+			continue
 		case subject.IsNetcd && (symptom.Kind == Hang || symptom.Kind == Leftover):
 			// netcd promises to have neither, even where etcd does not survive.
-		case reference.Aborted || Contains(reference.Symptoms, symptom.ID()) || Contains(reference.Doubts, symptom.ID()):
+		case reference.Aborted:
 			continue
 		case symptom.Kind == LessWork:
 			if symptom.Detail = compareWork(symptom.Group, subject, reference); symptom.Detail == "" {
@@ -102,8 +105,8 @@ func remaining(subjects, references []Outcome) []Symptom {
 	suspicions := subjects[0].Suspicions()
 	for _, subject := range subjects {
 		for _, reference := range references {
-			earlier := suspicions
-			suspicions = filter(Differences(subject, reference), func(s Symptom) bool { return Contains(earlier, s.ID()) })
+			earlier, latest := suspicions, Differences(subject, reference)
+			suspicions = filter(latest, func(s Symptom) bool { return Contains(earlier, s.ID()) })
 		}
 	}
 	return suspicions

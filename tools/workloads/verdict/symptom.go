@@ -5,7 +5,7 @@ import "fmt"
 // Kind is a way in which a run can fail.
 type Kind string
 
-// The manual's page on workloads explains each kind.
+// docs/internals/workloads.md explains each kind.
 const (
 	Crash          Kind = "crash"
 	OutOfMemory    Kind = "out-of-memory"
@@ -25,7 +25,11 @@ const (
 
 // isProof reports whether one occurrence shows a fault in netcd, however busy the machine was and whatever etcd does.
 func (k Kind) isProof() bool {
-	return k == Crash || k == OutOfMemory || k == DuplicateWrite || k == LostWrite || k == RejectedWrite || k == WatchGap
+	switch k {
+	case Crash, OutOfMemory, DuplicateWrite, LostWrite, RejectedWrite, WatchGap:
+		return true
+	}
+	return false
 }
 
 // isUsualForEtcd reports whether etcd is known to fail in this way, and makes no promise against it.
