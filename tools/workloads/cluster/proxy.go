@@ -11,10 +11,12 @@ import (
 
 const helperLimitMiB = 2048
 
-// Neither proxy repeats a request, so a write that is applied twice is never their fault.
+// Neither proxy repeats a request, so a write that is applied twice is never their fault. Both allow more
+// streams on a connection than a crowd has watches, which would otherwise never open.
 const haproxyConfig = `global
   nbthread 1
   maxconn 7000
+  tune.h2.max-concurrent-streams 4000
 defaults
   mode http
   retries 0

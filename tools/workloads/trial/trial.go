@@ -80,6 +80,9 @@ func Run(w plan.Workload, options Options) (verdict.Outcome, error) {
 	if t.checkMembers(); t.outcome.Aborted {
 		return t.outcome, nil
 	}
+	if err != nil && ctx.Err() != nil {
+		err = fmt.Errorf("the run did not end within %v: %w", timeLimit, err)
+	}
 	return t.outcome, err
 }
 
