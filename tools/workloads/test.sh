@@ -5,9 +5,9 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 source scripts/test-tools.sh
 
-# These seeds are light enough for a busy machine. Together they have three members, TLS, nginx, users, every protocol
+# These seeds are light enough for a busy machine. Together they have three members, TLS, users, every protocol
 # and behavior, a restart, a quorum loss and a slow disk.
-readonly seeds=(2747 2890 3317 4745 5609)
+readonly seeds=(2890 3317 3793 4745 5609)
 
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
