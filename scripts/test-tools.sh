@@ -19,7 +19,7 @@ readonly test_tools=${NETCD_TEST_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/netcd}
 readonly debian_packages=(
   chromium-headless-shell curl dnsmasq-base etcd-discovery fonts-dejavu-core fonts-liberation gcc git gpg gpg-agent
   haproxy iproute2 jq libc6-dev nginx openssl procps prometheus python3-etcd python3-etcd3 python3-etcd3gw
-  python3-grpcio python3-protobuf rpm systemd golang-go golang-golang-x-net-dev
+  python3-grpcio python3-protobuf rpm systemd golang-go golang-golang-x-net-dev golang-etcd-server-dev strace
 )
 
 # require PROGRAM ADVICE
@@ -43,6 +43,12 @@ install_debian_packages() {
   echo "Installing ${missing[*]}"
   apt-get -qq update &&
     DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "${missing[@]}" >/dev/null
+}
+
+# debian_go ARGUMENT ...: runs Go with the libraries from Debian's packages.
+debian_go() {
+  require go "Install the Debian packages golang-go and golang-etcd-server-dev." &&
+    GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go "$@"
 }
 
 # install_conda_package NAME VERSION [PROGRAM]: installs a program from conda-forge into $test_tools/NAME-VERSION/bin.
