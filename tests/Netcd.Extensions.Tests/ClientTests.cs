@@ -119,7 +119,7 @@ public sealed class ClientTests(RunningMember member) : IClassFixture<RunningMem
     {
         string[] code =
         [
-            "OnBackgroundError",
+            "OnBackgroundError", "Proxy",
             "Clock", "OnRetry", "OnFailure", "Dial", "PasswordProvider", "TokenProvider", "Tls:CaCertificates",
             "Tls:Certificate", "Tls:CertificateProvider", "Tls:IntermediateCertificates",
         ];
