@@ -9,7 +9,7 @@ namespace Netcd.Core.Bootstrap;
 /// The content of <c>member/takeover</c>. The file stays after the takeover, because the logs of the lost members
 /// conflict with this one, and a restart hears other members before it has replayed their removal.
 /// </summary>
-/// <param name="Lost">The members that this one ignores for good, from all takeovers so far.</param>
+/// <param name="Lost">The members that this one ignores permanently, from all takeovers so far.</param>
 /// <param name="Stage">What remains to be done.</param>
 /// <param name="Revision">The revision at which <see cref="TakeoverStage.Skipping"/> continues.</param>
 internal sealed record TakeoverRecord(ImmutableSortedSet<ulong> Lost, TakeoverStage Stage, long Revision = 0)

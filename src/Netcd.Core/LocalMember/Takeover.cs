@@ -249,7 +249,7 @@ internal sealed class Takeover
     {
         await Fence.RecordAsync(TakeoverStage.Fenced);
         Log.Warn(
-            "this member has left the old configuration for good, so the takeover can no longer be canceled",
+            "this member has durably left the old configuration, so the takeover can no longer be canceled",
             [("lost-members", Describe(plan.Lost))]);
     }
 

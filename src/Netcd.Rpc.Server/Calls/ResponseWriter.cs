@@ -182,7 +182,7 @@ internal sealed partial class ResponseWriter(RpcCall call, Http2Stream stream, C
 
     /// <summary>
     /// Clients report CANCEL as "canceled". etcd's Go client then repeats any unary call, even a write, and ends its
-    /// watches for good. After INTERNAL_ERROR, it fails the call and resumes the watches.
+    /// watches permanently. After INTERNAL_ERROR, it fails the call and resumes the watches.
     /// </summary>
     private static Http2Error ResetCodeOf(RpcStatus status) =>
         status.Code is RpcStatusCode.Canceled or RpcStatusCode.DeadlineExceeded
