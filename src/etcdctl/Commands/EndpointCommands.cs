@@ -57,19 +57,6 @@ internal static class EndpointCommands
         ],
     };
 
-    /// <summary>Returns the endpoints that a command is about, and warns if they do not lead to every member.</summary>
-    /// <exception cref="CommandException">The list of members cannot be had.</exception>
-    public static async Task<IReadOnlyList<string>> ListAsync(CtlSession session)
-    {
-        ClusterEndpoints endpoints = await FindAsync(session);
-        if (endpoints.Problem.Length > 0)
-        {
-            session.Warn($"Warning: {endpoints.Problem}.");
-        }
-
-        return endpoints.Urls;
-    }
-
     /// <summary>Returns the endpoints that a command is about.</summary>
     /// <exception cref="CommandException">The list of members cannot be had.</exception>
     public static async Task<ClusterEndpoints> FindAsync(CtlSession session)

@@ -46,14 +46,19 @@ internal static class TopCommand
 
         var ranking = new ClientRanking(invocation.Flags);
         await using CtlSession session = CtlSession.Prepare(context, invocation);
-        IReadOnlyList<string> endpoints = ranking.IsAlone ? [] : await EndpointCommands.ListAsync(session);
+        ClusterEndpoints endpoints = ranking.IsAlone ? new([]) : await EndpointCommands.FindAsync(session);
+        if (endpoints.Problem.Length > 0)
+        {
+            session.Warn($"Warning: {endpoints.Problem}.");
+        }
+
         bool isLive = context.Out.IsTerminal && session.Printer.Format is OutputFormat.Simple or OutputFormat.Table;
         long looks = invocation.Flags.Int64("count") is > 0 and var count ? count : isLive ? long.MaxValue : 1;
         using var interrupted = new CancellationTokenSource();
         using IDisposable signals = context.Interrupts.Catch(interrupted.Cancel);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(interrupted.Token);
         var names = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        MemberWatch[] watches = [.. endpoints.Select(endpoint => new MemberWatch(endpoint, session.Options, names))];
+        MemberWatch[] watches = [.. endpoints.Urls.Select(url => new MemberWatch(url, session.Options, names))];
         Task[] running = [.. watches.Select(watch => watch.RunAsync(interval, ended.Token))];
         try
         {
@@ -88,7 +93,7 @@ internal static class TopCommand
                 {
                     bool isComplete =
                         ranking.IsAlone ? load!.Missing.Count == 0 : members.All(m => m.Status is not null);
-                    return isComplete ? ExitCode.Success : ExitCode.Error;
+                    return isComplete && endpoints.Problem.Length == 0 ? ExitCode.Success : ExitCode.Error;
                 }
 
                 await Task.Delay(interval, context.Clock, interrupted.Token);

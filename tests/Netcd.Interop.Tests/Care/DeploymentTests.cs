@@ -151,10 +151,11 @@ public sealed class DeploymentTests
         CommandResult top = await deployment.CtlAsync("top --cluster -w json");
         JsonElement[] members = [.. JsonOf(top).EnumerateArray()];
         int complete = members.Count(static member => member.TryGetProperty("writes", out _));
-        Assert.Equal(3 - complete, members.Count(static member => member.GetProperty("errors").GetArrayLength() > 0));
+        int expected = row.Kind switch { DeploymentKind.MemberDown => 2, DeploymentKind.OneClientUrl => 1, _ => 3 };
+        int failed = members.Count(static member => member.GetProperty("errors").GetArrayLength() > 0);
+        Assert.Equal((expected, members.Length - expected), (complete, failed));
+        Assert.Equal(row.Kind == DeploymentKind.OneClientUrl, top.StderrText.Contains("the same client URL"));
         Assert.Equal(complete == 3 ? 0 : 1, top.ExitCode);
-        int least = row.Kind switch { DeploymentKind.MemberDown => 2, DeploymentKind.OneClientUrl => 1, _ => 3 };
-        Assert.InRange(complete, least, 3);
     }
 
     private static async Task BrowseAsync(Deployment deployment)
