@@ -34,7 +34,7 @@ public sealed class LaggingMemberTests
         cluster.Members[0].Branches = RareBranches.Only(BuggifyPoint.SmallApplyLag);
         TestMember member = Start(cluster, writes: 4);
         Task<EtcdError> put = member.PutAsync("k", "v");
-        Task<ApplyResult> revocation = member.Member!.Leases.RevokeAsync(new LeaseRevokeRequest { ID = Lease }).AsTask();
+        Task<ApplyResult> revocation = member.Member!.Leases.RevokeAsync(new LeaseRevokeRequest { ID = Lease }).InStep();
         Assert.Equal(EtcdError.TooManyRequests, Now(put));
         Assert.Equal(gate ? null : EtcdError.TooManyRequests, Now(revocation)?.Error);
     }

@@ -45,7 +45,7 @@ public sealed class LeaseGuaranteeTests
 
         MoveLeader(Far);
         long sent = _cluster.Schedule.Now;
-        long ttl = _cluster.Do(() => Near.Member!.Leases.KeepAliveAsync(Lease, default).AsTask()).Ttl;
+        long ttl = _cluster.Do(() => Near.Member!.Leases.KeepAliveAsync(Lease, default).InStep()).Ttl;
         Far.Crash();
 
         Assert.Equal(8, ttl);
@@ -60,12 +60,12 @@ public sealed class LeaseGuaranteeTests
         MoveLeader(Near);
         Grant(Near, ttl: 2);
         MoveLeader(Far);
-        Assert.Equal(2, _cluster.Do(() => Far.Member!.Leases.KeepAliveAsync(Lease, default).AsTask()).Ttl);
+        Assert.Equal(2, _cluster.Do(() => Far.Member!.Leases.KeepAliveAsync(Lease, default).InStep()).Ttl);
         _cluster.Network.Isolate(Far.Url, _cluster.Members.Select(static member => member.Url));
         _cluster.RunFor(TimeSpan.FromSeconds(1));
         Assert.True(Far.Member!.Raft.View.IsLeader);
 
-        var renewal = _cluster.Do(() => Far.Member.Leases.KeepAliveAsync(Lease, default).AsTask());
+        var renewal = _cluster.Do(() => Far.Member.Leases.KeepAliveAsync(Lease, default).InStep());
 
         Assert.NotEqual(EtcdError.None, renewal.Error);
     }
@@ -80,8 +80,8 @@ public sealed class LeaseGuaranteeTests
         Assert.True(Near.Member!.Raft.IsConfirmedLeader);
 
         var (renewal, query) = _cluster.Do(() => Task.FromResult((
-            Near.Member.Leases.KeepAliveAsync(Lease, default).AsTask(),
-            Near.Member.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = Lease }, default).AsTask())));
+            Near.Member.Leases.KeepAliveAsync(Lease, default).InStep(),
+            Near.Member.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = Lease }, default).InStep())));
         _cluster.RunFor(TimeSpan.FromSeconds(1));
         _cluster.Network.HealAll();
 
@@ -95,9 +95,9 @@ public sealed class LeaseGuaranteeTests
         foreach (var leases in _cluster.Members.Select(static member => member.Member!.Leases))
         {
             var request = new LeaseTimeToLiveRequest { ID = Lease };
-            Assert.Equal((EtcdError.None, 0), _cluster.Do(() => leases.KeepAliveAsync(Lease, default).AsTask()));
+            Assert.Equal((EtcdError.None, 0), _cluster.Do(() => leases.KeepAliveAsync(Lease, default).InStep()));
             Assert.Equal(
-                EtcdError.LeaseNotFound, _cluster.Do(() => leases.TimeToLiveAsync(request, default).AsTask()).Error);
+                EtcdError.LeaseNotFound, _cluster.Do(() => leases.TimeToLiveAsync(request, default).InStep()).Error);
         }
     }
 
@@ -108,7 +108,7 @@ public sealed class LeaseGuaranteeTests
         foreach (byte key in "abc"u8)
         {
             byte[] put = new PutRequest { Key = ByteString.CopyFrom(key), Lease = Lease }.ToByteArray();
-            Assert.Equal(EtcdError.None, _cluster.Do(() => Near.Member!.Kv.PutAsync(put).AsTask()).Error);
+            Assert.Equal(EtcdError.None, _cluster.Do(() => Near.Member!.Kv.PutAsync(put).InStep()).Error);
         }
 
         long revision = Near.Member!.Store.CurrentRevision;
@@ -121,7 +121,7 @@ public sealed class LeaseGuaranteeTests
     private long Grant(TestMember member, long ttl)
     {
         var request = new LeaseGrantRequest { ID = Lease, TTL = ttl };
-        var result = _cluster.Do(() => member.Member!.Leases.GrantAsync(request).AsTask());
+        var result = _cluster.Do(() => member.Member!.Leases.GrantAsync(request).InStep());
         return Assert.IsType<LeaseGrantResponse>(result.Response).TTL;
     }
 

@@ -284,16 +284,16 @@ public sealed class MembershipChangeTests
         TestMember other = cluster.Members.First(m => m != cluster.Leader);
         Assert.Equal(EtcdError.None, cluster.Do(async () => (await other.Member!.Leases.GrantAsync(new LeaseGrantRequest { ID = 7, TTL = 100 })).Error));
         cluster.RunFor(TimeSpan.FromSeconds(10));
-        (EtcdError error, LeaseTimeToLiveResponse? status) = cluster.Do(() => other.Member!.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 7 }, default).AsTask());
+        (EtcdError error, LeaseTimeToLiveResponse? status) = cluster.Do(() => other.Member!.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 7 }, default).InStep());
         Assert.Equal(EtcdError.None, error);
         Assert.InRange(status!.TTL, 85, 91);
-        Assert.Equal((EtcdError.None, 100), cluster.Do(() => other.Member!.Leases.KeepAliveAsync(7, default).AsTask()));
-        Assert.Equal((EtcdError.None, 0), cluster.Do(() => other.Member!.Leases.KeepAliveAsync(8, default).AsTask()));
-        Assert.Equal(EtcdError.LeaseNotFound, cluster.Do(() => other.Member!.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 8 }, default).AsTask()).Error);
+        Assert.Equal((EtcdError.None, 100), cluster.Do(() => other.Member!.Leases.KeepAliveAsync(7, default).InStep()));
+        Assert.Equal((EtcdError.None, 0), cluster.Do(() => other.Member!.Leases.KeepAliveAsync(8, default).InStep()));
+        Assert.Equal(EtcdError.LeaseNotFound, cluster.Do(() => other.Member!.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 8 }, default).InStep()).Error);
 
         cluster.Leader!.Crash();
         cluster.Run(() => cluster.Leader is not null);
-        Assert.Equal((EtcdError.None, 100), cluster.Do(() => cluster.Running.First(m => m != cluster.Leader).Member!.Leases.KeepAliveAsync(7, default).AsTask()));
+        Assert.Equal((EtcdError.None, 100), cluster.Do(() => cluster.Running.First(m => m != cluster.Leader).Member!.Leases.KeepAliveAsync(7, default).InStep()));
         cluster.RunFor(TimeSpan.FromSeconds(103));
         Assert.All(cluster.Running, m => Assert.Equal(0, m.Member!.Lessor.Count));
     }
@@ -328,11 +328,11 @@ public sealed class MembershipChangeTests
         TestCluster cluster = new TestCluster(20, 3).Start();
         cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.ClusterVersion == EtcdVersion.Parse("3.5.0")));
         EtcdMember member = cluster.Members[0].Member!;
-        Assert.Equal(EtcdError.InvalidDowngradeTargetVersion, cluster.Do(() => member.Downgrades.EnableAsync("3.3").AsTask()));
-        Assert.Equal(EtcdError.NoInflightDowngrade, cluster.Do(() => member.Downgrades.CancelAsync().AsTask()));
-        Assert.Equal(EtcdError.None, cluster.Do(() => member.Downgrades.EnableAsync("3.4").AsTask()));
-        Assert.Equal(EtcdError.DowngradeInProgress, cluster.Do(() => member.Downgrades.ValidateAsync("3.4.0").AsTask()));
+        Assert.Equal(EtcdError.InvalidDowngradeTargetVersion, cluster.Do(() => member.Downgrades.EnableAsync("3.3").InStep()));
+        Assert.Equal(EtcdError.NoInflightDowngrade, cluster.Do(() => member.Downgrades.CancelAsync().InStep()));
+        Assert.Equal(EtcdError.None, cluster.Do(() => member.Downgrades.EnableAsync("3.4").InStep()));
+        Assert.Equal(EtcdError.DowngradeInProgress, cluster.Do(() => member.Downgrades.ValidateAsync("3.4.0").InStep()));
         cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.Downgrade is { Enabled: true, TargetVersion: "3.4.0" }));
-        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Members[1].Member!.Downgrades.CancelAsync().AsTask()));
+        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Members[1].Member!.Downgrades.CancelAsync().InStep()));
     }
 }

@@ -22,7 +22,7 @@ public sealed class SlicedRangeTests
         foreach (int[] chunk in Enumerable.Range(0, Keys).Chunk(100))
         {
             var txn = new TxnRequest { Success = { chunk.Select(i => PutOf(i * 7919 % Keys, i % 777)) } };
-            _cluster.Do(() => Member.Kv.TxnAsync(default, new(txn.ToByteArray())).AsTask());
+            _cluster.Do(() => Member.Kv.TxnAsync(default, new(txn.ToByteArray())).InStep());
         }
     }
 

@@ -20,7 +20,7 @@ public sealed class TakeoverTests
     public void Most_complete_log_wins_and_revisions_and_leases_continue()
     {
         Start(members: 4, survivors: 2);
-        _cluster.Do(() => _lost[0].Member!.Leases.GrantAsync(new LeaseGrantRequest { ID = 1, TTL = 60 }).AsTask());
+        _cluster.Do(() => _lost[0].Member!.Leases.GrantAsync(new LeaseGrantRequest { ID = 1, TTL = 60 }).InStep());
         long revision = WriteWithout(_survivors[1]);
         ulong clusterId = _lost[0].Member!.ClusterId;
         LoseSite();
@@ -32,7 +32,7 @@ public sealed class TakeoverTests
             Assert.Equal("last", _cluster.Do(() => member.GetAsync("k")));
             Assert.Equal((revision, clusterId), (member.Member!.Store.CurrentRevision, member.Member.ClusterId));
             Assert.Equal(2, member.Member.Membership.View.Members.Length);
-            Assert.Equal(60, _cluster.Do(() => member.Member.Leases.KeepAliveAsync(1, default).AsTask()).Ttl);
+            Assert.Equal(60, _cluster.Do(() => member.Member.Leases.KeepAliveAsync(1, default).InStep()).Ttl);
         });
     }
 

@@ -130,7 +130,7 @@ public sealed class TenantQuotaTests
     }
 
     private ApplyResult[] Grant(EtcdMember member, int count, long ttl) => _cluster.Do(() => Task.WhenAll(
-        Enumerable.Range(0, count).Select(_ => member.Leases.GrantAsync(new() { TTL = ttl }, Bob).AsTask())));
+        Enumerable.Range(0, count).Select(_ => member.Leases.GrantAsync(new() { TTL = ttl }, Bob).InStep())));
 
     private void DelayFollower()
     {

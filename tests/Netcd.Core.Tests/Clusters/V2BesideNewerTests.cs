@@ -23,7 +23,7 @@ public sealed class V2BesideNewerTests
             V2Result refused = Put(cluster, member);
             Assert.Equal((V2ErrorCode.RaftInternal, EtcdError.V2WriteRefused.Message()), (refused.Error.Code, refused.Error.Cause));
             Assert.Equal(index, member.Member.Raft.CommitIndex);
-            Assert.False(cluster.Do(() => member.Member.V2.GetLinearizableAsync(V2Path.KeysPrefix, recursive: true).AsTask()).Failed);
+            Assert.False(cluster.Do(() => member.Member.V2.GetLinearizableAsync(V2Path.KeysPrefix, recursive: true).InStep()).Failed);
         }
 
         // It went back to 3.5.
@@ -39,5 +39,5 @@ public sealed class V2BesideNewerTests
         Assert.False(Put(cluster, cluster.Members[0]).Failed);
     }
 
-    private static V2Result Put(TestCluster cluster, TestMember through) => cluster.Do(() => through.Member!.V2.ProposeAsync(Write).AsTask());
+    private static V2Result Put(TestCluster cluster, TestMember through) => cluster.Do(() => through.Member!.V2.ProposeAsync(Write).InStep());
 }

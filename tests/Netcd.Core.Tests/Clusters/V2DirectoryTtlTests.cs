@@ -40,5 +40,5 @@ public sealed class V2DirectoryTtlTests
         cluster.Members[0].Member!.Releases.LearnV2DirectoryUpdates(cluster.Members[member].Id, isSupported);
 
     private static V2Result Propose(TestCluster cluster, V2Request request) =>
-        cluster.Do(() => cluster.Members[0].Member!.V2.ProposeAsync(request).AsTask());
+        cluster.Do(() => cluster.Members[0].Member!.V2.ProposeAsync(request).InStep());
 }

@@ -45,9 +45,9 @@ public sealed class WriteOutcomeTests
         (TestCluster cluster, TestMember member) = StartAndIsolate();
         ResourcePool uploads = member.Member!.Scheduler.Uploads;
         var flow = new Flow("client", "", "");
-        using var held = cluster.Do(() => uploads.ReserveAsync(default, flow, uploads.SharedCapacity).AsTask());
+        using var held = cluster.Do(() => uploads.ReserveAsync(default, flow, uploads.SharedCapacity).InStep());
 
-        using var waiting = cluster.Do(() => uploads.ReserveAsync(default, flow, 1).AsTask());
+        using var waiting = cluster.Do(() => uploads.ReserveAsync(default, flow, 1).InStep());
 
         Assert.Equal(EtcdError.Timeout, waiting.Error);
     }
