@@ -1,5 +1,6 @@
 using Netcd.CommandLine.Commands;
 using Netcd.Etcd.Configuration;
+using Netcd.Etcd.Heap;
 using Netcd.Etcd.Init;
 using Netcd.Etcd.Proxies;
 using Netcd.Etcd.Terminal;
@@ -51,13 +52,15 @@ internal sealed class EtcdCommand(
         return loaded is null ? Task.FromResult(exitCode) : ServeAsync(loaded);
     }
 
-    private Task<int> ServeAsync(LoadedConfiguration loaded)
+    private async Task<int> ServeAsync(LoadedConfiguration loaded)
     {
         AppDomain.CurrentDomain.UnhandledException += (_, e) =>
             loaded.Log.Fatal("unhandled exception", [("error", (e.ExceptionObject as Exception)?.Message), ("stacktrace", e.ExceptionObject.ToString())]);
         BackgroundTasks.ObserveDiscarded(loaded.Log);
         string? socket = environment.GetValueOrDefault("NOTIFY_SOCKET");
         IMemberFactory members = loaded.IsWatched ? new GreetingFactory(factory, streams) : factory;
-        return new ServerProcess(loaded.Options, loaded.Log, new MetricRegistry(), members, signals, socket).RunAsync();
+        using var heap = new HeapOwner(clock, loaded.Log);
+        var process = new ServerProcess(loaded.Options, loaded.Log, new MetricRegistry(), members, signals, socket);
+        return await process.RunAsync();
     }
 }

@@ -85,20 +85,6 @@ public sealed class StreamTableTests
         Assert.Equal(kept, streams.Count(_ => _streams.TakeFree() is not null));
     }
 
-    [Fact]
-    public void Held_upload_adds_to_the_load_until_it_is_admitted_or_ends()
-    {
-        (Http2Stream admitted, Http2Stream reset) = (Open(1), Open(3));
-        _streams.SetUpload(admitted, UploadState.Waiting);
-        _streams.SetUpload(reset, UploadState.Waiting);
-        Assert.Equal(18, _streams.Load);
-
-        _streams.SetUpload(admitted, UploadState.Admitted);
-        _streams.Remove(reset, isReset: true);
-        _streams.SetUpload(reset, UploadState.Admitted);
-        Assert.Equal(1, _streams.Load);
-    }
-
     private Http2Stream Open(int id)
     {
         var stream = new Http2Stream(null!);

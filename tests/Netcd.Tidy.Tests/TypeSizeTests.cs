@@ -23,7 +23,6 @@ public sealed partial class TypeSizeTests
         ["KeyIndex"] = 900,
 
         // The frames of a connection share its windows and streams, and they are handled on the hottest path.
-        ["Http2Connection"] = 950,
     };
 
     [Fact]

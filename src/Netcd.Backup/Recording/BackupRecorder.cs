@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -59,7 +60,7 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
     private async Task RunAsync(CancellationToken stop)
     {
         // Partly filled blocks can take up to twice the bytes that are counted.
-        long backlog = _context.World.ShareOfMemory(16, _context.Schedule.MaxBacklogBytes);
+        long backlog = _context.World.BytesOf(MemoryPlan.BackupBacklog, _context.Schedule.MaxBacklogBytes);
         while (!stop.IsCancellationRequested)
         {
             var changes = new ChangeBuffer(_context.World.Clock, backlog);

@@ -14,5 +14,7 @@ namespace Netcd.Core.Api;
 internal readonly record struct ClientWrite(
     InternalRequestKind Kind, ReadOnlyMemory<byte> Request, AuthCaller Caller, ProposalTerms Terms)
 {
-    public Flow Flow => Terms.Origin.FlowOf(RequestCost.FirstKey(Request.Span, Kind == InternalRequestKind.Txn));
+    public Flow Flow => Terms.Origin.FlowOf(Kind == InternalRequestKind.LeaseGrant
+        ? default
+        : RequestCost.FirstKey(Request.Span, Kind == InternalRequestKind.Txn));
 }

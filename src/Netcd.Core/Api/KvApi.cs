@@ -33,7 +33,7 @@ public sealed partial class KvApi : KvRequests
     private readonly AuthApi _auth;
     private readonly Proposer _proposer;
     private readonly RequestScheduler? _scheduler;
-    private readonly QuotaWrites _writes;
+    private readonly WriteAdmission _writes;
     private readonly RaftLoop _raft;
     private readonly ClusterMembership _membership;
     private readonly Lessor _lessor;
@@ -55,7 +55,8 @@ public sealed partial class KvApi : KvRequests
         int maxTxnOps, int maxRequestBytes, RequestScheduler? scheduler = null)
     {
         _scheduler = scheduler;
-        _writes = new QuotaWrites(new(proposer, scheduler), store, auth, lessor, raft, membership, scheduler);
+        Quotas = new QuotaCheck(store, auth, lessor, raft, membership, scheduler);
+        _writes = new WriteAdmission(proposer, Quotas, scheduler);
         _auth = auth;
         _proposer = proposer;
         _raft = raft;
@@ -81,7 +82,10 @@ public sealed partial class KvApi : KvRequests
     internal EtcdError DamageError => DatabaseRules.DamageError(_membership);
 
     /// <summary>Enforces the quotas of prefixes and users.</summary>
-    internal QuotaWrites Quotas => _writes;
+    internal QuotaCheck Quotas { get; }
+
+    /// <summary>Admits the writes of clients.</summary>
+    internal WriteAdmission Writes => _writes;
 
     private KvReader Reader => field ??= new KvReader(_auth, Store, _lessor, _membership, Durations, _scheduler);
 
@@ -134,7 +138,7 @@ public sealed partial class KvApi : KvRequests
     public ValueTask<ApplyResult> PutAsync(in Credentials credentials, in ReadOnlySequence<byte> request) =>
         PutAsync(credentials, request, origin: default);
 
-    /// <inheritdoc cref="ClientWrites.ProposeAsync"/>
+    /// <inheritdoc cref="WriteAdmission.ProposeAsync"/>
     internal ValueTask<ApplyResult> PutAsync(
         in Credentials credentials, in ReadOnlySequence<byte> request, in RequestOrigin origin)
     {
@@ -166,7 +170,7 @@ public sealed partial class KvApi : KvRequests
     public ValueTask<ApplyResult> DeleteRangeAsync(in Credentials credentials, in ReadOnlySequence<byte> request) =>
         DeleteRangeAsync(credentials, request, origin: default);
 
-    /// <inheritdoc cref="ClientWrites.ProposeAsync"/>
+    /// <inheritdoc cref="WriteAdmission.ProposeAsync"/>
     internal ValueTask<ApplyResult> DeleteRangeAsync(
         in Credentials credentials, in ReadOnlySequence<byte> request, in RequestOrigin origin)
     {
@@ -204,7 +208,7 @@ public sealed partial class KvApi : KvRequests
         TxnAsync(credentials, request, started, origin: default);
 
     /// <summary>Runs a transaction for a client connection.</summary>
-    /// <inheritdoc cref="ClientWrites.ProposeAsync"/>
+    /// <inheritdoc cref="WriteAdmission.ProposeAsync"/>
     internal ValueTask<ApplyResult> TxnAsync(
         in Credentials credentials, in ReadOnlySequence<byte> request, long? started, in RequestOrigin origin)
     {

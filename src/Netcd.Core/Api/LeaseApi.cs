@@ -7,8 +7,8 @@ using Netcd.Core.Leases;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
-using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -72,22 +72,30 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     /// </summary>
     public bool RenewsKnownAtOnce { get; init; }
 
-    /// <summary>Limits the grants of users, or null for no limits.</summary>
-    internal QuotaWrites? Quotas { get; init; }
+    /// <summary>Admits the grants of clients, or null to admit all.</summary>
+    internal WriteAdmission? Writes { get; init; }
 
     /// <summary>Whether a renewal is waiting at this leader, which also delays the others on its stream.</summary>
     internal bool HasWaitingRenewal => Volatile.Read(ref _waitingRenewals) > 0;
 
     /// <summary>Grants a lease. If the request has no ID, one is generated.</summary>
     /// <returns>A result whose response is a <see cref="LeaseGrantResponse"/>.</returns>
-    public ValueTask<ApplyResult> GrantAsync(in Credentials credentials, LeaseGrantRequest request)
+    public ValueTask<ApplyResult> GrantAsync(in Credentials credentials, LeaseGrantRequest request) =>
+        GrantAsync(credentials, request, origin: default);
+
+    /// <summary>Grants a lease for a client connection.</summary>
+    internal ValueTask<ApplyResult> GrantAsync(
+        in Credentials credentials, LeaseGrantRequest request, in RequestOrigin origin)
     {
         EtcdError error = _auth.RequireUser(credentials, out AuthCaller caller);
-        return error == EtcdError.None ? GrantAsync(request, caller) : Refused(error);
+        return error == EtcdError.None ? ProposeGrant(request, caller, origin) : Refused(error);
     }
 
     /// <inheritdoc/>
-    public override ValueTask<ApplyResult> GrantAsync(LeaseGrantRequest request, AuthCaller caller = default)
+    public override ValueTask<ApplyResult> GrantAsync(LeaseGrantRequest request, AuthCaller caller = default) =>
+        ProposeGrant(request, caller, default);
+
+    private ValueTask<ApplyResult> ProposeGrant(LeaseGrantRequest request, AuthCaller caller, in RequestOrigin origin)
     {
         while (request.ID == 0)
         {
@@ -95,9 +103,8 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         }
 
         byte[] grant = FinalTtl.Encode(request, Lessor.Options.MinTtlSeconds);
-        return Quotas?.OfUser(caller) is { } user
-            ? GrantWithinAsync(user, request.ID, grant, caller)
-            : _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller);
+        return Writes?.GrantAsync(request.ID, grant, caller, origin)
+            ?? _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller);
     }
 
     /// <summary>Revokes a lease and deletes its keys.</summary>
@@ -275,10 +282,6 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         (await _proposer.ProposeAsLeaderAsync(InternalRequestKind.LeaseCheckpoint, request)).Error == EtcdError.None;
 
     private static ValueTask<ApplyResult> Refused(EtcdError error) => new(ApplyResult.Failed(error));
-
-    // This is a separate method so that a grant without a quota does not allocate a closure.
-    private ValueTask<ApplyResult> GrantWithinAsync(QuotaAccount user, long id, byte[] grant, AuthCaller caller) =>
-        Quotas!.GrantAsync(user, id, () => _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller));
 
     private EtcdError MayRead(in AuthCaller caller, long leaseId) => RequestPermissions.LeaseReads(_auth.PermitOf(caller), leaseId, Lessor);
 

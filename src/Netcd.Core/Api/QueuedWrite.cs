@@ -30,15 +30,7 @@ internal sealed class QueuedWrite(Proposer proposer, ObjectPool<QueuedWrite> poo
         (_write, Origin, Flow, WriteSince) = (write, write.Terms.Origin, write.Flow, write.Terms.Since);
         RequestBytes = write.Request.Length;
         Cost = WriteWindow.CostOf(RequestBytes + write.Terms.Weight);
-        if (window.TryOvertake(Flow.Client, Cost))
-        {
-            Resume(EtcdError.None);
-        }
-        else
-        {
-            window.Enqueue(this);
-        }
-
+        window.Enqueue(this);
         return new ValueTask<ApplyResult>(this, _signal.Version);
     }
 

@@ -2,6 +2,7 @@ using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Core.V2;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -121,7 +122,7 @@ internal sealed class MemberFiles
             BatchLimit = _options.BackendBatchLimit,
             Bolt = new BoltOptions { NoSync = _options.UnsafeNoFsync, Clock = _world.Clock },
         };
-        options = options with { BacklogBytes = _world.ShareOfMemory(16, options.BacklogBytes) };
+        options = options with { BacklogBytes = _world.BytesOf(MemoryPlan.DatabaseBacklog, options.BacklogBytes) };
         if (_world.Buggify(BuggifyPoint.SmallBackendBuffer))
         {
             options = options with { BacklogBytes = 256 };

@@ -3,6 +3,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Core.Requests;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
@@ -79,7 +80,7 @@ public sealed partial class RaftLoop : ILogObserver
         _views = new RaftViewPublisher(node, options, world.Clock, metrics, diagnostics);
         _election = new EarlyElection(node, options, metrics, diagnostics);
         _handover = new SlowDiskHandover(node, options, diagnostics);
-        _backlog = new WalBacklog(world.ShareOfMemory(16, MaxWalBacklog));
+        _backlog = new WalBacklog(world.BytesOf(MemoryPlan.WalBacklog, MaxWalBacklog));
         _repairs = new RepairSnapshots(node, options, world.Random, _clock);
         _renewals = new RenewalWindow(options, _clock);
         Disk = new DiskStallMonitor(metrics, diagnostics);

@@ -10,6 +10,7 @@ using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
 using Netcd.Core.Watch;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -90,7 +91,7 @@ public sealed partial class EtcdMember
 
     private V3Applier NewApplier(SpaceAlarm spaceAlarm) => new(
         Backend,
-        new KvExecutor(Store, Lessor) { InlineBytes = Store.Budget.InlineResponse },
+        new KvExecutor(Store, Lessor) { InlineBytes = Scheduler.InlineResponseBytes },
         Lessor,
         Alarms,
         new ApplyGuards(Alarms, Quota),
@@ -133,7 +134,7 @@ public sealed partial class EtcdMember
             (files.SnapshotTerm, files.SnapshotIndex),
             new SnapshotTakerOptions(
                 _environment.Options.SnapshotCount is > 0 and var count ? count : Membership.Release.SnapshotCount,
-                _environment.World.ShareOfMemory(16, _environment.Options.SnapshotBytes)),
+                _environment.World.BytesOf(MemoryPlan.RecentEntries, _environment.Options.SnapshotBytes)),
             _environment.Log,
             Fault)
         {

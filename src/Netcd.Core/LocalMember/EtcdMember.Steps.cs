@@ -105,7 +105,7 @@ public sealed partial class EtcdMember
         Watches = new WatchApi(Auth, _watchHub);
         Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, shared.Ids, leader, calls, clock)
         {
-            Quotas = Kv.Quotas,
+            Writes = Kv.Writes,
             RenewsKnownAtOnce = options.FastLeaseKeepAlive ?? Membership.Release.IsSince(EtcdRelease.V37.Line),
         };
         Members = new ClusterApi(

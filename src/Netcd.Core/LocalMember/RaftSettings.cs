@@ -1,6 +1,6 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Scheduling;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -14,7 +14,6 @@ internal static class RaftSettings
     private const ulong MaxBatchToApply = 4 << 20;
 
     /// <summary>What a leader takes before its log or the other members have caught up; more is refused at once.</summary>
-    private const long MaxUncommitted = 1 << 30;
     private const ulong SmallUncommitted = 4 << 10;
 
     public static RaftConfig Of(MemberOptions options, BootstrappedMember files, IWorld world, ILog log)
@@ -37,9 +36,9 @@ internal static class RaftSettings
         CoalesceMessages = true,
         MaxSizePerMsg = MaxMessageBytes,
         MaxInflightMsgs = MaxInflightMessages,
-        MaxInflightBytes = Math.Max(MaxMessageBytes, (ulong)new MemoryBudget(world.AvailableMemory).Proposals),
+        MaxInflightBytes = Math.Max(MaxMessageBytes, (ulong)world.BytesOf(MemoryPlan.Proposals)),
         MaxCommittedSizePerReady = MaxBatchToApply,
-        MaxUncommittedEntriesSize = (ulong)world.ShareOfMemory(8, MaxUncommitted),
+        MaxUncommittedEntriesSize = (ulong)world.BytesOf(MemoryPlan.UnappliedEntries),
         CheckQuorum = true,
         PreVote = options.PreVote,
         Logger = new RaftLog(log),

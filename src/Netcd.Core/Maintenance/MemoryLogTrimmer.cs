@@ -1,5 +1,6 @@
 using Netcd.Core.Consensus;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -37,7 +38,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
         Interlocked.Add(ref _bytesSinceCut, bytes);
         _bytesSinceCheck += bytes;
         _bytesSinceLastIndex += bytes;
-        if (_bytesSinceCheck > world.ShareOfMemory(16))
+        if (_bytesSinceCheck > world.BytesOf(MemoryPlan.RecentEntries))
         {
             // Saving a snapshot takes a while, and large writes would fill the heap meanwhile.
             _bytesSinceCheck = 0;
@@ -78,7 +79,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
         bool keepsNothing = world.Buggify(BuggifyPoint.LogCutShort);
 
         // Sending another snapshot later is better than running out of memory during this one.
-        if (outgoing.IsInFlight && !keepsNothing && Volatile.Read(ref _bytesSinceCut) < world.ShareOfMemory(8))
+        if (outgoing.IsInFlight && !keepsNothing && Volatile.Read(ref _bytesSinceCut) < world.BytesOf(MemoryPlan.CatchUpEntries))
         {
             raftLog.CreateSnapshot(index, confState, default, out _);
             log.Info("skip compaction since there is an inflight snapshot");
@@ -89,10 +90,10 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
         }
     }
 
-    /// <summary>Counts the catch-up entries that fit into an eighth of the memory.</summary>
+    /// <summary>Counts the catch-up entries that fit into their share of the memory.</summary>
     private ulong EntriesToKeep(ulong index)
     {
-        long room = world.ShareOfMemory(8);
+        long room = world.BytesOf(MemoryPlan.CatchUpEntries);
         for (ulong kept = 0; kept < catchUpEntries && index >= raftLog.FirstIndex + kept; kept++)
         {
             ulong at = index - kept;
@@ -134,7 +135,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
         }
 
         // New entries soon take the place of a smaller cut.
-        if (bytes >= world.ShareOfMemory(16, LargeCutBytes))
+        if (bytes >= world.BytesOf(MemoryPlan.RecentEntries, LargeCutBytes))
         {
             world.OnMemoryReleased(bytes);
         }

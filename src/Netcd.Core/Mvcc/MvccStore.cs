@@ -69,8 +69,6 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
 
     internal TimeProvider Clock => _world.Clock;
 
-    internal MemoryBudget Budget => new(_world.AvailableMemory);
-
     internal ILog Log => _log;
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.ComponentModel;
 using Netcd.Core.Scheduling;
+using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Storage;
@@ -97,7 +98,7 @@ public sealed class RangeRest : IDisposable
     {
         // A single list is never larger than the key index, but a transaction can repeat it many times.
         _listed += pairs.Listed;
-        IsTooLarge |= _parts.Count > 0 && _listed > _store.Budget.LargestResponse / RequestCost.BytesPerKey;
+        IsTooLarge |= _parts.Count > 0 && _listed > _store.World.BytesOf(MemoryPlan.LargestResponse) / RequestCost.BytesPerKey;
         _parts.Add(new Part { Pairs = pairs, Order = order });
         pairs = default;
         if (IsTooLarge)

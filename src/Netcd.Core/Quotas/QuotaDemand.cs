@@ -8,6 +8,9 @@ namespace Netcd.Core.Quotas;
 /// <summary>The most that a request can take from each account, whichever branches it runs.</summary>
 internal sealed class QuotaDemand(QuotaTable table, QuotaAccount? user)
 {
+    /// <summary>The rules from which the demand was computed.</summary>
+    public QuotaTable Table => table;
+
     /// <summary>The growth of the live data, and the bytes that count against the write rate.</summary>
     public Dictionary<QuotaAccount, (KeyUsage Growth, long Written)> Accounts { get; } = [];
 

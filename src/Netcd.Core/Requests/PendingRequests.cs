@@ -46,8 +46,8 @@ public sealed class PendingRequests(IWorld world)
         Completion<ApplyResult> request = _pool.Rent();
         request.Tag = (int)kind;
         request.TimeoutSince = terms.Since ?? request.StartedAt;
-        int cost = WriteWindow.CostOf(bytes + terms.Weight);
-        request.Share = (cost, Window?.Enter(cost) == true);
+        request.Cost = WriteWindow.CostOf(bytes + terms.Weight);
+        Window?.Enter(request.Cost);
         ValueTask<ApplyResult> task = request.Task;
         _waiting.Add(id, request);
         if (_stopped)
@@ -65,6 +65,7 @@ public sealed class PendingRequests(IWorld world)
     public void Complete(ulong id, in ApplyResult result) => Complete(id, result, isApplied: true);
 
     /// <summary>Hands over the result of an entry whose size is known, which may come from another member.</summary>
+    /// <remarks>Only the apply loop may call this, because it measures the <see cref="Window"/>.</remarks>
     internal void Complete(ulong id, in ApplyResult result, int bytes) => Complete(id, result, isApplied: true, bytes);
 
     /// <summary>Ends every wait that is older than a limit.</summary>
@@ -80,6 +81,7 @@ public sealed class PendingRequests(IWorld world)
             long startedAt = waiting.Value.TimeoutSince;
             if (world.Clock.GetElapsedTime(startedAt, now) > limit)
             {
+                Window?.OnTimedOut();
                 Complete(waiting.Key, ApplyResult.Failed(errorOf(startedAt)), isApplied: false);
                 expired++;
             }
@@ -99,22 +101,26 @@ public sealed class PendingRequests(IWorld world)
         }
     }
 
-    private void Complete(ulong id, in ApplyResult result, bool isApplied, int bytes = 0)
+    private void Complete(ulong id, in ApplyResult result, bool isApplied, int? bytes = null)
     {
         if (_waiting.Remove(id) is { } request)
         {
             Durations?.OnProposal((InternalRequestKind)request.Tag, request.StartedAt, isApplied);
-            if (request.Share.WasAlone && isApplied)
+            if (bytes is not null)
             {
-                Window!.OnIdleWrite(world.Clock.GetElapsedTime(request.StartedAt));
+                Window?.OnApplied(request.Cost, request.StartedAt);
             }
 
-            Window?.OnEnded(request.Share.Cost, request.StartedAt);
+            Window?.Leave(request.Cost);
             request.Complete(result);
         }
         else
         {
-            Window?.OnRemoteWrite(WriteWindow.CostOf(bytes));
+            if (bytes is not null)
+            {
+                Window?.OnRemoteApplied(WriteWindow.CostOf(bytes.Value));
+            }
+
             result.Discard();
         }
     }

@@ -79,12 +79,12 @@ internal abstract class FairGate(GateContext context)
         lock (_lock)
         {
             isNewFlow = _queue.Enqueue(context.QueueOf(waiter.Flow), waiter, waiter.Cost, waiter.HasBegun) == 1;
-            _waitingBytes += waiter.Bytes;
+            Count(waiter.Bytes);
             _oldest = Math.Min(_oldest, waiter.WriteSince ?? waiter.QueuedAt);
-            while (_waitingBytes > context.MaxWaitingBytes && _queue.Count > 1)
+            while (context.Memory.IsExceededBy(_waitingBytes) && _queue.Count > 1)
             {
                 (refused ??= []).Add(_queue.DropFromLongest());
-                _waitingBytes -= refused[^1].Bytes;
+                Count(-refused[^1].Bytes);
             }
 
             // The fence pairs with the one before Wake, so that one side always sees the other.
@@ -121,7 +121,7 @@ internal abstract class FairGate(GateContext context)
                 _oldest = since < cutoff ? _oldest : Math.Min(_oldest, since);
                 return since < cutoff;
             });
-            _waitingBytes -= expired.Sum(static waiter => (long)waiter.Bytes);
+            Count(-expired.Sum(static waiter => (long)waiter.Bytes));
             Volatile.Write(ref _waiting, _queue.Count);
         }
 
@@ -136,7 +136,7 @@ internal abstract class FairGate(GateContext context)
         {
             foreach (Waiter waiter in expired)
             {
-                context.OnWaited(waiter.Flow, waiter.QueuedAt);
+                context.OnWaited(waiter);
                 waiter.Resume(EtcdError.Timeout);
             }
         }
@@ -144,6 +144,12 @@ internal abstract class FairGate(GateContext context)
         {
             context.OnFault(e);
         }
+    }
+
+    private void Count(long bytes)
+    {
+        _waitingBytes += bytes;
+        context.Memory.Add(bytes);
     }
 
     private void Refuse(Waiter waiter)
@@ -174,7 +180,7 @@ internal abstract class FairGate(GateContext context)
         {
             for (bool isFirst = true; TryTake(isFirst) is { } waiter; isFirst = false)
             {
-                context.OnWaited(waiter.Flow, waiter.QueuedAt);
+                context.OnWaited(waiter);
                 if (waiter.Origin.IsGone)
                 {
                     waiter.Resume(EtcdError.RequestCanceled);
@@ -202,7 +208,7 @@ internal abstract class FairGate(GateContext context)
             }
 
             Waiter waiter = _queue.Dequeue();
-            _waitingBytes -= waiter.Bytes;
+            Count(-waiter.Bytes);
             Volatile.Write(ref _waiting, _queue.Count);
             return waiter;
         }

@@ -5,7 +5,7 @@ namespace Netcd.Core.Scheduling;
 /// <summary>The settings of one <see cref="FairGate"/>, and the places that it reports to.</summary>
 /// <param name="Clock">Measures waits and work.</param>
 /// <param name="IsFair">False to serve requests in the order of their arrival.</param>
-/// <param name="MaxWaitingBytes">The memory that waiting requests may hold.</param>
+/// <param name="Memory">Bounds the memory of waiting requests.</param>
 /// <param name="Waits">Receives the duration of each wait in seconds.</param>
 /// <param name="Refusals">Counts the refused requests.</param>
 /// <param name="Totals">Receives the cost of each flow.</param>
@@ -14,7 +14,7 @@ namespace Netcd.Core.Scheduling;
 internal sealed record GateContext(
     TimeProvider Clock,
     bool IsFair,
-    long MaxWaitingBytes,
+    QueueMemory Memory,
     Histogram Waits,
     Counter Refusals,
     FlowTotals Totals,
@@ -24,12 +24,13 @@ internal sealed record GateContext(
     /// <summary>Returns the flow under which a request is queued.</summary>
     public Flow QueueOf(in Flow flow) => IsFair ? flow : new Flow("", "", "");
 
-    public void OnWaited(in Flow flow, long since)
+    public void OnWaited(Waiter waiter)
     {
-        TimeSpan wait = Clock.GetElapsedTime(since);
+        TimeSpan wait = Clock.GetElapsedTime(waiter.QueuedAt);
+        waiter.Origin.OnWaited(wait);
         Waits.Observe(wait.TotalSeconds);
         Maintenance.OnWaited(wait);
-        Totals.Add(flow, new FlowCost { Waited = wait });
+        Totals.Add(waiter.Flow, new FlowCost { Waited = wait });
     }
 
     public void OnRefused(in Flow flow)

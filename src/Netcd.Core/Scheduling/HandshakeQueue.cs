@@ -11,11 +11,10 @@ namespace Netcd.Core.Scheduling;
 /// </remarks>
 internal sealed class HandshakeQueue(FairGate work, TimeProvider clock, bool isFair)
 {
-    /// <summary>An address has a storm once one of its handshakes has waited this long.</summary>
-    public static readonly TimeSpan StormWait = TimeSpan.FromMilliseconds(150);
-
     private const int Round = 4;
 
+    /// <summary>An address has a storm once one of its handshakes has waited this long.</summary>
+    private static readonly TimeSpan StormWait = TimeSpan.FromMilliseconds(150);
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -35,16 +34,6 @@ internal sealed class HandshakeQueue(FairGate work, TimeProvider clock, bool isF
 
         work.Enqueue(new Turn(this) { Flow = new Flow(address, "", ""), Cost = 1 });
         return step.Task;
-    }
-
-    public HandshakeBacklog BacklogOf(string address)
-    {
-        lock (_lock)
-        {
-            return _lines.GetValueOrDefault(address) is { New.Count: > 0 } line
-                ? new HandshakeBacklog(line.New.Count, WaitOf(line))
-                : default;
-        }
     }
 
     // Once the oldest handshakes have waited long, they get most turns of a round again, so that they do not time out.

@@ -14,6 +14,11 @@ internal interface ICallInspector
     /// </summary>
     Task? WaitForReader(object call);
 
+    /// <summary>Records that a call has waited in a queue.</summary>
+    void OnWaited(object call, TimeSpan wait)
+    {
+    }
+
     /// <summary>Returns the bytes of the request if they stay valid until the call ends, or else nothing.</summary>
     ReadOnlyMemory<byte> RequestOf(object call) => default;
 }

@@ -1,4 +1,5 @@
 using Netcd.Core.World;
+using Netcd.Primitives;
 
 namespace Netcd.Core.Scheduling;
 
@@ -53,7 +54,8 @@ internal sealed class PacedTransfer(MaintenancePace? pace, IWorld world)
         }
 
         _bytes = 0;
-        bool isUrgent = HoldsLog && pace.LoggedBytes - _loggedBefore > world.ShareOfMemory(64, MaxHeldLogBytes);
+        long limit = Math.Min(world.BytesOf(MemoryPlan.CatchUpEntries) / 8, MaxHeldLogBytes);
+        bool isUrgent = HoldsLog && pace.LoggedBytes - _loggedBefore > limit;
         return isUrgent ? TimeSpan.Zero : pace.PauseAfter(world.Clock.GetElapsedTime(_sliceStart));
     }
 }

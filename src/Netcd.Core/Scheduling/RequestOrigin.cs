@@ -19,6 +19,9 @@ internal readonly struct RequestOrigin(ICallInspector? inspector, object call)
     /// <inheritdoc cref="ICallInspector.WaitForReader"/>
     public Task? WaitForReader() => inspector?.WaitForReader(call);
 
+    /// <inheritdoc cref="ICallInspector.OnWaited"/>
+    public void OnWaited(TimeSpan wait) => inspector?.OnWaited(call, wait);
+
     /// <summary>Returns a request in memory that lasts as long as the call, and copies it only if necessary.</summary>
     public ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> request) =>
         inspector?.RequestOf(call) is { } received && received.Span == request ? received : request.ToArray();

@@ -1,4 +1,5 @@
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Scheduling;
@@ -8,9 +9,6 @@ internal sealed class RequestScheduler
 {
     /// <summary>A password check cannot be interrupted, so a connection's only login may use a spare thread.</summary>
     public const int SpareLoginThreads = 1;
-
-    /// <summary>This keeps a small write window busy. Receiving more at once would only delay other clients.</summary>
-    private const int FirstUploadBytes = 3_000_000;
 
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
@@ -22,7 +20,7 @@ internal sealed class RequestScheduler
         IWorld world, bool isFair, int passwordThreads, MetricRegistry metrics, Action<Exception> onFault)
     {
         (World, IsFair) = (world, isFair);
-        Budget = new MemoryBudget(world.AvailableMemory);
+        var waiting = new QueueMemory(Share(MemoryPlan.Queues));
         MetricFamilyOf<Histogram> waits = metrics.Histograms(
             "netcd_queue_wait_seconds",
             "Time in seconds that queued requests waited for a resource.",
@@ -34,42 +32,50 @@ internal sealed class RequestScheduler
             "queue");
         Maintenance = new MaintenancePace(world.Clock, isFair, metrics.Counter(
             "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited."));
-        GateContext ContextOf(string queue) => new(
-            world.Clock, isFair, Budget.Queue, waits.With(queue), refusals.With(queue), Totals, Maintenance, onFault);
-
-        Writes = new WriteWindow(ContextOf("writes"), Budget.Proposals);
+        Writes = new WriteWindow(ContextOf("writes"), Share(MemoryPlan.Proposals));
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
         Handshakes = new HandshakeQueue(Work, world.Clock, isFair);
-        Reconnects = new ReconnectPacer(ContextOf("reconnects"), Handshakes);
-        Logins = new ResourcePool(ContextOf("logins"), passwordThreads + (isFair ? SpareLoginThreads : 0))
-        {
-            SharedCapacity = passwordThreads,
-        };
-        Uploads = new ResourcePool(ContextOf("uploads"), Budget.Uploads)
-        {
-            FirstAllowance = () => Writes.IsSmall ? FirstUploadBytes : Budget.Uploads,
-        };
-        Bodies = new ResourcePool(ContextOf("bodies"), Budget.Bodies);
-        Responses = new ResourcePool(ContextOf("responses"), Budget.Responses);
+        int spareLogins = isFair ? SpareLoginThreads : 0;
+        Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads + spareLogins) { Spare = spareLogins };
+        Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
+        Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
+        SlowUploads = new SlowUploads(ContextOf("slow-uploads"), Share(MemoryPlan.SlowUploads));
+        Responses = new ResourcePool(ContextOf("responses"), Share(MemoryPlan.Responses));
+
+        // Nothing waits in this queue, but dashboards and scripts of earlier releases read its series.
+        _ = ContextOf("reconnects");
         metrics.GaugesFrom("netcd_queued_requests", "The number of requests that wait for a resource.", ["queue"], () =>
         [
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
-            new(["reconnects"], Reconnects.Waiting),
+            new(["reconnects"], 0),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
             [
                 new(["bodies"], Bodies.Used), new(["responses"], Responses.Used), new(["uploads"], Uploads.Used),
-                new(["writes"], Writes.Used),
+                new(["writes"], Writes.Used), new(["slow-uploads"], SlowUploads.Used),
             ]);
+        metrics.GaugesFrom("netcd_capacity_bytes", "Bytes of memory that running requests may reserve.", ["queue"],
+            () =>
+            [
+                new(["bodies"], Bodies.Capacity), new(["responses"], Responses.Capacity),
+                new(["uploads"], Uploads.Capacity), new(["writes"], Writes.Size),
+                new(["slow-uploads"], SlowUploads.Capacity),
+            ]);
+
+        Func<long> Share(MemoryShare share) => () => world.BytesOf(share);
+
+        GateContext ContextOf(string queue) =>
+            new(world.Clock, isFair, waiting, waits.With(queue), refusals.With(queue), Totals, Maintenance, onFault);
     }
 
     public IWorld World { get; }
 
     public bool IsFair { get; }
 
-    public MemoryBudget Budget { get; }
+    /// <summary>The part of a write's response that the apply loop copies. It refers to the rest.</summary>
+    public int InlineResponseBytes => (int)Math.Min(World.AvailableMemory / 16384, 64 << 10);
 
     public FlowTotals Totals { get; } = new();
 
@@ -82,18 +88,19 @@ internal sealed class RequestScheduler
 
     public HandshakeQueue Handshakes { get; }
 
-    public ReconnectPacer Reconnects { get; }
-
     /// <summary>The threads that check passwords.</summary>
     public ResourcePool Logins { get; }
 
-    /// <inheritdoc cref="MemoryBudget.Uploads"/>
+    /// <inheritdoc cref="MemoryPlan.Uploads"/>
     public ResourcePool Uploads { get; }
 
-    /// <inheritdoc cref="MemoryBudget.Bodies"/>
+    /// <inheritdoc cref="MemoryPlan.Bodies"/>
     public ResourcePool Bodies { get; }
 
-    /// <inheritdoc cref="MemoryBudget.Responses"/>
+    /// <inheritdoc cref="MemoryPlan.SlowUploads"/>
+    public SlowUploads SlowUploads { get; }
+
+    /// <inheritdoc cref="MemoryPlan.Responses"/>
     public ResourcePool Responses { get; }
 
     /// <summary>Ends the writes that have waited for longer than a limit with a timeout.</summary>

@@ -8,32 +8,28 @@ namespace Netcd.Core.Scheduling;
 /// </summary>
 /// <remarks>
 /// A reservation is granted while anything is free, so the capacity can be exceeded by one request, and no request is
-/// too large to ever run. Slow clients can hold reservations for long. The part beyond
-/// <see cref="SharedCapacity"/> is therefore kept for flows that neither hold nor wait for anything.
+/// too large to ever run. A part is kept for flows that neither hold nor wait for anything, so that they do not wait
+/// for a greedy flow.
 /// </remarks>
-internal sealed class ResourcePool(GateContext context, long capacity) : FairGate(context)
+/// <param name="context">The settings of the gate.</param>
+/// <param name="capacity">Returns the amount of the resource.</param>
+internal sealed class ResourcePool(GateContext context, Func<long> capacity) : FairGate(context)
 {
     private readonly Lock _lock = new();
-    private readonly long _capacity = capacity;
 
     // The number of reservations that each flow holds or waits for.
     private readonly Dictionary<Flow, int> _flows = [];
     private long _used;
-    private long _allowance = capacity;
 
     /// <summary>The amount that is reserved.</summary>
     public long Used => Volatile.Read(ref _used);
 
-    /// <summary>The capacity without the part that is kept for flows that hold nothing.</summary>
-    public long SharedCapacity { get; init; } = capacity - (capacity / 4);
+    public long Capacity => capacity();
 
-    /// <summary>
-    /// Returns the positive amount that a burst may reserve at first, or is null for no such limit. Each release raises
-    /// the amount by its size, as in TCP's slow start, until the pool is idle again.
-    /// </summary>
-    public Func<long>? FirstAllowance { get; init; }
+    /// <summary>The amount that is kept for flows that hold nothing, or null for a quarter of the capacity.</summary>
+    public long? Spare { get; init; }
 
-    protected override bool HasRoom => Used < Math.Min(SharedCapacity, Volatile.Read(ref _allowance));
+    protected override bool HasRoom => Capacity is var all && Used < all - (Spare ?? (all / 4));
 
     /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
     public async ValueTask<Reservation> ReserveAsync(
@@ -41,14 +37,9 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
     {
         lock (_lock)
         {
-            if (_flows.Count == 0 && FirstAllowance is not null)
-            {
-                Volatile.Write(ref _allowance, FirstAllowance());
-            }
-
             int others = _flows.GetValueOrDefault(flow);
             _flows[flow] = others + 1;
-            if (IsOpen || (others == 0 && !HasRoom && Used + amount <= _capacity))
+            if (IsOpen || (others == 0 && !HasRoom && Used + amount <= Capacity))
             {
                 Interlocked.Add(ref _used, amount);
                 return new Reservation(this, flow, amount, EtcdError.None);
@@ -63,19 +54,23 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
         return new Reservation(this, flow, amount, error);
     }
 
+    private void Add(long amount)
+    {
+        Invariant.That(Interlocked.Add(ref _used, amount) >= 0, "more was released than was reserved");
+        Wake();
+    }
+
     private void Release(in Flow flow, long amount)
     {
         lock (_lock)
         {
-            Volatile.Write(ref _allowance, Math.Min(_allowance + amount, _capacity));
             if (--_flows[flow] == 0)
             {
                 _flows.Remove(flow);
             }
         }
 
-        Invariant.That(Interlocked.Add(ref _used, -amount) >= 0, "more was released than was reserved");
-        Wake();
+        Add(-amount);
     }
 
     /// <summary>A part of the resource, which is held until it is disposed.</summary>
@@ -86,11 +81,16 @@ internal sealed class ResourcePool(GateContext context, long capacity) : FairGat
         /// <summary>The reason why nothing was reserved, or <see cref="EtcdError.None"/>.</summary>
         public EtcdError Error => error;
 
-        /// <summary>The member's clock.</summary>
-        public TimeProvider Clock => pool.Context.Clock;
-
         /// <summary>Whether other requests wait for the resource.</summary>
         public bool IsContended => pool.Waiting > 0;
+
+        /// <summary>Replaces an estimate with the real amount. It must not overlap or follow the disposal.</summary>
+        public void Resize(long real)
+        {
+            Invariant.That(_isDisposed == 0, "a released reservation is resized");
+            pool.Add(real - amount);
+            amount = real;
+        }
 
         public void Dispose()
         {

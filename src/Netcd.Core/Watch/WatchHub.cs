@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Mvcc.Index;
-using Netcd.Core.Scheduling;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Failpoints;
 using Netcd.Telemetry.Logging;
@@ -60,7 +60,7 @@ public sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposabl
         _table = new WatcherTable(options);
         _table.Start(history.CurrentRevision);
         _delivery = new RevisionDelivery(_table);
-        Memory = new HistoryMemory(new MemoryBudget(world.AvailableMemory).WatchHistory, world.Clock, WakeCatchUp);
+        Memory = new HistoryMemory(world.BytesOf(MemoryPlan.WatchHistory), world.Clock, WakeCatchUp);
         _catchUp = new WatchCatchUp(_table, history, options, Memory)
         {
             Cancel = (watcher, reason) => Cancel(watcher.Stream, watcher.Id, reason),

@@ -20,8 +20,8 @@ internal sealed class Completion<T>(CompletionPool<T> pool) : IValueTaskSource<T
     /// <summary>Whatever its owner wants to know when it ends.</summary>
     public int Tag { get; set; }
 
-    /// <summary>The part of a limit that the caller occupies, and whether it was the only one when it began.</summary>
-    public (int Cost, bool WasAlone) Share { get; set; }
+    /// <summary>The part of a limit that the caller occupies.</summary>
+    public int Cost { get; set; }
 
     /// <summary>What the caller awaits.</summary>
     public ValueTask<T> Task => new(this, _core.Version);

@@ -24,7 +24,7 @@ public interface IWorld
     /// <summary>The only source of randomness. Used from one loop at a time or under the caller's lock.</summary>
     Random Random { get; }
 
-    /// <summary>The bytes that the heap may use. Large buffers are limited to a share of them.</summary>
+    /// <summary>The bytes that the heap may use. They can change. Large buffers get a share of them.</summary>
     long AvailableMemory => long.MaxValue;
 
     /// <summary>The number of threads that can compute at the same time.</summary>
@@ -35,7 +35,8 @@ public interface IWorld
     {
     }
 
-    /// <summary>Reports that a burst has allocated long-lived objects of this total size. Thread-safe.</summary>
+    /// <summary>Is never called.</summary>
+    [Obsolete("A member does not influence garbage collections.")]
     void OnMemoryRetained(long bytes)
     {
     }

@@ -34,8 +34,6 @@ internal sealed class CallSettings(HttpServerOptions options, int maxReceiveMess
 
     public BurstLane Bursts { get; } = new(Math.Max(1, Environment.ProcessorCount / 2));
 
-    public GrowthPacer Growth { get; } = new(options.Clock);
-
     /// <summary>Completes the settings, before the first call.</summary>
     public void Open(RpcInterceptor[] interceptors, Func<RpcCall, ValueTask>? admission, IServerResources? resources = null)
     {

@@ -10,19 +10,22 @@ public interface IServerResources
     /// <summary>The response bytes that may wait in all connections before each is limited to a few.</summary>
     long MaxOutputBytes { get; }
 
-    /// <summary>Whether a flood of requests is waiting and delays other clients. Bursts are then read slowly.</summary>
+    /// <summary>Is not used.</summary>
+    [Obsolete("The server does not slow down bursts of calls.")]
     bool IsFlooded => false;
 
-    /// <summary>Whether a burst of new streaming calls is read slowly while other connections make calls.</summary>
+    /// <summary>Is not used.</summary>
+    [Obsolete("The server does not slow down bursts of calls.")]
     bool IsFair => false;
 
-    /// <summary>Reports that a burst which is read slowly has added calls that will stay open for a while.</summary>
+    /// <summary>Is never called.</summary>
+    [Obsolete("The server does not slow down bursts of calls.")]
     void OnCallsRetained(int calls)
     {
     }
 
     /// <summary>Reserves memory for a large request. Its upload is held back until the task completes.</summary>
-    /// <returns>The reservation, which is disposed when the call ends.</returns>
+    /// <returns>The reservation, or an <see cref="IUploadMemory"/>. It is disposed when the call ends.</returns>
     /// <exception cref="RpcException">The request is refused.</exception>
     ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes);
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Netcd.Primitives;
 using Netcd.Rpc.Http2;
 using Netcd.Rpc.Wire;
 
@@ -8,6 +9,9 @@ namespace Netcd.Rpc.Calls;
 /// <summary>Reads the request messages of one call. They are parsed where the connection has put them. One reader at a time.</summary>
 internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifetime lifetime, CallSettings settings)
 {
+    // A request up to this size fits into the first window of its stream, and needs no reservation.
+    private const int SmallMessage = ReceiveWindow.DefaultSize - MessageFrame.PrefixSize;
+
     private State _state;
 
     /// <summary>Whether the client compresses its messages.</summary>
@@ -23,28 +27,8 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     /// <summary>The last message until the next read or <see cref="Release"/>; empty when none has arrived.</summary>
     public ReadOnlySequence<byte> Message => _state.HoldsMessage ? _state.Message : default;
 
-    /// <summary>Whether a large message has begun to arrive, and <see cref="ReserveAsync"/> has not run yet.</summary>
-    public bool NeedsMemory =>
-        _state.AnnouncedSize > ReceiveWindow.DefaultSize - MessageFrame.PrefixSize && !_state.HasMemory;
-
-    /// <summary>Waits until the announced message has memory, and holds the client back meanwhile.</summary>
-    /// <exception cref="RpcException">The request is refused.</exception>
-    public async ValueTask ReserveAsync()
-    {
-        _state.HasMemory = true;
-        if (settings.Resources?.ReserveUploadAsync(call, _state.AnnouncedSize) is { } reserving)
-        {
-            if (!reserving.IsCompleted)
-            {
-                stream.Connection.HoldUpload(stream);
-            }
-
-            _state.Memory = await reserving;
-            stream.Input.Expect(MessageFrame.PrefixSize + _state.AnnouncedSize);
-        }
-
-        stream.Connection.AdmitUpload(stream);
-    }
+    /// <summary>Whether the message is large, before or after decompression.</summary>
+    private bool IsLarge => _state.AnnouncedSize > SmallMessage || _state.InflatesLarge;
 
     /// <summary>Begins the next call.</summary>
     public void Reset() => _state = default;
@@ -76,7 +60,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     /// <summary>The one message of a call without a request stream, if it has arrived.</summary>
     public bool TryReadSingle(out ReadOnlySequence<byte> request)
     {
-        while (!NeedsMemory && stream.Input.TryRead(out ReadResult result))
+        while (!IsLarge && stream.Input.TryRead(out ReadResult result))
         {
             if (TryTakeSingle(result, out request))
             {
@@ -88,16 +72,73 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
         return false;
     }
 
+    /// <summary>Waits for the one message of a call without a request stream, and for its memory.</summary>
+    /// <exception cref="RpcException">The request is refused or malformed.</exception>
+    public async ValueTask<ReadOnlySequence<byte>> ReadSingleAsync()
+    {
+        ReadOnlySequence<byte> request;
+        while (!IsLarge)
+        {
+            if (TryTakeSingle(await stream.Input.ReadAsync(), out request))
+            {
+                return request;
+            }
+        }
+
+        // The size of a compressed message is known only after it has been decompressed.
+        int size = IsCompressed ? settings.MaxReceiveMessageSize : _state.AnnouncedSize;
+        IUploadMemory? memory = await ReserveAsync(size);
+        await ReceiveAsync(memory);
+        await (memory?.CompleteAsync(size) ?? default);
+        bool isTaken = TryTakeSingle(await stream.Input.ReadAsync(), out request);
+        Invariant.That(isTaken, "a request that has arrived cannot be read");
+        await (IsCompressed && memory is not null ? memory.CompleteAsync((int)request.Length) : default);
+        return request;
+    }
+
+    /// <summary>Waits until the message has memory, and holds the client back meanwhile.</summary>
+    private async ValueTask<IUploadMemory?> ReserveAsync(int size)
+    {
+        if (settings.Resources?.ReserveUploadAsync(call, size) is { } reserving)
+        {
+            if (!reserving.IsCompleted)
+            {
+                stream.Connection.Credit.HoldUpload(stream);
+            }
+
+            _state.Memory = await reserving;
+        }
+
+        stream.Connection.Credit.AdmitUpload(stream);
+        return _state.Memory as IUploadMemory;
+    }
+
+    /// <summary>Waits until the message has arrived or never will, and leaves it in the stream.</summary>
+    private async ValueTask ReceiveAsync(IUploadMemory? memory)
+    {
+        bool isOver;
+        do
+        {
+            ReadResult result = await stream.Input.ReadAsync();
+            ReadOnlySequence<byte> buffer = result.Buffer;
+            isOver = result.IsCompleted || lifetime.IsOver
+                || buffer.Length >= MessageFrame.PrefixSize + (long)_state.AnnouncedSize;
+            stream.Input.AdvanceTo(buffer.Start, isOver ? buffer.Start : buffer.End);
+            memory?.OnArrived((int)buffer.Length);
+        }
+        while (!isOver);
+    }
+
     /// <summary>
     /// Takes the one message of a call without a request stream. As in grpc-go the handler starts when the message is whole, not when
     /// the client has half-closed; what follows the message is an error if it is there by then, and otherwise never looked at.
     /// </summary>
     /// <returns>False when more has to arrive.</returns>
-    public bool TryTakeSingle(ReadResult result, out ReadOnlySequence<byte> request)
+    private bool TryTakeSingle(ReadResult result, out ReadOnlySequence<byte> request)
     {
         ReadOnlySequence<byte> buffer = result.Buffer;
         request = default;
-        if (!TryTake(result, RpcStatusCode.Unknown, out RpcMessage message))
+        if (!TryInflateSmall(buffer) || !TryTake(result, RpcStatusCode.Unknown, out RpcMessage message))
         {
             return false;
         }
@@ -122,6 +163,28 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
         _state.Memory?.Dispose();
         _state.HoldsMessage = false;
         ReturnInflated();
+    }
+
+    /// <summary>Decompresses a message that has no reservation, unless it turns out to need one.</summary>
+    /// <returns>False if it needs one. It then stays in the stream.</returns>
+    private bool TryInflateSmall(in ReadOnlySequence<byte> buffer)
+    {
+        if (!IsCompressed || IsLarge || settings.MaxReceiveMessageSize <= SmallMessage
+            || MessageFrame.TryRead(buffer, SmallMessage, out ReadOnlySequence<byte> payload, out _)
+                != FrameResult.Compressed)
+        {
+            return true;
+        }
+
+        RpcStatus? failure = Gzip.Inflate(payload, SmallMessage, out byte[] inflated, out _state.InflatedSize);
+        _state.Inflated = failure is null ? inflated : null;
+        _state.InflatesLarge = failure?.Code == RpcStatusCode.ResourceExhausted;
+        if (_state.InflatesLarge)
+        {
+            stream.Input.AdvanceTo(buffer.Start);
+        }
+
+        return !_state.InflatesLarge;
     }
 
     private async ValueTask<RpcMessage> AwaitMessage()
@@ -203,13 +266,13 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
                     throw new RpcException(RpcStatusCode.Internal, "grpc: compressed flag set with identity or empty encoding");
                 }
 
-                if (Gzip.Inflate(payload, limit, out byte[] inflated, out int size) is { } failure)
+                if (_state.Inflated is null)
                 {
-                    throw new RpcException(failure);
+                    RpcStatus? failure = Gzip.Inflate(payload, limit, out byte[] inflated, out _state.InflatedSize);
+                    _state.Inflated = failure is null ? inflated : throw new RpcException(failure.Value);
                 }
 
-                _state.Inflated = inflated;
-                return new ReadOnlySequence<byte>(inflated, 0, size);
+                return new ReadOnlySequence<byte>(_state.Inflated, 0, _state.InflatedSize);
         }
     }
 
@@ -239,7 +302,8 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     {
         public bool IsCompressed;
         public bool HoldsMessage;
-        public bool HasMemory;
+        public bool InflatesLarge;
+        public int InflatedSize;
         public int AnnouncedSize;
         public IDisposable? Memory;
         public int MessageSize;

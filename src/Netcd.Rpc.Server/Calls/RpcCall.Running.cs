@@ -141,17 +141,7 @@ public sealed partial class RpcCall
     {
         try
         {
-            ReadOnlySequence<byte> request;
-            do
-            {
-                if (_request.NeedsMemory)
-                {
-                    await _request.ReserveAsync();
-                }
-            }
-            while (!_request.TryTakeSingle(await _stream.Input.ReadAsync(), out request));
-
-            await handler(this, request);
+            await handler(this, await _request.ReadSingleAsync());
         }
         catch (Exception e)
         {

@@ -68,7 +68,7 @@ public sealed partial class RpcCall : IStreamHandler
     /// <summary>Timestamp of the server's clock at which the call began.</summary>
     public long StartTimestamp { get; private set; }
 
-    /// <summary>Timestamp at which its wait for admission ended; <see cref="StartTimestamp"/> when it did not wait.</summary>
+    /// <summary><see cref="StartTimestamp"/> plus the time for which the call has waited for admission.</summary>
     public long AdmittedTimestamp { get; private set; }
 
     /// <summary>Outcome as known so far; success until something fails.</summary>
@@ -148,6 +148,10 @@ public sealed partial class RpcCall : IStreamHandler
     /// The handler learns of it by <see cref="Cancellation"/>; what it still writes is dropped. Any thread.
     /// </summary>
     public void Abort(RpcStatusCode code, string message) => _lifetime.Abort(new RpcStatus(code, message));
+
+    /// <summary>Counts a later wait in a queue as a wait for admission.</summary>
+    public void AddAdmissionTime(TimeSpan wait) =>
+        AdmittedTimestamp += (long)(wait.TotalSeconds * _settings.Clock.TimestampFrequency);
 
     /// <summary>The client has left: there is nobody to answer.</summary>
     void IStreamHandler.ClientLeft() => _lifetime.Cancel();

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using Netcd.Primitives;
 
 namespace Netcd.Rpc.Connections;
 
@@ -11,9 +12,9 @@ internal sealed class BlockPool : MemoryPool<byte>
 {
     private const int BlockSize = 4096;
 
-    // What a burst needs beyond this goes back to the garbage collector: 32 MiB stay, or a 32nd of the memory.
+    // What a burst needs beyond this goes back to the garbage collector.
     private static readonly long MaxRetained =
-        Math.Min(8192, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32 / BlockSize);
+        MemoryPlan.IdleBuffers.Of(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) / BlockSize;
 
     private readonly ConcurrentQueue<Block> _free = new();
     private int _retained;

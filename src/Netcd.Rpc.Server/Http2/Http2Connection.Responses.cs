@@ -65,51 +65,6 @@ internal sealed partial class Http2Connection
         }
     }
 
-    /// <summary>A handler has looked at so many bytes: the client may send as many again.</summary>
-    public void ReturnCredit(Http2Stream stream, int count)
-    {
-        if (count == 0)
-        {
-            return;
-        }
-
-        bool hasUpdate;
-        lock (_lock)
-        {
-            stream.ReceiveWindow.Return(count);
-            hasUpdate = ReturnToConnection(count);
-            hasUpdate |= stream.TryUpdateWindow(_frames);
-        }
-
-        if (hasUpdate)
-        {
-            RequestFlush();
-        }
-    }
-
-    /// <summary>Stops the client from sending a large request, without blocking its other streams.</summary>
-    public void HoldUpload(Http2Stream stream)
-    {
-        lock (_lock)
-        {
-            _streams.SetUpload(stream, UploadState.Waiting);
-        }
-
-        ReturnCredit(stream, stream.Input.CreditAll());
-    }
-
-    /// <summary>Lets the client send the rest of a large request.</summary>
-    public void AdmitUpload(Http2Stream stream)
-    {
-        lock (_lock)
-        {
-            _streams.SetUpload(stream, UploadState.Admitted);
-            stream.TryUpdateWindow(_frames);
-        }
-
-        RequestFlush();
-    }
-
     /// <summary>Ends a stream at once.</summary>
     public void Reset(Http2Stream stream, Http2Error error)
     {
@@ -137,7 +92,7 @@ internal sealed partial class Http2Connection
         lock (_lock)
         {
             _streams.HandlerEnded(stream, isReusable);
-            hasUpdate = ReturnToConnection(stream.Input.Release());
+            hasUpdate = Credit.ReturnToConnection(stream.Input.Release());
             if (stream.IsOver)
             {
                 _streams.Recycle(stream);
@@ -183,19 +138,5 @@ internal sealed partial class Http2Connection
         {
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
-    }
-
-    /// <summary>The client may use so many bytes of the connection's window again. Under the lock.</summary>
-    /// <returns>Whether a WINDOW_UPDATE was written that has to be sent soon.</returns>
-    private bool ReturnToConnection(int count)
-    {
-        _receiveWindow.Return(count);
-        if (_receiveWindow.TakeUpdate() is > 0 and int more)
-        {
-            _frames.WriteWindowUpdate(0, more);
-            return true;
-        }
-
-        return false;
     }
 }

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http2.Frames;
-using Netcd.Rpc.Http2.Hpack;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Rpc.Http2;
@@ -27,23 +26,13 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     private readonly Stream _transport;
     private readonly HttpServerOptions _options;
     private readonly FrameReader _reader;
-    private readonly HpackDecoder _decoder = new();
     private readonly FrameWriter _frames = new();
     private readonly StreamTable _streams = new();
-    private readonly CallPeak _peak = new();
+    private readonly RequestReceiver _requests;
     private readonly ResponseSender _responses;
     private readonly TransportWriter _output;
     private readonly KeepAlive _keepAlive;
-    private readonly PingPolicy _pings;
     private readonly TaskCompletionSource _handlersEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    // Streams of this batch whose request has not ended: started at the end of the batch at the latest. Loop only.
-    private readonly List<Http2Stream> _unstarted = [];
-
-    // The object for the next request, taken while the lock is held for the one before it. Loop only.
-    private Http2Stream? _nextStream;
-    private ReceiveWindow _receiveWindow;
-    private int _lastStreamId;
     private int _isFlushQueued;
     private bool _isClosed;
 
@@ -60,11 +49,12 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         _options = options;
         _reader = new FrameReader(options.Clock);
         _keepAlive = new KeepAlive(options);
-        _pings = new PingPolicy(options.MinPingInterval, options.Clock);
+        var pings = new PingPolicy(options.MinPingInterval, options.Clock);
         Backlog = new OutputBacklog(_lock, dispatcher.Output);
-        _responses = new ResponseSender(_frames, _streams, _pings, Backlog);
+        _responses = new ResponseSender(_frames, _streams, pings, Backlog);
         _output = new TransportWriter(transport, _lock, _frames, _responses, _streams);
-        _receiveWindow = new ReceiveWindow(Math.Max(options.ConnectionWindowSize, ReceiveWindow.DefaultSize), options.ConnectionWindowSize / 2);
+        _requests = new RequestReceiver(this, _lock, options, _frames, _streams, _responses, pings);
+        Credit = new ReceiveCredit(_lock, _frames, options.ConnectionWindowSize, RequestFlush);
         Dispatcher = dispatcher;
         RemoteEndPoint = remote as IPEndPoint;
         ClientCertificate = certificate;
@@ -74,6 +64,8 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     public IStreamDispatcher Dispatcher { get; }
 
     public OutputBacklog Backlog { get; }
+
+    public ReceiveCredit Credit { get; }
 
     public TimeProvider Clock => _options.Clock;
 
@@ -150,7 +142,6 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         lock (_lock)
         {
             _streams.DropUnused();
-            _peak.Age(_streams.Load);
         }
 
         switch (_keepAlive.Check(now))
@@ -226,9 +217,8 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
                 slice.Restart();
             }
 
-            while (!RunBatch(slice, out TimeSpan pause))
+            while (!RunBatch(slice))
             {
-                await Task.Delay(pause, _options.Clock);
                 await Dispatcher.Bursts.Yield();
                 slice.Restart();
             }
@@ -247,31 +237,23 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     }
 
     /// <summary>Takes everything that has arrived, then sends all answers that are ready with one write.</summary>
-    /// <returns>False if the batch is unfinished. Continue it after the pause and before the next read.</returns>
-    private bool RunBatch(TimeSlice slice, out TimeSpan pause)
+    /// <returns>False if the batch is unfinished. Continue it before the next read.</returns>
+    private bool RunBatch(TimeSlice slice)
     {
-        pause = TimeSpan.Zero;
         Http2Connection? outer = _current;
         _current = this;
         try
         {
             while (_reader.TryRead(out FrameHeader header, out ReadOnlySpan<byte> payload))
             {
-                Take(header, payload);
-                if (_peak.IsExceededBy(_streams.Load) && (pause = RaisePeak(header.StreamId)) > TimeSpan.Zero)
-                {
-                    // Streams that were left until the end of a long batch would all allocate their memory there.
-                    StartUnstarted(slice);
-                    return false;
-                }
-
+                _requests.Take(header, payload);
                 if (!slice.TryContinue())
                 {
                     return false;
                 }
             }
 
-            return StartUnstarted(slice);
+            return _requests.StartUnstarted(slice);
         }
         finally
         {
@@ -296,31 +278,13 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         {
             if (!_streams.IsDraining)
             {
-                _frames.WriteGoAway(_lastStreamId, error, reason);
+                _frames.WriteGoAway(_requests.LastStreamId, error, reason);
             }
 
             _streams.Drain(closesWhenIdle: isGraceful);
         }
 
         RequestFlush();
-    }
-
-    /// <summary>Accounts for new open calls, and returns how long the connection must pause.</summary>
-    private TimeSpan RaisePeak(int streamId)
-    {
-        int growth;
-        string? path;
-        lock (_lock)
-        {
-            growth = _peak.Raise(_streams.Load);
-            path = _streams.TryGet(streamId, out Http2Stream? stream) ? stream.Head.Path : null;
-        }
-
-        TimeSpan pause = Dispatcher.OnGrowth(growth, path);
-        lock (_lock)
-        {
-            return _peak.Grant(pause);
-        }
     }
 
     private bool IsIdle()
@@ -371,12 +335,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
 
         _transport.Dispose();
         _reader.Dispose();
-        foreach (Http2Stream stream in _unstarted)
-        {
-            // The batch failed before the stream was started. The stream is over, so this only does the bookkeeping.
-            Start(stream);
-        }
-
+        _requests.Close();
         foreach (Http2Stream stream in open)
         {
             stream.Input.Abort();

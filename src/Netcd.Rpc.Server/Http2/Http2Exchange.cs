@@ -116,9 +116,9 @@ internal sealed class Http2Exchange : HttpRequestFeatures, IStreamHandler, ITlsC
 
     public override async Task HoldBodyAsync(Task admitted)
     {
-        _connection.HoldUpload(_stream);
+        _connection.Credit.HoldUpload(_stream);
         await admitted;
-        _connection.AdmitUpload(_stream);
+        _connection.Credit.AdmitUpload(_stream);
     }
 
     void IStreamHandler.ClientLeft() => _aborted.CancelAsync();

@@ -12,11 +12,6 @@ internal interface IStreamDispatcher
     /// <summary>Ends when all requests are answered. Until then the connection sends nothing, so that its client does not take it for usable.</summary>
     Task Opened { get; }
 
-    /// <summary>Returns how long the connection should pause because it has more open requests than before.</summary>
-    /// <param name="calls">The growth of <see cref="StreamTable.Load"/>.</param>
-    /// <param name="path">The path of one of the new requests, if it is known.</param>
-    TimeSpan OnGrowth(int calls, string? path) => TimeSpan.Zero;
-
     /// <summary>Starts the handler of a request, whose headers are there. Called by the connection's loop, which goes on when this returns.</summary>
     void Start(Http2Stream stream);
 

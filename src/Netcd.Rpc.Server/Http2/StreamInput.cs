@@ -67,18 +67,6 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
         return true;
     }
 
-    /// <summary>Makes room for a message of a known size in one step, so that no smaller buffers pile up.</summary>
-    public void Expect(int bytes)
-    {
-        lock (_gate)
-        {
-            if (!_isAborted)
-            {
-                MakeRoom(bytes - Length);
-            }
-        }
-    }
-
     /// <summary>Counts all received bytes as given back to the client, and returns how many were not yet.</summary>
     public int CreditAll()
     {
@@ -167,7 +155,7 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
             }
         }
 
-        stream.Connection.ReturnCredit(stream, credit);
+        stream.Connection.Credit.Return(stream, credit);
     }
 
     public override void CancelPendingRead()

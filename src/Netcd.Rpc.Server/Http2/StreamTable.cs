@@ -10,9 +10,6 @@ internal sealed class StreamTable
 {
     private const int MaxFree = 128;
 
-    // An upload that is held back has already buffered 64 KiB, which takes about as long as this many small calls.
-    private const int HeldUploadLoad = 8;
-
     // Handlers of requests that the client has reset still run for a while. This many of them are an attack (CVE-2023-44487).
     private const int MaxOrphans = 10_000;
 
@@ -20,16 +17,12 @@ internal sealed class StreamTable
     private readonly Stack<Http2Stream> _free = new();
     private int _handlers;
     private int _orphans;
-    private int _heldUploads;
 
     // The lowest number of free objects since the last DropUnused.
     private int _unused;
 
     /// <summary>Open streams. Any thread, as an estimate.</summary>
     public int Count => _open.Count;
-
-    /// <summary>The cost of the open streams, as a number of small calls. Any thread, as an estimate.</summary>
-    public int Load => _open.Count + (_heldUploads * HeldUploadLoad);
 
     public Dictionary<int, Http2Stream>.ValueCollection All => _open.Values;
 
@@ -78,17 +71,6 @@ internal sealed class StreamTable
         _unused = _free.Count;
     }
 
-    /// <summary>Holds the upload of a stream back, or admits it. The stream may be over.</summary>
-    public void SetUpload(Http2Stream stream, UploadState state)
-    {
-        if (!stream.IsOver)
-        {
-            _heldUploads += (state == UploadState.Waiting ? 1 : 0) - (stream.Upload == UploadState.Waiting ? 1 : 0);
-        }
-
-        stream.Upload = state;
-    }
-
     /// <summary>Adds a stream, whose handler will run.</summary>
     public void Add(Http2Stream stream)
     {
@@ -99,7 +81,7 @@ internal sealed class StreamTable
     /// <summary>Both sides have ended a stream, or one of them has reset it.</summary>
     public void Remove(Http2Stream stream, bool isReset)
     {
-        _heldUploads -= _open.Remove(stream.Id) && stream.Upload == UploadState.Waiting ? 1 : 0;
+        _open.Remove(stream.Id);
         stream.IsOver = true;
         stream.Output.DropPending();
         stream.Output.Wake();

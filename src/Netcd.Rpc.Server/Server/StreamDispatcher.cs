@@ -18,7 +18,6 @@ namespace Netcd.Rpc.Server;
 internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplication application, CallSettings settings, Task opened) : IStreamDispatcher
 {
     private readonly SlowMethods _slow = new();
-    private long _notedCall;
 
     /// <inheritdoc/>
     public Task Opened { get; } = services is null ? Task.CompletedTask : opened;
@@ -31,21 +30,6 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
 
     /// <summary>Whether the listener has gRPC methods.</summary>
     public bool ServesGrpc => services is not null;
-
-    /// <inheritdoc/>
-    public TimeSpan OnGrowth(int calls, string? path)
-    {
-        // Streaming calls always stay open, whereas unary calls stay open only in the queue of a flood.
-        bool isStream = path is not null && services?.Find(path)?.Kind == RpcMethodKind.BidiStream;
-        if (settings.Resources is not { } resources
-            || !(resources.IsFlooded || (isStream && resources.IsFair && settings.Growth.HasNeighbor(_notedCall))))
-        {
-            return TimeSpan.Zero;
-        }
-
-        resources.OnCallsRetained(calls);
-        return settings.Growth.Reserve(calls);
-    }
 
     /// <inheritdoc/>
     public void Start(Http2Stream stream)
@@ -72,7 +56,6 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
                 RpcCall call = CallFor(stream, method);
                 _ = call.Run(method, services!);
                 _slow.OnRun(method.Index, settings.Clock.GetElapsedTime(call.StartTimestamp));
-                _notedCall = settings.Growth.TryNoteCall(call.StartTimestamp) ? call.StartTimestamp : _notedCall;
                 break;
             case RpcMethodKind.BidiStream:
                 Run(stream);

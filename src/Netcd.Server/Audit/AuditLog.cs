@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Google.Protobuf;
 using Netcd.Client.Kv;
+using Netcd.Primitives;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
@@ -16,7 +17,7 @@ internal sealed class AuditLog : IAsyncDisposable
     private const int BytesPerWrite = 64 << 10;
 
     private static readonly long MaxWaitingBytes =
-        Math.Min(64 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16);
+        MemoryPlan.AuditBacklog.Of(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     private static readonly TimeSpan FlushInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);

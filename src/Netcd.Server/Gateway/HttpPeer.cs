@@ -17,9 +17,16 @@ internal sealed class HttpPeer(HttpExchange exchange) : IGatewayPeer
     /// <inheritdoc/>
     public async ValueTask<byte[]?> ReadAsync(CancellationToken cancellation)
     {
+        byte[]? value = await ReadValueAsync(cancellation);
+        await BodyMemory.OnCompleteAsync(exchange, value?.Length ?? 0);
+        return value;
+    }
+
+    private async ValueTask<byte[]?> ReadValueAsync(CancellationToken cancellation)
+    {
         while (true)
         {
-            await BodyMemory.ReserveAsync(exchange, _values.Buffered);
+            await BodyMemory.OnReadingAsync(exchange, _values.Buffered);
             ReadResult result = await exchange.RequestBody.ReadAsync(cancellation);
             long consumed = 0;
             try

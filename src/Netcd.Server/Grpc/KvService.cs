@@ -14,10 +14,10 @@ internal sealed class KvService(
 {
     public void Register(RpcServiceTable table)
     {
-        table.Unary("/etcdserverpb.KV/Range", scheduling.PaceReconnects(Range));
-        table.Unary("/etcdserverpb.KV/Put", scheduling.PaceReconnects(Put));
-        table.Unary("/etcdserverpb.KV/DeleteRange", scheduling.PaceReconnects(DeleteRange));
-        table.Unary("/etcdserverpb.KV/Txn", scheduling.PaceReconnects(Txn));
+        table.Unary("/etcdserverpb.KV/Range", Range);
+        table.Unary("/etcdserverpb.KV/Put", Put);
+        table.Unary("/etcdserverpb.KV/DeleteRange", DeleteRange);
+        table.Unary("/etcdserverpb.KV/Txn", Txn);
         table.Unary("/etcdserverpb.KV/Compact", Compact);
         table.ServerStream<RangeRequest, RangeStreamResponse>("/etcdserverpb.KV/RangeStream", RangeRequest.Parser, RangeStream);
     }

@@ -1,7 +1,5 @@
 using Netcd.Core.Api;
 using Netcd.Core.Auth;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -27,17 +25,8 @@ internal sealed class LeaseService(
     private ValueTask<LeaseGrantResponse?> Grant(RpcCall call, LeaseGrantRequest request) =>
         responses.CompleteAsync<LeaseGrantResponse>(
             call,
-            scheduling.Writes.IsOpen ? leases.GrantAsync(callers.CredentialsOf(call), request) : GrantLaterAsync(call, request),
+            leases.GrantAsync(callers.CredentialsOf(call), request, scheduling.OriginOf(call)),
             static (response, header) => response.Header = header);
-
-    private async ValueTask<ApplyResult> GrantLaterAsync(RpcCall call, LeaseGrantRequest request)
-    {
-        RequestOrigin origin = scheduling.OriginOf(call);
-        EtcdError error = await scheduling.Writes.WaitAsync(origin, origin.FlowOf(), WriteWindow.EntryCost);
-        return error == EtcdError.None
-            ? await leases.GrantAsync(callers.CredentialsOf(call), request)
-            : ApplyResult.Failed(error);
-    }
 
     private ValueTask<LeaseRevokeResponse?> Revoke(RpcCall call, LeaseRevokeRequest request) =>
         responses.CompleteAsync<LeaseRevokeResponse>(call, leases.RevokeAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);

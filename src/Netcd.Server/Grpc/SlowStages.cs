@@ -24,7 +24,7 @@ internal sealed class SlowStages
 
     private static readonly Stage[] Stages =
     [
-        new("admission", "rate limits"),
+        new("admission", "queues and rate limits"),
         new("election", "waiting for a leader"),
         new("wal-sync", "syncing the WAL to this member's disk"),
         new("apply", "applying large requests"),

@@ -94,9 +94,10 @@ internal sealed class RequestForm
         long buffered = 0;
         do
         {
-            await BodyMemory.ReserveAsync(exchange, buffered);
+            await BodyMemory.OnReadingAsync(exchange, buffered);
             read = await exchange.RequestBody.ReadAsync();
             buffered = read.Buffer.Length;
+            await BodyMemory.OnCompleteAsync(exchange, read.IsCompleted ? buffered : 0);
         }
         while (!TryTake(exchange.RequestBody, read, query.Span));
 

@@ -27,7 +27,8 @@ public static class RuntimeMetrics
         registry.GaugeFrom("go_memstats_alloc_bytes", "Number of bytes in heap allocated and currently in use.", HeapInUse);
         registry.CounterFrom("go_memstats_alloc_bytes_total", "Total number of bytes allocated in heap until now, even if released already.", () => GC.GetTotalAllocatedBytes());
         registry.GaugeFrom("go_memstats_heap_alloc_bytes", "Number of heap bytes allocated and currently in use.", HeapInUse);
-        registry.GaugeFrom("go_memstats_heap_inuse_bytes", "Number of heap bytes that are in use.", () => GC.GetGCMemoryInfo().HeapSizeBytes);
+        registry.GaugeFrom("go_memstats_heap_inuse_bytes", "Number of heap bytes that are in use.",
+            () => HeapInUse() + GC.GetGCMemoryInfo().FragmentedBytes);
         registry.GaugeFrom("go_memstats_heap_idle_bytes", "Number of heap bytes waiting to be used.", () => GC.GetGCMemoryInfo().FragmentedBytes);
         registry.GaugeFrom("go_memstats_heap_released_bytes", "Number of heap bytes released to OS; not known.", () => 0);
         registry.GaugeFrom("go_memstats_heap_sys_bytes", "Number of heap bytes obtained from system.", () => GC.GetGCMemoryInfo().TotalCommittedBytes);

@@ -5,7 +5,7 @@ using Netcd.Rpc.Http;
 namespace Netcd.Server.Uploads;
 
 /// <summary>Gives a <see cref="BodyMemory"/> to each request whose body may be large. Thread-safe.</summary>
-internal sealed class BodyBudget(IHttpHandler inner, ResourcePool pool) : IHttpHandler
+internal sealed class BodyBudget(IHttpHandler inner, RequestScheduler scheduler) : IHttpHandler
 {
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange) =>
@@ -15,7 +15,7 @@ internal sealed class BodyBudget(IHttpHandler inner, ResourcePool pool) : IHttpH
 
     private async ValueTask HandleLargeAsync(HttpExchange exchange)
     {
-        using var memory = new BodyMemory(exchange, pool);
+        using var memory = new BodyMemory(exchange, scheduler);
         exchange.Features.Set(memory);
         try
         {

@@ -5,53 +5,63 @@ using Netcd.Rpc.Http;
 
 namespace Netcd.Server.Uploads;
 
-/// <summary>
-/// The memory for the large body of a JSON or v2 request. If the request stalls while others wait for that memory, it
-/// is aborted.
-/// </summary>
-internal sealed class BodyMemory(HttpExchange exchange, ResourcePool pool) : IDisposable
+/// <summary>The <see cref="Upload"/> of a JSON or v2 request, if its body turns out to be large.</summary>
+internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler scheduler) : IDisposable
 {
     // A body is buffered, decoded and encoded again.
     private const int Copies = 4;
 
-    // Reading fails above this size, and a body of unknown length may reach it.
-    private const long LargestBody = 16 << 20;
+    // The first turn assumes at most this size, which is that of the largest usual request.
+    private const long LargestGuess = 2 << 20;
 
-    private UploadReservation? _memory;
-    private long _buffered;
+    private Upload? _upload;
+    private bool _isComplete;
 
-    /// <summary>Waits for memory once a body turns out to be large. Call it before each read of the body.</summary>
-    /// <param name="exchange">The request.</param>
-    /// <param name="buffered">The bytes of the body that the caller holds.</param>
+    /// <summary>Reports the bytes that the caller holds. Call it before each read of the body.</summary>
     /// <exception cref="BadHttpRequestException">Too many requests are waiting, or the wait timed out.</exception>
-    public static ValueTask ReserveAsync(HttpExchange exchange, long buffered) =>
-        exchange.Features.Get<BodyMemory>()?.ReserveAsync(buffered) ?? default;
+    public static ValueTask OnReadingAsync(HttpExchange exchange, long buffered) =>
+        exchange.Features.Get<BodyMemory>()?.OnReadingAsync(buffered) ?? default;
 
-    /// <inheritdoc cref="UploadReservation.Dispose"/>
-    public void Dispose() => _memory?.Dispose();
+    /// <summary>Waits until a body, or one value of a stream, may be decoded.</summary>
+    /// <inheritdoc cref="OnReadingAsync(HttpExchange, long)"/>
+    public static ValueTask OnCompleteAsync(HttpExchange exchange, long bytes) =>
+        bytes > HttpExchange.SmallBody && exchange.Features.Get<BodyMemory>() is { } memory
+            ? memory.TakeTurnAsync(bytes, isComplete: true)
+            : default;
 
-    private async ValueTask ReserveAsync(long buffered)
+    /// <inheritdoc cref="Upload.Dispose"/>
+    public void Dispose() => _upload?.Dispose();
+
+    private async ValueTask OnReadingAsync(long buffered)
     {
-        Volatile.Write(ref _buffered, buffered);
-        long? length = exchange.RequestHeaders.ContentLength;
-        if (_memory is not null || (length ?? buffered) <= HttpExchange.SmallBody)
+        if (_isComplete)
         {
-            return;
+            // The previous value of a stream has been passed on.
+            Dispose();
+            (_upload, _isComplete) = (null, false);
         }
 
-        // One body must not take the part of the memory that is kept for other clients.
-        long bytes = Math.Min(Copies * Math.Min(length ?? long.MaxValue, LargestBody), pool.SharedCapacity);
+        if (_upload is null && buffered > HttpExchange.SmallBody)
+        {
+            long expected = Math.Min(exchange.RequestHeaders.ContentLength ?? LargestGuess, LargestGuess);
+            await TakeTurnAsync(expected, isComplete: false);
+        }
+
+        _upload?.OnArrived(buffered);
+    }
+
+    private async ValueTask TakeTurnAsync(long bytes, bool isComplete)
+    {
         var flow = new Flow(exchange.RemoteAddress?.ToString() ?? "@", exchange.Peer, "");
-        Task<ResourcePool.Reservation> reserving =
-            pool.ReserveAsync(default, flow, bytes, HttpExchange.SmallBody).AsTask();
-        await exchange.HoldBodyAsync(reserving);
-        ResourcePool.Reservation memory = await reserving;
-        _memory = new UploadReservation(memory, () => Volatile.Read(ref _buffered), exchange.Abort);
-        if (memory.Error != EtcdError.None)
+        _upload ??= new Upload(scheduler, scheduler.Bodies, default, flow, _ => exchange.Abort());
+        _isComplete = isComplete;
+        Task<EtcdError> turn = _upload.TakeTurnAsync(Copies * bytes, isComplete).AsTask();
+        await exchange.HoldBodyAsync(turn);
+        if (await turn is not EtcdError.None and var error)
         {
             throw new BadHttpRequestException(
-                memory.Error.Message(),
-                memory.Error == EtcdError.Timeout
+                error.Message(),
+                error == EtcdError.Timeout
                     ? StatusCodes.Status503ServiceUnavailable
                     : StatusCodes.Status429TooManyRequests);
         }

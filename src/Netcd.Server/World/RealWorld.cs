@@ -12,8 +12,6 @@ public sealed class RealWorld : IWorld, IDisposable
     private const int WaitingThreads = 6;
 
     private readonly LoopThreads? _threads;
-    private readonly HeapShrinker _heap = new(TimeProvider.System);
-    private readonly SurvivorCollector _survivors = new(TimeProvider.System);
 
     /// <summary>Creates the world over a disk.</summary>
     public RealWorld(IDisk disk)
@@ -54,16 +52,19 @@ public sealed class RealWorld : IWorld, IDisposable
     public Random Random => Random.Shared;
 
     /// <inheritdoc/>
-    public long AvailableMemory { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    public long AvailableMemory => ProcessHeap.Limit;
 
     /// <inheritdoc/>
     public int ProcessorCount => Environment.ProcessorCount;
 
     /// <inheritdoc/>
-    public void OnMemoryReleased(long bytes) => _heap.TryStart(bytes);
+    public void OnMemoryReleased(long bytes) => ProcessHeap.OnReleased(bytes);
 
     /// <inheritdoc/>
-    public void OnMemoryRetained(long bytes) => _survivors.TryCollect(bytes);
+    [Obsolete("A member does not influence garbage collections.")]
+    public void OnMemoryRetained(long bytes)
+    {
+    }
 
     /// <inheritdoc/>
     public void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
@@ -86,9 +87,5 @@ public sealed class RealWorld : IWorld, IDisposable
     public void PauseBackground(TimeSpan time) => Thread.Sleep(time);
 
     /// <summary>Ends the threads. After the member has stopped.</summary>
-    public void Dispose()
-    {
-        _heap.Dispose();
-        _threads?.Dispose();
-    }
+    public void Dispose() => _threads?.Dispose();
 }

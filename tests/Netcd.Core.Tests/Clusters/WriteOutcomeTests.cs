@@ -45,7 +45,7 @@ public sealed class WriteOutcomeTests
         (TestCluster cluster, TestMember member) = StartAndIsolate();
         ResourcePool uploads = member.Member!.Scheduler.Uploads;
         var flow = new Flow("client", "", "");
-        using var held = cluster.Do(() => uploads.ReserveAsync(default, flow, uploads.SharedCapacity).InStep());
+        using var held = cluster.Do(() => uploads.ReserveAsync(default, flow, uploads.Capacity).InStep());
 
         using var waiting = cluster.Do(() => uploads.ReserveAsync(default, flow, 1).InStep());
 

@@ -45,7 +45,7 @@ public sealed class MaintenancePaceTests
     public async Task A_wait_in_a_fair_queue_causes_a_pause()
     {
         var flow = new Flow("client", "1", "");
-        var held = await _scheduler.Responses.ReserveAsync(default, flow, _scheduler.Budget.Responses);
+        var held = await _scheduler.Responses.ReserveAsync(default, flow, _scheduler.Responses.Capacity);
         var waiting = _scheduler.Responses.ReserveAsync(default, flow, 1).AsTask();
 
         _world.ManualClock.Advance(Ms(100));

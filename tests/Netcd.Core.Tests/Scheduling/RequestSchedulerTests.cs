@@ -1,4 +1,5 @@
 using Netcd.Core.Scheduling;
+using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
@@ -7,7 +8,7 @@ namespace Netcd.Core.Tests.Scheduling;
 
 public sealed class RequestSchedulerTests
 {
-    // Each queue then holds 32 requests, and responses may reserve 128 KiB.
+    // The queues then hold 32 requests, and responses may reserve 64 KiB.
     private const long Heap = 1 << 20;
 
     private static readonly Flow Greedy = new("greedy", "1", "");
@@ -56,7 +57,7 @@ public sealed class RequestSchedulerTests
     public async Task Slow_client_cannot_reserve_the_memory_that_others_need()
     {
         ResourcePool pool = Create().Responses;
-        var held = await pool.ReserveAsync(default, Greedy, 100 << 10);
+        var held = await pool.ReserveAsync(default, Greedy, 50 << 10);
 
         var second = pool.ReserveAsync(default, Greedy, 1000).AsTask();
         var modest = pool.ReserveAsync(default, Modest, 1000).AsTask();
@@ -68,30 +69,31 @@ public sealed class RequestSchedulerTests
         Assert.Equal(0, pool.Used);
     }
 
-    [Theory]
-    [InlineData(20, true, true)]
-    [InlineData(20, false, false)]
-    [InlineData(0, true, false)]
-    [InlineData(1000, true, false)]
-    public async Task Uploads_start_slowly_only_while_other_members_write_little(int pause, bool isFair, bool isSlow)
+    [Fact]
+    public void Queues_share_one_bound_but_a_short_one_refuses_nothing()
     {
-        var world = new StepWorld { AvailableMemory = 1 << 30 };
-        var scheduler = new RequestScheduler(world, isFair, 1, new MetricRegistry(), e => throw e);
-        for (int i = 0; i < 3; i++)
-        {
-            world.ManualClock.Advance(TimeSpan.FromMilliseconds(pause));
-            scheduler.Writes.OnRemoteWrite(WriteWindow.EntryCost);
-        }
+        RequestScheduler scheduler = Create();
+        scheduler.Writes.Enter((int)Heap);
+        _ = scheduler.Responses.ReserveAsync(default, Greedy, Heap).AsTask();
 
-        var uploads = new int[5].Select(_ => ReserveAsync(Greedy)).ToArray();
+        Task[] writes = [.. new int[32].Select(async _ => await scheduler.Writes.WaitAsync(default, Greedy))];
+        Task[] reads = [.. new int[5].Select(_ => scheduler.Responses.ReserveAsync(default, Greedy, 1).AsTask())];
 
-        Assert.Equal((isSlow, isSlow ? 2 : 0), (scheduler.Writes.IsSmall, scheduler.Uploads.Waiting));
-        (await uploads[0]).Dispose();
-        await Soon.Async(Task.WhenAll(uploads));
-        Assert.True(ReserveAsync(Modest).IsCompleted);
+        Assert.Equal((32, 1), (scheduler.Writes.Waiting, scheduler.Responses.Waiting));
+        Assert.Equal((0, 4), (writes.Count(call => call.IsCompleted), reads.Count(call => call.IsCompleted)));
+    }
 
-        Task<ResourcePool.Reservation> ReserveAsync(Flow flow) =>
-            scheduler.Uploads.ReserveAsync(default, flow, 1_000_000).AsTask();
+    [Fact]
+    public void Memory_plan_fits_into_the_heap_and_follows_its_limit()
+    {
+        var world = new StepWorld { AvailableMemory = Heap };
+        ResourcePool pool = new RequestScheduler(world, true, 1, new MetricRegistry(), e => throw e).Uploads;
+        long before = pool.Capacity;
+
+        world.AvailableMemory *= 4;
+
+        Assert.Equal(4 * before, pool.Capacity);
+        Assert.InRange(MemoryPlan.TakenParts, 1, MemoryPlan.Parts);
     }
 
     [Theory]
@@ -124,30 +126,6 @@ public sealed class RequestSchedulerTests
         }))));
 
         Assert.Equal((0, 0), (pool.Used, pool.Waiting));
-    }
-
-    [Fact]
-    public void Write_window_ignores_a_slow_write_among_fast_ones()
-    {
-        WriteWindow writes = Create(heap: 1 << 30).Writes;
-        writes.Enter(3 << 20);
-
-        writes.OnIdleWrite(TimeSpan.FromMilliseconds(1));
-        writes.OnIdleWrite(TimeSpan.FromMilliseconds(60));
-
-        Assert.False(writes.IsOpen);
-    }
-
-    [Fact]
-    public void Write_window_grows_when_idle_writes_are_slow()
-    {
-        WriteWindow writes = Create(heap: 1 << 30).Writes;
-        writes.Enter(3 << 20);
-        Assert.False(writes.IsOpen);
-
-        writes.OnIdleWrite(TimeSpan.FromMilliseconds(60));
-
-        Assert.True(writes.IsOpen);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ internal static class TestGates
         var metrics = new MetricRegistry();
         Counter unused = metrics.Counter("unused", "Unused.");
         return new GateContext(
-            clock, isFair, maxWaitingBytes, metrics.Histogram("waits", "Waits.", [1]), unused, new(),
+            clock, isFair, new(() => maxWaitingBytes), metrics.Histogram("waits", "Waits.", [1]), unused, new(),
             new(clock, isFair, unused), e => failures.Add(Task.FromException(e)));
     }
 }

@@ -1,4 +1,4 @@
-using Netcd.Server.World;
+using Netcd.Etcd.Heap;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.World;

@@ -1,4 +1,6 @@
 using Netcd.Core.Scheduling;
+using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;
@@ -49,7 +51,8 @@ internal sealed class GreedyWorkload(SimStage stage, Client pacer, int connectio
             return;
         }
 
-        if (scheduler.Writes.Used > scheduler.Budget.Proposals + (ExemptProposals * WriteWindow.EntryCost))
+        long limit = scheduler.World.BytesOf(MemoryPlan.Proposals);
+        if (scheduler.Writes.Used > limit + (ExemptProposals * WriteWindow.EntryCost))
         {
             stage.Cluster.Violations.Add("memory", $"{machine.Name} has proposed {scheduler.Writes.Used} bytes");
         }

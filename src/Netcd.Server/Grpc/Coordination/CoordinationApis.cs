@@ -8,4 +8,7 @@ namespace Netcd.Server.Grpc.Coordination;
 /// <param name="Watches">Watches.</param>
 /// <param name="Callers">Finds the credentials of calls.</param>
 /// <param name="Responses">Headers.</param>
-internal sealed record CoordinationApis(KvApi Kv, LeaseApi Leases, WatchApi Watches, CallerAuthenticator Callers, ResponseWriter Responses);
+/// <param name="Scheduling">Connects calls to the member's queues.</param>
+internal sealed record CoordinationApis(
+    KvApi Kv, LeaseApi Leases, WatchApi Watches, CallerAuthenticator Callers, ResponseWriter Responses,
+    CallScheduling Scheduling);

@@ -4,6 +4,7 @@ using Netcd.Core.Auth;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -26,10 +27,21 @@ internal sealed class CoordinationClient(CoordinationApis apis, RpcCall call)
 
     private readonly Credentials _credentials = apis.Callers.CredentialsOf(call);
 
+    /// <summary>Whether the writes withdraw a contender. They must not be dropped or refused with their call.</summary>
+    public bool IsCleanup { get; init; }
+
+    private RequestOrigin Origin => IsCleanup ? default : apis.Scheduling.OriginOf(call);
+
     /// <summary>Runs a transaction that writes.</summary>
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request)
     {
-        ApplyResult result = await apis.Kv.TxnAsync(_credentials, Encode(request));
+        ApplyResult result = await apis.Kv.TxnAsync(_credentials, Encode(request), started: null, Origin);
+        if (result.Response is RangeRest outlined)
+        {
+            outlined.Expand(result.Body!, isTxn: true);
+            result = result with { Response = null };
+        }
+
         TxnResponse response = Decode(result, TxnResponse.Parser);
         response.Header = apis.Responses.Header(result.Revision);
         return response;
@@ -47,7 +59,8 @@ internal sealed class CoordinationClient(CoordinationApis apis, RpcCall call)
     /// <summary>Deletes a key.</summary>
     public async ValueTask<ResponseHeader> DeleteAsync(ByteString key)
     {
-        ApplyResult result = await apis.Kv.DeleteRangeAsync(_credentials, Encode(new DeleteRangeRequest { Key = key }));
+        ApplyResult result =
+            await apis.Kv.DeleteRangeAsync(_credentials, Encode(new DeleteRangeRequest { Key = key }), Origin);
         Decode(result, DeleteRangeResponse.Parser);
         return apis.Responses.Header(result.Revision);
     }
@@ -60,7 +73,8 @@ internal sealed class CoordinationClient(CoordinationApis apis, RpcCall call)
             return lease;
         }
 
-        ApplyResult result = await apis.Leases.GrantAsync(_credentials, new LeaseGrantRequest { TTL = DefaultTtlSeconds });
+        ApplyResult result =
+            await apis.Leases.GrantAsync(_credentials, new LeaseGrantRequest { TTL = DefaultTtlSeconds }, Origin);
         ThrowIf(result.Error);
         return ((LeaseGrantResponse)result.Response!).ID;
     }

@@ -42,9 +42,9 @@ internal sealed class ElectionService(CoordinationApis apis)
 
             await queue.WaitForEarlierAsync(kv, leader.Rev - 1);
         }
-        catch (OperationCanceledException)
+        catch (Exception e) when (e is OperationCanceledException || (e is RpcException && call.IsOver))
         {
-            await ResignAsync(kv, leader);
+            await ResignAsync(new CoordinationClient(apis, call) { IsCleanup = true }, leader);
             throw;
         }
 

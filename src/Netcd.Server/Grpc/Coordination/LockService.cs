@@ -42,7 +42,7 @@ internal sealed class LockService(CoordinationApis apis)
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException)
         {
-            await kv.DeleteAsync(key);
+            await new CoordinationClient(apis, call) { IsCleanup = true }.DeleteAsync(key);
             throw;
         }
 

@@ -58,7 +58,7 @@ internal sealed class ClientEndpoints
         {
             CertificatesNameUsers = () => options.Tls.Client.ClientCertAuth && options.Http.EnableGateway && member.Auth.View.IsEnabled,
         };
-        Client = new BodyBudget(endpoints, member.Scheduler.Bodies);
+        Client = new BodyBudget(endpoints, member.Scheduler);
     }
 
     /// <summary>The client port.</summary>

@@ -37,7 +37,8 @@ internal static class MemberServices
         new ClusterService(member.Members, callers, responses).Register(table);
         new MaintenanceService(member.Maintenance, callers, responses, BackupStatus.LastBackupIn(metrics), log).Register(table);
         new AuthService(member.Auth, callers, responses, scheduling).Register(table);
-        var coordination = new CoordinationApis(member.Kv, member.Leases, member.Watches, callers, responses);
+        var coordination =
+            new CoordinationApis(member.Kv, member.Leases, member.Watches, callers, responses, scheduling);
         new LockService(coordination).Register(table);
         new ElectionService(coordination).Register(table);
         health.Register(table);

@@ -8,15 +8,17 @@ using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
 using Netcd.Core.Usage;
+using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Storage;
 
 namespace Netcd.Core.Api;
 
-/// <summary>Holds writes to the quotas of their prefixes and users before they are proposed. Thread-safe.</summary>
-internal sealed class QuotaWrites(
-    ClientWrites next, MvccStore store, AuthApi auth, Lessor lessor, RaftLoop raft, ClusterMembership membership,
+/// <summary>Checks writes against the quotas of their prefixes and users. Thread-safe.</summary>
+internal sealed class QuotaCheck(
+    MvccStore store, AuthApi auth, Lessor lessor, RaftLoop raft, ClusterMembership membership,
     RequestScheduler? scheduler) : IRevisionObserver
 {
     /// <summary>A put up to this size reserves nothing while there is room, which keeps it cheap.</summary>
@@ -55,30 +57,30 @@ internal sealed class QuotaWrites(
         }
     }
 
-    /// <inheritdoc cref="ClientWrites.ProposeAsync"/>
-    public ValueTask<ApplyResult> PutAsync(
-        in PutRequestView put, ReadOnlySpan<byte> request, in AuthCaller caller, in RequestOrigin origin) =>
-        _table is not { } table || TryAdmit(table, put, caller)
-            ? next.ProposeAsync(InternalRequestKind.Put, request, caller, default, origin)
-            : ProposeAsync(InternalRequestKind.Put, request, caller, default, origin);
+    /// <summary>Charges a put and returns true if it may proceed without <see cref="AdmitAsync"/>.</summary>
+    public bool TryAdmit(in PutRequestView put, in AuthCaller caller) =>
+        _table is not { } table || TryAdmit(table, put, caller);
 
-    /// <inheritdoc cref="ClientWrites.ProposeAsync"/>
-    public ValueTask<ApplyResult> ProposeAsync(
-        InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, RequestCost cost,
-        in RequestOrigin origin)
+    /// <summary>Returns whether a write needs <see cref="AdmitAsync"/>.</summary>
+    /// <param name="kind">The type of the request.</param>
+    /// <param name="request">The encoded request.</param>
+    /// <param name="caller">The authenticated user.</param>
+    /// <param name="demand">What it takes from its quotas, or null if the database is damaged.</param>
+    public bool Covers(
+        InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, out QuotaDemand? demand)
     {
-        if (_table is not { } table || kind == InternalRequestKind.DeleteRange)
-        {
-            return next.ProposeAsync(kind, request, caller, cost, origin);
-        }
-
-        return DemandOf(table, kind, request, caller) switch
-        {
-            null => new(ApplyResult.Failed(DatabaseRules.DamageError(membership))),
-            { Accounts.Count: 0 } => next.ProposeAsync(kind, request, caller, cost, origin),
-            var demand => AdmitAsync(table, demand, kind, request.ToArray(), caller, cost, origin),
-        };
+        demand = null;
+        return _table is { } table && kind != InternalRequestKind.DeleteRange
+            && (demand = DemandOf(table, kind, request, caller)) is not { Accounts.Count: 0 };
     }
+
+    /// <summary>Runs a write if it is within its quotas, and keeps its room reserved meanwhile.</summary>
+    public ValueTask<ApplyResult> AdmitAsync(
+        QuotaDemand? demand, InternalRequestKind kind, byte[] request, AuthCaller caller,
+        Func<ValueTask<ApplyResult>> propose) =>
+        demand is null
+            ? new(ApplyResult.Failed(DatabaseRules.DamageError(membership)))
+            : ReserveAndProposeAsync(demand, kind, request, caller, propose);
 
     /// <summary>Returns the account that limits the lease grants of a user, or null.</summary>
     public QuotaAccount? OfUser(in AuthCaller caller) => _table?.OfUser(caller.Name);
@@ -172,9 +174,9 @@ internal sealed class QuotaWrites(
         }
     }
 
-    private async ValueTask<ApplyResult> AdmitAsync(
-        QuotaTable table, QuotaDemand demand, InternalRequestKind kind, byte[] request, AuthCaller caller,
-        RequestCost cost, RequestOrigin origin)
+    private async ValueTask<ApplyResult> ReserveAndProposeAsync(
+        QuotaDemand demand, InternalRequestKind kind, byte[] request, AuthCaller caller,
+        Func<ValueTask<ApplyResult>> propose)
     {
         var reserved = new List<(QuotaAccount Account, KeyUsage Growth)>();
         try
@@ -189,9 +191,7 @@ internal sealed class QuotaWrites(
             }
 
             return await PaceAsync([.. demand.Accounts.Select(static a => (a.Key, a.Value.Written))])
-                ?? (origin.IsGone
-                    ? ApplyResult.Failed(EtcdError.RequestCanceled)
-                    : await next.ProposeAsync(kind, request, caller, cost, origin));
+                ?? await propose();
         }
         finally
         {
@@ -221,12 +221,12 @@ internal sealed class QuotaWrites(
             QuotaAccount queue = demand.Accounts.Keys.First();
             try
             {
-                bool isCrowded = queue.AddWaiting(memory) - memory > scheduler!.Budget.Queue;
+                bool isCrowded = queue.AddWaiting(memory) - memory > scheduler!.World.BytesOf(MemoryPlan.Queues);
                 EtcdError error = isCrowded ? EtcdError.TooManyRequests : await raft.Reads.WaitAsync();
 
                 // A forbidden write must neither reveal nor use up another tenant's quota.
                 error = error == EtcdError.None ? Permission() : error;
-                if (error != EtcdError.None || DemandOf(table, kind, request, caller) is not { } current)
+                if (error != EtcdError.None || DemandOf(demand.Table, kind, request, caller) is not { } current)
                 {
                     return ApplyResult.Failed(error == EtcdError.None ? DatabaseRules.DamageError(membership) : error);
                 }

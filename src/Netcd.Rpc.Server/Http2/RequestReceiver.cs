@@ -1,13 +1,35 @@
 using System.Buffers.Binary;
+using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http2.Frames;
 using Netcd.Rpc.Http2.Hpack;
 
 namespace Netcd.Rpc.Http2;
 
-// What the client's frames do to the connection and its streams. Runs on the connection's loop only.
-internal sealed partial class Http2Connection
+/// <summary>
+/// Applies the frames of a client to the streams of its connection, and starts their handlers. Only the connection's
+/// loop calls it.
+/// </summary>
+internal sealed class RequestReceiver(
+    Http2Connection connection, Lock gate, HttpServerOptions options, FrameWriter frames, StreamTable streams,
+    ResponseSender responses, PingPolicy pings)
 {
-    private void Take(FrameHeader header, ReadOnlySpan<byte> payload)
+    private readonly HpackDecoder _decoder = new();
+
+    // Streams whose request has not ended. They are started at the end of their batch at the latest.
+    private readonly List<Http2Stream> _unstarted = [];
+
+    // The object for the next request, taken while the lock is held for the one before it.
+    private Http2Stream? _nextStream;
+
+    /// <summary>The highest ID of a stream that the client has opened.</summary>
+    public int LastStreamId { get; private set; }
+
+    /// <summary>Does the bookkeeping for the streams of a batch that has failed. They must be over.</summary>
+    public void Close() => _unstarted.ForEach(Start);
+
+    /// <summary>Applies one frame.</summary>
+    /// <exception cref="Http2ConnectionException">The frame breaks the protocol.</exception>
+    public void Take(FrameHeader header, ReadOnlySpan<byte> payload)
     {
         switch (header.Type)
         {
@@ -21,7 +43,7 @@ internal sealed partial class Http2Connection
                 BreakIfOpen(header.StreamId, Http2Error.FrameSizeError);
                 break;
             case FrameType.ResetStream:
-                FrameReader.Require(header.StreamId <= _lastStreamId, Http2Error.ProtocolError, "RST_STREAM");
+                FrameReader.Require(header.StreamId <= LastStreamId, Http2Error.ProtocolError, "RST_STREAM");
                 TakeReset(header.StreamId);
                 break;
             case FrameType.Settings when !header.Has(FrameHeader.Ack):
@@ -31,7 +53,7 @@ internal sealed partial class Http2Connection
                 TakePing(payload);
                 break;
             case FrameType.WindowUpdate:
-                FrameReader.Require(header.StreamId <= _lastStreamId, Http2Error.ProtocolError, "WINDOW_UPDATE");
+                FrameReader.Require(header.StreamId <= LastStreamId, Http2Error.ProtocolError, "WINDOW_UPDATE");
                 TakeWindowUpdate(header.StreamId, BinaryPrimitives.ReadInt32BigEndian(payload) & int.MaxValue);
                 break;
             default:
@@ -41,16 +63,16 @@ internal sealed partial class Http2Connection
 
     private void TakeHeaders(int streamId, bool endStream, ReadOnlySpan<byte> block)
     {
-        if (streamId <= _lastStreamId)
+        if (streamId <= LastStreamId)
         {
-            // Trailers, or headers for a stream that the server has just ended: the HPACK table must be kept up to date all the same.
+            // These are trailers, or headers of a stream that has just ended. They still update the HPACK table.
             var trailers = new RequestHead();
             _decoder.Decode(block, trailers);
             TakeTrailers(streamId, endStream, trailers);
             return;
         }
 
-        _lastStreamId = streamId;
+        LastStreamId = streamId;
         if (TryOpen(streamId, endStream, block) is not { } stream)
         {
             return;
@@ -69,29 +91,29 @@ internal sealed partial class Http2Connection
 
     private Http2Stream? TryOpen(int id, bool endStream, ReadOnlySpan<byte> block)
     {
-        Http2Stream stream = _nextStream ?? new Http2Stream(this);
+        Http2Stream stream = _nextStream ?? new Http2Stream(connection);
         stream.Head.Clear();
         _decoder.Decode(block, stream.Head);
-        lock (_lock)
+        lock (gate)
         {
-            if (_streams.IsDraining || _streams.Count >= _options.MaxConcurrentStreams)
+            if (streams.IsDraining || streams.Count >= options.MaxConcurrentStreams)
             {
-                _frames.WriteReset(id, Http2Error.RefusedStream);
+                frames.WriteReset(id, Http2Error.RefusedStream);
                 _nextStream = stream;
                 return null;
             }
 
             if (!stream.Head.IsComplete || stream.Head.IsTooLarge || (endStream && stream.Head.ContentLength > 0))
             {
-                _frames.RefuseHeaders(id, stream.Head.IsTooLarge && !stream.Head.IsMalformed);
+                frames.RefuseHeaders(id, stream.Head.IsTooLarge && !stream.Head.IsMalformed);
                 _nextStream = stream;
                 return null;
             }
 
-            stream.Open(id, _responses.InitialWindow, ReceiveWindow.OfStream(_options.StreamWindowSize));
+            stream.Open(id, responses.InitialWindow, ReceiveWindow.OfStream(options.StreamWindowSize));
             stream.HasRequestEnded = endStream;
-            _streams.Add(stream);
-            _nextStream = _streams.TakeFree();
+            streams.Add(stream);
+            _nextStream = streams.TakeFree();
         }
 
         return stream;
@@ -101,9 +123,9 @@ internal sealed partial class Http2Connection
     {
         Http2Stream? stream;
         Http2Error error;
-        lock (_lock)
+        lock (gate)
         {
-            if (!_streams.TryGet(id, out stream))
+            if (!streams.TryGet(id, out stream))
             {
                 // Trailers may cross the end of the response, but a new request needs a higher ID (RFC 9113, 5.1.1).
                 FrameReader.Require(!trailers.HasPseudoHeaders, Http2Error.ProtocolError, "HEADERS");
@@ -129,7 +151,7 @@ internal sealed partial class Http2Connection
 
     private void TakeData(FrameHeader header, ReadOnlySpan<byte> payload)
     {
-        FrameReader.Require(header.StreamId <= _lastStreamId, Http2Error.ProtocolError, "DATA");
+        FrameReader.Require(header.StreamId <= LastStreamId, Http2Error.ProtocolError, "DATA");
         ReadOnlySpan<byte> data = FrameReader.WithoutPadding(header, payload);
         bool isLast = header.Has(FrameHeader.EndStream);
         if (Receive(header.StreamId, payload.Length, payload.Length - data.Length, isLast) is not { } stream)
@@ -139,11 +161,11 @@ internal sealed partial class Http2Connection
 
         if (!stream.Input.Append(data, isLast))
         {
-            ReturnCredit(stream, data.Length);
+            connection.Credit.Return(stream, data.Length);
         }
         else if (stream.Upload == UploadState.Waiting)
         {
-            ReturnCredit(stream, stream.Input.CreditAll());
+            connection.Credit.Return(stream, stream.Input.CreditAll());
         }
 
         if (isLast)
@@ -158,13 +180,13 @@ internal sealed partial class Http2Connection
     {
         Http2Stream? stream;
         Http2Error error;
-        lock (_lock)
+        lock (gate)
         {
-            FrameReader.Require(_receiveWindow.TryReceive(size), Http2Error.FlowControlError, "DATA");
-            if (!_streams.TryGet(streamId, out stream))
+            FrameReader.Require(connection.Credit.TryReceive(size), Http2Error.FlowControlError, "DATA");
+            if (!streams.TryGet(streamId, out stream))
             {
                 // Sent before the client knew that the server had ended the stream.
-                ReturnToConnection(size);
+                connection.Credit.ReturnToConnection(size);
                 return null;
             }
 
@@ -176,11 +198,11 @@ internal sealed partial class Http2Connection
             {
                 stream.HasRequestEnded = isLast;
                 stream.ReceiveWindow.Return(padding);
-                ReturnToConnection(padding);
+                connection.Credit.ReturnToConnection(padding);
                 return stream;
             }
 
-            ReturnToConnection(size);
+            connection.Credit.ReturnToConnection(size);
         }
 
         Break(stream, error);
@@ -190,19 +212,19 @@ internal sealed partial class Http2Connection
     private void TakeReset(int id)
     {
         Http2Stream? stream;
-        lock (_lock)
+        lock (gate)
         {
-            if (!_streams.TryGet(id, out stream))
+            if (!streams.TryGet(id, out stream))
             {
                 return;
             }
 
-            _streams.Remove(stream, isReset: true);
+            streams.Remove(stream, isReset: true);
         }
 
         stream.Input.Abort();
         stream.Handler?.ClientLeft();
-        if (_streams.HasTooManyOrphans)
+        if (streams.HasTooManyOrphans)
         {
             throw new Http2ConnectionException(Http2Error.EnhanceYourCalm, "too many resets");
         }
@@ -210,7 +232,7 @@ internal sealed partial class Http2Connection
 
     private void TakeSettings(ReadOnlySpan<byte> payload)
     {
-        lock (_lock)
+        lock (gate)
         {
             for (; payload.Length > 0; payload = payload[FrameReader.SettingSize..])
             {
@@ -218,49 +240,50 @@ internal sealed partial class Http2Connection
                 switch ((Setting)BinaryPrimitives.ReadUInt16BigEndian(payload))
                 {
                     case Setting.HeaderTableSize:
-                        _frames.SetHeaderTableSize(value);
+                        frames.SetHeaderTableSize(value);
                         break;
                     case Setting.EnablePush:
                         FrameReader.Require(value <= 1, Http2Error.ProtocolError, "SETTINGS");
                         break;
                     case Setting.InitialWindowSize:
                         FrameReader.Require(value <= int.MaxValue, Http2Error.FlowControlError, "SETTINGS");
-                        _responses.SetInitialWindow((int)value);
+                        responses.SetInitialWindow((int)value);
                         break;
                     case Setting.MaxFrameSize:
-                        FrameReader.Require(value is >= FrameReader.MaxFrame and < 1 << 24, Http2Error.ProtocolError, "SETTINGS");
+                        bool isValid = value is >= FrameReader.MaxFrame and < 1 << 24;
+                        FrameReader.Require(isValid, Http2Error.ProtocolError, "SETTINGS");
                         break;
                     default:
                         break;
                 }
             }
 
-            _frames.AcknowledgeSettings();
+            frames.AcknowledgeSettings();
         }
     }
 
     private void TakePing(ReadOnlySpan<byte> payload)
     {
-        lock (_lock)
+        lock (gate)
         {
-            _frames.AcknowledgePing(payload);
-            _pings.PingReceived(hasStreams: _streams.Count > 0);
+            frames.AcknowledgePing(payload);
+            pings.PingReceived(hasStreams: streams.Count > 0);
         }
     }
 
-    /// <summary>The client may receive more. An increment that is none or too much ends the connection, or (if it is for a stream) only the stream.</summary>
+    /// <summary>Lets the client receive more. An invalid increment ends the stream or connection that it is for.</summary>
     private void TakeWindowUpdate(int streamId, int more)
     {
         Http2Stream? stream;
-        lock (_lock)
+        lock (gate)
         {
             if (streamId == 0)
             {
-                _responses.OpenWindow(more);
+                responses.OpenWindow(more);
                 return;
             }
 
-            if (!_streams.TryGet(streamId, out stream) || _responses.TryOpenWindow(stream, more))
+            if (!streams.TryGet(streamId, out stream) || responses.TryOpenWindow(stream, more))
             {
                 return;
             }
@@ -269,9 +292,9 @@ internal sealed partial class Http2Connection
         Break(stream, more > 0 ? Http2Error.FlowControlError : Http2Error.ProtocolError);
     }
 
-    /// <summary>Starts what the batch left unstarted: streams whose client goes on sending, and requests in several batches.</summary>
+    /// <summary>Starts the streams of the batch whose requests have not ended.</summary>
     /// <returns>False if the slice ended first.</returns>
-    private bool StartUnstarted(TimeSlice slice)
+    public bool StartUnstarted(TimeSlice slice)
     {
         for (int i = 0; i < _unstarted.Count; i++)
         {
@@ -297,27 +320,27 @@ internal sealed partial class Http2Connection
         stream.IsUnstarted = false;
         if (stream.IsOver)
         {
-            HandlerEnded(stream, isReusable: true);
+            connection.HandlerEnded(stream, isReusable: true);
         }
         else
         {
-            Dispatcher.Start(stream);
+            connection.Dispatcher.Start(stream);
         }
     }
 
     /// <summary>Ends a stream whose client has broken the rules; its other streams go on.</summary>
     private void Break(Http2Stream stream, Http2Error error)
     {
-        Reset(stream, error);
+        connection.Reset(stream, error);
         stream.Handler?.ClientLeft();
     }
 
     private void BreakIfOpen(int id, Http2Error error)
     {
         Http2Stream? stream;
-        lock (_lock)
+        lock (gate)
         {
-            if (!_streams.TryGet(id, out stream))
+            if (!streams.TryGet(id, out stream))
             {
                 return;
             }

@@ -1,6 +1,7 @@
 using Netcd.Core.Auth;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
+using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
@@ -9,10 +10,18 @@ using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Api;
 
-/// <summary>Proposes key-value writes once it is their turn and their responses have memory. Thread-safe.</summary>
+/// <summary>
+/// Admits the writes of clients to the Raft log: puts, deletions, transactions and lease grants, also those of locks
+/// and elections. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A write passes its quotas, waits for its client to read earlier responses, reserves memory for a large response, and
+/// then takes its turn at the <see cref="WriteWindow"/>.
+/// </remarks>
 /// <param name="proposer">Proposes the admitted writes.</param>
+/// <param name="quotas">The quotas of prefixes and users.</param>
 /// <param name="scheduler">The member's queues, or null to admit everything.</param>
-internal sealed class ClientWrites(Proposer proposer, RequestScheduler? scheduler)
+internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, RequestScheduler? scheduler)
 {
     /// <summary>Listing a key keeps the apply loop about as busy as this many bytes of a put.</summary>
     private const int BytesPerListedKey = 16;
@@ -26,6 +35,40 @@ internal sealed class ClientWrites(Proposer proposer, RequestScheduler? schedule
     /// For a client connection, a large response is an outline and a <see cref="RangeRest"/> that is not yet prepared.
     /// </returns>
     public ValueTask<ApplyResult> ProposeAsync(
+        InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, RequestCost cost,
+        in RequestOrigin origin) =>
+        quotas.Covers(kind, request, caller, out QuotaDemand? demand)
+            ? ScheduleWithinQuotasAsync(demand, kind, request.ToArray(), caller, cost, origin)
+            : ScheduleAsync(kind, request, caller, cost, origin);
+
+    /// <inheritdoc cref="ProposeAsync"/>
+    public ValueTask<ApplyResult> PutAsync(
+        in PutRequestView put, ReadOnlySpan<byte> request, in AuthCaller caller, in RequestOrigin origin) =>
+        quotas.TryAdmit(put, caller)
+            ? ScheduleAsync(InternalRequestKind.Put, request, caller, default, origin)
+            : ProposeAsync(InternalRequestKind.Put, request, caller, default, origin);
+
+    /// <inheritdoc cref="ProposeAsync"/>
+    public ValueTask<ApplyResult> GrantAsync(
+        long lease, byte[] request, in AuthCaller caller, in RequestOrigin origin) =>
+        quotas.OfUser(caller) is { } user
+            ? GrantWithinQuotaAsync(user, lease, request, caller, origin)
+            : ScheduleAsync(InternalRequestKind.LeaseGrant, request, caller, default, origin);
+
+    // These two are separate methods so that a write without a quota does not allocate a closure.
+    private ValueTask<ApplyResult> ScheduleWithinQuotasAsync(
+        QuotaDemand? demand, InternalRequestKind kind, byte[] request, AuthCaller caller, RequestCost cost,
+        RequestOrigin origin) =>
+        quotas.AdmitAsync(demand, kind, request, caller, () => origin.IsGone
+            ? new(ApplyResult.Failed(EtcdError.RequestCanceled))
+            : ScheduleAsync(kind, request, caller, cost, origin));
+
+    private ValueTask<ApplyResult> GrantWithinQuotaAsync(
+        QuotaAccount user, long lease, byte[] request, AuthCaller caller, RequestOrigin origin) =>
+        quotas.GrantAsync(
+            user, lease, () => ScheduleAsync(InternalRequestKind.LeaseGrant, request, caller, default, origin));
+
+    private ValueTask<ApplyResult> ScheduleAsync(
         InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, RequestCost cost,
         in RequestOrigin origin)
     {

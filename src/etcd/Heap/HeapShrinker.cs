@@ -1,6 +1,6 @@
 using System.Runtime;
 
-namespace Netcd.Server.World;
+namespace Netcd.Etcd.Heap;
 
 /// <summary>
 /// Returns memory to the operating system after much of the heap has become garbage at once. The runtime would keep it

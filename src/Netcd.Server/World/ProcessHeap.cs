@@ -1,0 +1,22 @@
+namespace Netcd.Server.World;
+
+/// <summary>
+/// Connects the members of this process to the program that owns its heap. Libraries neither collect garbage nor change
+/// the limit, so nothing subscribes in an application that embeds a member. Thread-safe.
+/// </summary>
+internal static class ProcessHeap
+{
+    private static long _limit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>Raised with the size of long-lived buffers that have become garbage.</summary>
+    public static event Action<long>? Released;
+
+    /// <summary>The bytes that the heap may use.</summary>
+    public static long Limit
+    {
+        get => Volatile.Read(ref _limit);
+        set => Volatile.Write(ref _limit, value);
+    }
+
+    public static void OnReleased(long bytes) => Released?.Invoke(bytes);
+}

@@ -1,0 +1,36 @@
+using Netcd.Server.World;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Etcd.Heap;
+
+/// <summary>Does for the heap what only the owner of a process may do: collect it, and change its limit.</summary>
+internal sealed class HeapOwner : IDisposable
+{
+    private readonly HeapShrinker _shrinker;
+    private readonly MemoryLimitMonitor _monitor;
+    private readonly ITimer _timer;
+
+    public HeapOwner(TimeProvider clock, ILog log)
+    {
+        (_shrinker, _monitor) = (new HeapShrinker(clock), MemoryLimitMonitor.OfProcess(log));
+        _timer = clock.CreateTimer(_ => CheckLimit(), null, MemoryLimitMonitor.Interval, MemoryLimitMonitor.Interval);
+        ProcessHeap.Released += Shrink;
+    }
+
+    public void Dispose()
+    {
+        ProcessHeap.Released -= Shrink;
+        _timer.Dispose();
+        _shrinker.Dispose();
+    }
+
+    private void Shrink(long garbageBytes) => _shrinker.TryStart(garbageBytes);
+
+    private void CheckLimit()
+    {
+        lock (_monitor)
+        {
+            ProcessHeap.Limit = _monitor.Check() ?? ProcessHeap.Limit;
+        }
+    }
+}

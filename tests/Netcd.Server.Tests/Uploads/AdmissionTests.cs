@@ -1,0 +1,99 @@
+using System.IO.Compression;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Google.Protobuf;
+using Netcd.Core.Membership;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Lock;
+using Netcd.Protocol.Rpc;
+using Netcd.Server.Tests.Support;
+using Netcd.TestSupport;
+
+namespace Netcd.Server.Tests.Uploads;
+
+public sealed class AdmissionTests
+{
+    private static readonly EtcdRelease Release = EtcdRelease.Parse("3.6")!;
+
+    [Fact]
+    public async Task Stalled_chunked_upload_holds_only_what_has_arrived_and_can_still_finish()
+    {
+        await using RunningServer server = await RunningServer.StartAsync(Release);
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPAddress.Loopback, server.Http.BaseAddress!.Port);
+        string start = "{\"key\":\"YQ==\",\"value\":\"" + new string('A', 100_000);
+
+        await client.Client.SendAsync(Encoding.ASCII.GetBytes(
+            "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n"
+            + $"{start.Length:x}\r\n{start}\r\n"));
+
+        await Soon.TrueAsync(() => server.Scheduler is { Bodies.Used: 0, SlowUploads.Used: 128 << 10 });
+        await client.Client.SendAsync("2\r\n\"}\r\n0\r\n\r\n"u8.ToArray());
+        using var response = new StreamReader(client.GetStream());
+        Assert.Contains("\"revision\":\"2\"", await Soon.Async(response.ReadToEndAsync()));
+        await Soon.TrueAsync(() => server.Scheduler is { Bodies.Used: 0, SlowUploads.Used: 0 });
+    }
+
+    [Theory]
+    [InlineData(1_000, 0)]
+    [InlineData(1_000_000, 1_000_007)]
+    public async Task Compressed_put_is_charged_for_its_size_after_decompression(int bytes, int charged)
+    {
+        await using RunningServer server = await RunningServer.StartAsync(Release);
+        var put = new PutRequest { Key = ByteString.CopyFrom(1), Value = ByteString.CopyFrom(new byte[bytes]) };
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal, leaveOpen: true))
+        {
+            put.WriteTo(gzip);
+        }
+
+        byte[] frame = [1, 0, 0, (byte)(packed.Length >> 8), (byte)packed.Length, .. packed.ToArray()];
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/etcdserverpb.KV/Put")
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Headers = { { "grpc-encoding", "gzip" } },
+            Content = new ByteArrayContent(frame)
+            {
+                Headers = { { "content-type", "application/grpc" } },
+            },
+        };
+        server.Scheduler.Writes.Enter(int.MaxValue);
+
+        Task<HttpResponseMessage> sent = server.Http.SendAsync(request);
+
+        await Soon.TrueAsync(() => server.Scheduler.Writes.Waiting == 1);
+        Assert.Equal(charged, server.Scheduler.Uploads.Used);
+        server.Scheduler.Writes.Leave(int.MaxValue);
+        using HttpResponseMessage response = await Soon.Async(sent);
+        Assert.Equal("0", Assert.Single(response.TrailingHeaders.GetValues("grpc-status")));
+    }
+
+    [Fact]
+    public async Task Locks_and_lease_grants_wait_for_the_write_window_and_report_that_as_admission()
+    {
+        await using RunningServer server = await RunningServer.StartAsync(
+            Release, options => options with { Limits = options.Limits with { WarningUnaryRequestDuration = new(1) } });
+        WriteWindow window = server.Scheduler.Writes;
+        await server.Channel.UnaryAsync(
+            "/etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { ID = 1, TTL = 600 }.ToByteArray());
+        window.Enter(int.MaxValue);
+
+        Task[] calls =
+        [
+            CallAsync("/v3lockpb.Lock/Lock", new LockRequest { Name = ByteString.CopyFrom(1), Lease = 1 }),
+            CallAsync("/v3lockpb.Lock/Unlock", new UnlockRequest { Key = ByteString.CopyFrom(2) }),
+            CallAsync("/etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { TTL = 600 }),
+        ];
+
+        await Soon.TrueAsync(() => window.Waiting == calls.Length);
+        window.Leave(int.MaxValue);
+        await Soon.Async(Task.WhenAll(calls));
+        string metrics = await server.Http.GetStringAsync("/metrics");
+        Assert.Contains("netcd_slow_request_stage_seconds_count{stage=\"admission\"}", metrics);
+
+        Task CallAsync(string path, IMessage message) =>
+            server.Channel.UnaryAsync(path, message.ToByteArray()).AsTask();
+    }
+}
