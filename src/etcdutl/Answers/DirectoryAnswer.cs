@@ -23,10 +23,16 @@ internal sealed class DirectoryAnswer(DirectoryReport report) : Answer
     /// <inheritdoc/>
     public override void WriteSimple(TextOutput output, PrintStyle style)
     {
-        output.Line($"member {report.MemberId} of cluster {report.ClusterId}, storage version {(report.StorageVersion.Length > 0 ? report.StorageVersion : "below 3.5")}");
+        // A damaged database has not been read, so its fields are only defaults.
+        string version = report.History is null ? "unknown"
+            : report.StorageVersion.Length > 0 ? report.StorageVersion
+            : "below 3.5";
+        output.Line($"member {report.MemberId} of cluster {report.ClusterId}, storage version {version}");
         output.Line($"log: term {report.Term}, snapshot at {report.SnapshotIndex}, committed up to {report.CommitIndex}, ends at {report.LastIndex}");
-        output.Line($"database: applied up to {report.ConsistentIndex}"
-            + (report.History is { } history ? $", revision {history.HashRevision}, compacted at {history.CompactRevision}, HashKV {history.Hash}" : ""));
+        output.Line(report.History is { } history
+            ? $"database: applied up to {report.ConsistentIndex}, revision {history.HashRevision}, "
+              + $"compacted at {history.CompactRevision}, HashKV {history.Hash}"
+            : "database: damaged");
         foreach (string problem in report.Problems)
         {
             output.Line("PROBLEM " + problem);
