@@ -16,8 +16,9 @@ namespace Netcd.Core.Scheduling;
 /// hold a bounded amount of memory, and only the longest flow is refused to keep that bound.
 /// </para>
 /// </remarks>
-internal abstract class FairGate(GateContext context)
+internal abstract class FairGate
 {
+    private readonly GateContext _context;
     private readonly Lock _lock = new();
     private readonly FairQueue<Waiter> _queue = new();
     private long _waitingBytes;
@@ -27,13 +28,31 @@ internal abstract class FairGate(GateContext context)
     // No request has waited since before this timestamp, which spares most calls of Expire a scan of the queue.
     private long _oldest = long.MaxValue;
 
+    protected FairGate(GateContext context)
+    {
+        _context = context;
+        context.Memory.Register(this);
+    }
+
+    /// <summary>About how much memory the client with the most waiting requests holds here.</summary>
+    public long HeaviestBytes
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _queue.Count > 0 ? _waitingBytes / _queue.Count * _queue.MostOfOneClient : 0;
+            }
+        }
+    }
+
     /// <summary>The number of waiting requests.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
     /// <summary>Whether a request may proceed without waiting.</summary>
     public bool IsOpen => Waiting == 0 && HasRoom;
 
-    protected GateContext Context => context;
+    protected GateContext Context => _context;
 
     protected abstract bool HasRoom { get; }
 
@@ -66,33 +85,48 @@ internal abstract class FairGate(GateContext context)
     {
         lock (_lock)
         {
-            _queue.Charge(context.QueueOf(flow), cost);
+            _queue.Charge(_context.QueueOf(flow), cost);
         }
     }
 
     /// <summary>Queues a request. It may be resumed, and its object reused, before this method returns.</summary>
     public void Enqueue(Waiter waiter)
     {
-        waiter.QueuedAt = context.Clock.GetTimestamp();
-        List<Waiter>? refused = null;
+        waiter.QueuedAt = _context.Clock.GetTimestamp();
         bool isNewFlow;
         lock (_lock)
         {
-            isNewFlow = _queue.Enqueue(context.QueueOf(waiter.Flow), waiter, waiter.Cost, waiter.HasBegun) == 1;
+            isNewFlow = _queue.Enqueue(_context.QueueOf(waiter.Flow), waiter, waiter.Cost, waiter.HasBegun) == 1;
             Count(waiter.Bytes);
             _oldest = Math.Min(_oldest, waiter.WriteSince ?? waiter.QueuedAt);
-            while (context.Memory.IsExceededBy(_waitingBytes) && _queue.Count > 1)
-            {
-                (refused ??= []).Add(_queue.DropFromLongest());
-                Count(-refused[^1].Bytes);
-            }
 
             // The fence pairs with the one before Wake, so that one side always sees the other.
             Interlocked.Exchange(ref _waiting, _queue.Count);
         }
 
         StartWorker(isNewFlow);
-        refused?.ForEach(Refuse);
+        _context.Memory.RefuseExcess();
+    }
+
+    /// <summary>Refuses the newest request of the longest flow, and returns false if none waits.</summary>
+    public bool TryRefuse()
+    {
+        Waiter refused;
+        lock (_lock)
+        {
+            if (_queue.Count == 0)
+            {
+                return false;
+            }
+
+            refused = _queue.DropFromLongest();
+            Count(-refused.Bytes);
+            Volatile.Write(ref _waiting, _queue.Count);
+        }
+
+        _context.OnRefused(refused.Flow);
+        refused.Resume(EtcdError.TooManyRequests);
+        return true;
     }
 
     /// <summary>Ends the requests that have waited for longer than a limit with a timeout.</summary>
@@ -105,7 +139,7 @@ internal abstract class FairGate(GateContext context)
             return;
         }
 
-        long cutoff = context.Clock.GetTimestamp() - (long)(limit.TotalSeconds * context.Clock.TimestampFrequency);
+        long cutoff = _context.Clock.GetTimestamp() - (long)(limit.TotalSeconds * _context.Clock.TimestampFrequency);
         List<Waiter> expired;
         lock (_lock)
         {
@@ -136,26 +170,20 @@ internal abstract class FairGate(GateContext context)
         {
             foreach (Waiter waiter in expired)
             {
-                context.OnWaited(waiter);
+                _context.OnWaited(waiter);
                 waiter.Resume(EtcdError.Timeout);
             }
         }
         catch (Exception e)
         {
-            context.OnFault(e);
+            _context.OnFault(e);
         }
     }
 
     private void Count(long bytes)
     {
         _waitingBytes += bytes;
-        context.Memory.Add(bytes);
-    }
-
-    private void Refuse(Waiter waiter)
-    {
-        context.OnRefused(waiter.Flow);
-        waiter.Resume(EtcdError.TooManyRequests);
+        _context.Memory.Add(bytes);
     }
 
     private void StartWorker(bool isNewFlow)
@@ -180,7 +208,7 @@ internal abstract class FairGate(GateContext context)
         {
             for (bool isFirst = true; TryTake(isFirst) is { } waiter; isFirst = false)
             {
-                context.OnWaited(waiter);
+                _context.OnWaited(waiter);
                 if (waiter.Origin.IsGone)
                 {
                     waiter.Resume(EtcdError.RequestCanceled);
@@ -193,7 +221,7 @@ internal abstract class FairGate(GateContext context)
         }
         catch (Exception e)
         {
-            context.OnFault(e);
+            _context.OnFault(e);
         }
     }
 

@@ -21,6 +21,9 @@ internal sealed class FairQueue<T>
     /// <summary>The number of items.</summary>
     public int Count => _root.Count;
 
+    /// <summary>The number of items of the client that has the most. The queue must not be empty.</summary>
+    public int MostOfOneClient => _root.Children.Values.Max(static client => client.Count);
+
     /// <summary>Adds an item, whose flow is charged <paramref name="cost"/> when the item is taken.</summary>
     /// <returns>The number of items that the flow now has.</returns>
     public int Enqueue(in Flow flow, T item, long cost, bool atFront = false)

@@ -70,17 +70,17 @@ public sealed class RequestSchedulerTests
     }
 
     [Fact]
-    public void Queues_share_one_bound_but_a_short_one_refuses_nothing()
+    public void Queues_share_one_bound_and_refuse_the_heaviest_client_of_all()
     {
         RequestScheduler scheduler = Create();
         scheduler.Writes.Enter((int)Heap);
         _ = scheduler.Responses.ReserveAsync(default, Greedy, Heap).AsTask();
 
         Task[] writes = [.. new int[32].Select(async _ => await scheduler.Writes.WaitAsync(default, Greedy))];
-        Task[] reads = [.. new int[5].Select(_ => scheduler.Responses.ReserveAsync(default, Greedy, 1).AsTask())];
+        Task[] reads = [.. new int[5].Select(_ => scheduler.Responses.ReserveAsync(default, Modest, Heap).AsTask())];
 
-        Assert.Equal((32, 1), (scheduler.Writes.Waiting, scheduler.Responses.Waiting));
-        Assert.Equal((0, 4), (writes.Count(call => call.IsCompleted), reads.Count(call => call.IsCompleted)));
+        Assert.Equal((27, 5), (scheduler.Writes.Waiting, scheduler.Responses.Waiting));
+        Assert.Equal((5, 0), (writes.Count(call => call.IsCompleted), reads.Count(call => call.IsCompleted)));
     }
 
     [Fact]
