@@ -18,10 +18,10 @@ namespace Netcd.Simulation.Clients;
 internal static class Api
 {
     public static ValueTask<Answer> CallAsync(
-        EtcdMember member, string user, OperationKind kind, IMessage request, string client = "") => kind switch
+        EtcdMember member, string user, OperationKind kind, IMessage request, SimCall? call = null) => kind switch
     {
         OperationKind.Range or OperationKind.Put or OperationKind.Delete or OperationKind.Txn =>
-            KvAsync(member.Kv, Credentials(user), request, SimCalls.OriginOf(client)),
+            ReceiveAsync(member, Credentials(user), request, call ?? new SimCall("")),
         OperationKind.Compact => CompactAsync(member, user, (CompactionRequest)request),
         OperationKind.Grant => GrantAsync(member, user, ((LeaseGrantRequest)request).Clone()),
         OperationKind.Revoke => RevokeAsync(member, user, (LeaseRevokeRequest)request),
@@ -29,6 +29,12 @@ internal static class Api
         OperationKind.TimeToLive => TimeToLiveAsync(member, user, (LeaseTimeToLiveRequest)request),
         _ => DefragmentAsync(member),
     };
+
+    private static ValueTask<Answer> ReceiveAsync(
+        EtcdMember member, Credentials user, IMessage request, SimCall call) =>
+        request.CalculateSize() is > SimCall.LargeRequest and int bytes
+            ? call.UploadAsync(member.Scheduler, bytes, () => KvAsync(member.Kv, user, request, call.Origin))
+            : KvAsync(member.Kv, user, request, call.Origin);
 
     private static async ValueTask<Answer> KvAsync(KvApi kv, Credentials user, IMessage request, RequestOrigin origin)
     {

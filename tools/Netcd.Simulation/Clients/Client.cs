@@ -42,7 +42,7 @@ public class Client
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(8);
 
     /// <summary>Its way to the members.</summary>
-    protected IConnection Connection { get; }
+    protected internal IConnection Connection { get; }
 
     /// <summary>The bytes of a key or value.</summary>
     public static ByteString Bytes(string text) => ByteString.CopyFrom(text, Encoding.Latin1);

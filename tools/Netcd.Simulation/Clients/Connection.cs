@@ -14,11 +14,25 @@ public sealed class Connection(SimCluster cluster, Random random) : IConnection
     /// <summary>The name under which members queue the requests.</summary>
     internal string Client { get; set; } = "";
 
+    /// <inheritdoc cref="SimCall.SendTime"/>
+    internal TimeSpan SendTime { get; set; }
+
+    /// <summary>Whether the member learns that the client has given up a call.</summary>
+    internal bool CancelsAtTimeout { get; set; }
+
     private SimSchedule Schedule => cluster.Schedule;
 
     /// <inheritdoc/>
-    public Task<(CallStatus Status, Answer Answer)> CallAsync(int member, string user, OperationKind kind, IMessage request, TimeSpan timeout) =>
-        CallAsync(cluster.Machines[member], m => Api.CallAsync(m, user, kind, request, Client), timeout);
+    public Task<(CallStatus Status, Answer Answer)> CallAsync(int member, string user, OperationKind kind, IMessage request, TimeSpan timeout)
+    {
+        var call = new SimCall(Client) { SendTime = SendTime };
+        if (CancelsAtTimeout)
+        {
+            Schedule.Add(timeout, () => call.HasEnded = true);
+        }
+
+        return CallAsync(cluster.Machines[member], m => Api.CallAsync(m, user, kind, request, call), timeout);
+    }
 
     /// <inheritdoc/>
     public IWatchSession Watch(int member, Action<WatchResponse> receive, TimeSpan readingPause) =>

@@ -1,18 +1,49 @@
 using Netcd.Core.Scheduling;
+using Netcd.Protocol.Errors;
 
 namespace Netcd.Simulation.Clients;
 
-/// <summary>Describes simulated calls to a member's scheduler. A call is the name of its client.</summary>
-internal sealed class SimCalls : ICallInspector
+/// <summary>One simulated call, as the scheduler of its member sees it.</summary>
+/// <param name="client">The name of its client. <c>a:1</c> names a connection of <c>a</c>.</param>
+internal sealed class SimCall(string client) : ICallInspector
 {
-    private static readonly SimCalls Instance = new();
+    /// <summary>A request above this size is an upload. It is small because simulated heaps are.</summary>
+    public const int LargeRequest = 2000;
 
-    /// <summary>Returns the origin of a client's requests. <c>a:1</c> names a connection of <c>a</c>.</summary>
-    public static RequestOrigin OriginOf(string client) => new(Instance, client);
+    private const int Parts = 4;
 
-    public Flow FlowOf(object call) => new(((string)call).Split(':')[0], (string)call, "");
+    private bool _wasRefused;
 
-    public bool IsGone(object call) => false;
+    /// <summary>How long the client takes to send a large request.</summary>
+    public TimeSpan SendTime { get; init; }
+
+    /// <summary>Whether the member knows that nobody waits for the response.</summary>
+    public bool HasEnded { get; set; }
+
+    public RequestOrigin Origin => new(this, this);
+
+    public Flow FlowOf(object call) => new(client.Split(':')[0], client, "");
+
+    public bool IsGone(object call) => HasEnded;
 
     public Task? WaitForReader(object call) => null;
+
+    /// <summary>Receives a large request as the gRPC server does, and then serves it.</summary>
+    public async ValueTask<Answer> UploadAsync(RequestScheduler scheduler, int bytes, Func<ValueTask<Answer>> serve)
+    {
+        using var upload = new Upload(
+            scheduler, scheduler.Uploads, Origin, FlowOf(this), ran => (HasEnded, _wasRefused) = (true, !ran));
+        EtcdError error = await upload.TakeTurnAsync(bytes, isComplete: false);
+        for (int part = 1; part <= Parts && error == EtcdError.None && !HasEnded; part++)
+        {
+            await Task.Delay(SendTime / Parts, scheduler.World.Clock);
+            upload.OnArrived(bytes * part / Parts);
+        }
+
+        error = error == EtcdError.None ? await upload.TakeTurnAsync(bytes, isComplete: true) : error;
+        Answer answer = error == EtcdError.None ? await serve() : new Answer(error, 0);
+
+        // The client has been told that the request had no effect, and the checker verifies that.
+        return _wasRefused ? new Answer(EtcdError.TooManyRequests, 0) : answer;
+    }
 }

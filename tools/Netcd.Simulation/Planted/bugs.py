@@ -54,7 +54,7 @@ BUGS = [
 
     # Overload
     ("writes-never-wait", "writes are proposed although the window is full", "greedy", [
-        (CORE + "Api/ClientWrites.cs", "&& scheduler.Writes.IsOpen)", "&& ($BUG || scheduler.Writes.IsOpen))")]),
+        (CORE + "Api/WriteAdmission.cs", "&& scheduler.Writes.IsOpen)", "&& ($BUG || scheduler.Writes.IsOpen))")]),
     ("refuses-the-modest", "a full queue refuses its shortest flow", "greedy", [
         (CORE + "Scheduling/FairQueue.cs", "(other.Count, other.Arrival)", "($BUG ? -other.Count : other.Count, other.Arrival)")]),
 

@@ -46,7 +46,8 @@ public sealed class SimulationRun
         bool servesV2 = profile.V2Clients > 1 || (profile.V2Clients == 1 && releases.Next(2) == 0);
         ClusterSettings settings = ClusterSettings.Draw(draw, members) with
         {
-            Memory = profile.Memory,
+            // Every threshold of the scheduler follows from the memory.
+            Memory = profile.Memory + (profile.Memory < int.MaxValue ? draw.Next(2 * (int)profile.Memory) : 0),
             Releases = ReleaseMix.Draw(releases, members, servesV2, profile.ReleaseOperators > 0),
             Heals = profile.Faults.Contains(FaultKind.WipeDisk) || profile.Faults.Contains(FaultKind.WipeInOutage),
         };
