@@ -39,8 +39,14 @@ internal sealed class MaintenanceService(MaintenanceApi maintenance, CallerAuthe
     private ValueTask<HashResponse?> Hash(RpcCall call, HashRequest request) =>
         responses.CompleteAsync<HashResponse>(call, maintenance.HashAsync(callers.CredentialsOf(call)), static (response, header) => response.Header = header);
 
-    private ValueTask<HashKVResponse?> HashKv(RpcCall call, HashKVRequest request) =>
-        responses.CompleteAsync<HashKVResponse>(call, new(maintenance.HashKv(callers.CredentialsOf(call), request)), static (response, header) => response.Header = header);
+    private async ValueTask<HashKVResponse?> HashKv(RpcCall call, HashKVRequest request)
+    {
+        // This reads the whole history, and the connection's thread also serves other connections.
+        await Task.Yield();
+        ApplyResult result = maintenance.HashKv(callers.CredentialsOf(call), request);
+        return await responses.CompleteAsync<HashKVResponse>(
+            call, new(result), static (response, header) => response.Header = header);
+    }
 
     private ValueTask<DowngradeResponse?> Downgrade(RpcCall call, DowngradeRequest request) =>
         responses.CompleteAsync<DowngradeResponse>(call, maintenance.DowngradeAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);

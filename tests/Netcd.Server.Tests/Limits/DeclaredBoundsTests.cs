@@ -1,0 +1,73 @@
+using System.Collections;
+using System.Reflection;
+using System.Text.RegularExpressions;
+using Netcd.Classic.V2;
+using Netcd.Core.Membership;
+using Netcd.Network.Http;
+using Netcd.Rpc.Calls;
+using Netcd.Rpc.Http;
+using Netcd.Server.Tests.Support;
+using Netcd.TestSupport;
+
+namespace Netcd.Server.Tests.Limits;
+
+public sealed class DeclaredBoundsTests
+{
+    private const string Page = "src/Netcd.Server/Limits/bounds.md";
+
+    [Fact]
+    public async Task Every_rpc_and_http_route_declares_how_its_memory_and_cpu_time_are_bounded()
+    {
+        await using RunningServer server = await RunningServer.StartAsync(
+            EtcdRelease.Parse("3.5")!, options => options with
+            {
+                V2 = options.V2 with { Enable = true, EnableV1 = true, ServesDiscovery = true },
+                Classic = options.Classic with { IsTraced = true },
+                Http = options.Http with { EnableConsole = true, EnableGateway = true },
+                Monitoring = options.Monitoring with { EnablePprof = true },
+            });
+        HashSet<string> served = [KeysHandler.Prefix];
+        Collect(server, served, new(ReferenceEqualityComparer.Instance));
+
+        string[][] rows = [.. File.ReadLines(Path.Combine(ReferencePage.Root, Page))
+            .Where(line => line.StartsWith("| `")).Select(line => line.Trim('|').Split('|'))];
+        string[] declared =
+            [.. rows.SelectMany(row => Regex.Matches(row[0], "`(.+?)`").Select(m => m.Groups[1].Value))];
+
+        Assert.All(rows, row => Assert.Equal(3, row.Count(cell => cell.Trim().Length > 0)));
+        Assert.True(served.IsSubsetOf(declared), $"Add to {Page}: {string.Join(' ', served.Except(declared))}");
+        Assert.Empty(declared.Except(served));
+    }
+
+    /// <summary>Finds the routing tables among the objects of a server, so that a new table is found too.</summary>
+    private static void Collect(object? value, HashSet<string> served, HashSet<object> seen)
+    {
+        if (value is null || !seen.Add(value))
+        {
+            return;
+        }
+
+        if (value is RpcServiceTable table)
+        {
+            served.UnionWith(table.Methods.Select(method => $"{method.Service.Split('.')[^1]}.{method.Name}"));
+        }
+        else if (value is IEnumerable<KeyValuePair<string, IPathHandler>> paths)
+        {
+            served.UnionWith(paths.Select(route => route.Key));
+        }
+        else if (value is IEnumerable<KeyValuePair<string, IHttpHandler>> routes)
+        {
+            served.UnionWith(routes.Select(route => route.Key));
+            routes.ToList().ForEach(route => Collect(route.Value, served, seen));
+        }
+        else if (value is IEnumerable<object> and IList list)
+        {
+            list.Cast<object>().ToList().ForEach(item => Collect(item, served, seen));
+        }
+        else if (value.GetType() is { IsValueType: false } type && type.Assembly.GetName().Name!.Contains(".Server"))
+        {
+            const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+            Array.ForEach(type.GetFields(All), field => Collect(field.GetValue(value), served, seen));
+        }
+    }
+}
