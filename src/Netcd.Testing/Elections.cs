@@ -30,12 +30,14 @@ internal sealed class Elections(IReadOnlyList<InMemoryMember> members)
             member.AppliedIndex.WhenReached((ulong)members.Count, applied.SetResult);
             return Task.WhenAny(applied.Task, member.Faulted);
         })).WaitAsync(cancellation);
-        await RunAsync();
+
+        // All logs are equal, so a slow machine is no reason to give tests another first leader.
+        await RunAsync(rotates: false);
     }
 
     /// <summary>Elects a leader if there is none and enough members are connected.</summary>
     /// <returns>Whether there is one.</returns>
-    public async Task<bool> RunAsync()
+    public async Task<bool> RunAsync(bool rotates = true)
     {
         await _gate.WaitAsync();
         try
@@ -50,7 +52,7 @@ internal sealed class Elections(IReadOnlyList<InMemoryMember> members)
                     return !voters.IsEmpty;
                 }
 
-                term = await CampaignAsync(voters, voters[round % voters.Length], patience);
+                term = await CampaignAsync(voters, voters[rotates ? round % voters.Length : 0], patience);
                 patience = patience * 2 < MostPatience ? patience * 2 : MostPatience;
             }
 

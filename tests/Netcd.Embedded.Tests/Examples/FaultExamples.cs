@@ -9,8 +9,9 @@ public class FaultExamples
     {
         await using var etcd = await InMemoryEtcd.StartAsync(members: 3);
 
-        await etcd.Leader!.KillAsync();          // kill -9 and power failure: only what was synced is left
-        await etcd.Members[0].RestartAsync();    // returns when it serves again
+        var leader = etcd.Leader!;
+        await leader.KillAsync();                // kill -9 and power failure: only what was synced is left
+        await leader.RestartAsync();             // returns when it serves again
         etcd.Members[1].Isolate();               // from the other members; clients still reach it
         etcd.Members[1].Rejoin();
         etcd.Members[2].LoseDisk();              // killed, and its data is gone

@@ -150,7 +150,7 @@ public class TransportTests
         left.Transport.AddPeer(Right, ["http://127.0.0.1:1", right.Url]);
         right.Transport.AddPeer(Left, [left.Url]);
         await right.HasStreamsAsync();
-        Assert.NotNull(left.Transport.ActiveSince(Right));
+        await Soon.TrueAsync(() => left.Transport.ActiveSince(Right) is not null, left.Log.ToString);
     }
 
     [Fact]
@@ -203,7 +203,9 @@ public class TransportTests
         await using PeerNode again = await PeerNode.StartAsync(Right, endPoint: endPoint);
         again.Transport.AddPeer(Left, [left.Url]);
         await again.HasStreamsAsync();
-        Assert.NotNull(left.Transport.ActiveSince(Right));
+
+        // The other side learns of its streams only when their responses arrive.
+        await Soon.TrueAsync(() => left.Transport.ActiveSince(Right) is not null, left.Log.ToString);
         again.Transport.Send(Full(MessageType.MsgAppResp) with { From = Right, To = Left });
         Assert.Equal(Right, (await left.Member.NextAsync()).From);
     }
