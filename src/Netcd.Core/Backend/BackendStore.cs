@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using System.ComponentModel;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Logging;
@@ -12,54 +12,34 @@ namespace Netcd.Core.Backend;
 /// Entries are applied on the apply loop. All other members are thread-safe unless they say otherwise.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisposable
+public sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
 {
     private readonly IWorld _world;
     private readonly BackendOptions _options;
     private readonly BackendMetrics _metrics;
-    private readonly ILog _log;
-    private readonly ILoop _loop;
-    private readonly ITimer _commitTimer;
-    private readonly ITimer _jobTimer;
-    private readonly BackendRequests _requests = new();
-    private readonly BackendJobs _jobs = new();
+    private readonly DatabaseFile _file;
     private readonly BufferedState _buffered;
     private readonly SpaceReturn _space;
-
-    // Held while the database is written or replaced: by the backend loop, or by the apply loop when it installs a
-    // received file.
-    private readonly Lock _disk = new();
-
-    private BoltDatabase _database;
-    private ulong _durableIndex;
-    private long _size;
-    private long _sizeInUse;
+    private readonly Committer _committer;
+    private readonly BackendLoop _loop;
+    private readonly Defragmenter _defragmenter;
 
     private BackendStore(
-        IWorld world,
-        BackendOptions options,
-        BoltDatabase database,
-        DatabaseDamage damage,
-        MetricRegistry metrics,
-        ILog log,
-        Action<Exception> onFault)
+        IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault)
     {
-        Damage = damage;
         _world = world;
         _options = options;
-        _database = database;
-        _log = log;
+        _file = new DatabaseFile(world, options, log);
         _metrics = new BackendMetrics(metrics);
         _space = new SpaceReturn(options, world, log, RequestCommit);
-        _buffered = new BufferedState(new CommittedPages(database.BeginRead(), _metrics.OpenReads));
-        ReadAppliedPosition();
-        (_size, _sizeInUse) = (database.Size, database.SizeInUse);
+        _buffered = new BufferedState(new CommittedPages(_file.Database.BeginRead(), _metrics.OpenReads));
+        _committer = new Committer(world, options, _file, _buffered, _space, _metrics);
+        _committer.LoadAppliedPosition();
         metrics.GaugeFrom("etcd_mvcc_db_total_size_in_bytes", "Total size of the underlying database physically allocated in bytes.", () => Size);
         metrics.GaugeFrom("etcd_mvcc_db_total_size_in_use_in_bytes", "Total size of the underlying database logically in use in bytes.", () => SizeInUse);
-        _loop = world.CreateLoop("backend", Turn, onFault, LoopWaits.Long);
-        _commitTimer = world.Clock.CreateTimer(static store => ((BackendStore)store!).OnCommitTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _jobTimer = world.Clock.CreateTimer(static store => ((BackendStore)store!).OnJobTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _trustTimer = world.Clock.CreateTimer(_ => ForgetVerifiedPages(), null, PageTrustTime, PageTrustTime);
+        _loop = new BackendLoop(world, options, _file, _buffered, _committer, onFault);
+        _defragmenter = new Defragmenter(
+            _loop, () => new DefragmentJob(_file, _buffered, _committer, options, world, _metrics, log));
     }
 
     /// <summary>The index of the last applied entry, whether its effects are buffered or on disk.</summary>
@@ -69,7 +49,7 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     public ulong Term => _buffered.Term;
 
     /// <summary>Index of the last entry whose effects are on disk.</summary>
-    public ulong DurableIndex => Volatile.Read(ref _durableIndex);
+    public ulong DurableIndex => _committer.DurableIndex;
 
     /// <summary>
     /// Whether the disk is so far behind that the apply loop must pause until <see cref="BacklogCleared"/> is raised.
@@ -77,15 +57,19 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     public bool IsBacklogged => _buffered.Bytes >= _options.BacklogBytes;
 
     /// <summary>Raised on the backend loop when <see cref="IsBacklogged"/> may have become false.</summary>
-    public event Action? BacklogCleared;
+    public event Action? BacklogCleared
+    {
+        add => _committer.Frozen += value;
+        remove => _committer.Frozen -= value;
+    }
 
     /// <summary>
     /// The size of the database in bytes, including free pages. etcd reports this size, and the quota applies to it.
     /// </summary>
-    public long Size => Volatile.Read(ref _size);
+    public long Size => _file.Size;
 
     /// <summary>Bytes of <see cref="Size"/> that hold data.</summary>
-    public long SizeInUse => Volatile.Read(ref _sizeInUse);
+    public long SizeInUse => _file.SizeInUse;
 
     /// <summary>The snapshot for new readers. Acquire it before use.</summary>
     public BackendSnapshot Snapshot => _buffered.Snapshot;
@@ -100,12 +84,27 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     /// Ties other files to this history of the database. It is 0 if none was set or another program has written the
     /// file.
     /// </summary>
-    internal ulong Stamp => _database.Stamp;
+    internal ulong Stamp => _file.Database.Stamp;
 
     /// <inheritdoc cref="BackendOptions.SliceBytes"/>
     internal int SliceBytes => _options.SliceBytes;
 
-    internal bool IsClosed => _requests.IsClosed;
+    internal bool IsClosed => _loop.IsClosed;
+
+    /// <inheritdoc cref="DatabaseFile.Damage"/>
+    internal DatabaseDamage Damage => _file.Damage;
+
+    /// <inheritdoc cref="Committer.BeforeCommit"/>
+    internal Action? BeforeCommit { set => _committer.BeforeCommit = value; }
+
+    /// <inheritdoc cref="BackendLoop.Pace"/>
+    internal MaintenancePace? Pace { get => _loop.Pace; set => _loop.Pace = value; }
+
+    /// <inheritdoc cref="Committer.CommitTime"/>
+    internal TimeSpan CommitTime => _committer.CommitTime;
+
+    /// <summary>The writes of jobs, which go into the next commit together. Backend loop only.</summary>
+    internal JobWrites JobWrites => _committer.JobWrites;
 
     /// <summary>Opens or creates the database and creates any missing buckets.</summary>
     /// <param name="world">Provides the disk, the clock and the loop.</param>
@@ -114,20 +113,8 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     /// <param name="log">The log.</param>
     /// <param name="onFault">Called once, on the backend loop, if the disk fails. The member must then stop.</param>
     /// <exception cref="IOException">The file cannot be opened, is locked, or is not a valid database.</exception>
-    public static BackendStore Open(IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault)
-    {
-        bool isNew = !world.Disk.FileExists(options.Path);
-        var damage = new DatabaseDamage();
-        options = options with { Bolt = options.Bolt with { Checksums = true, OnDamage = damage.Report } };
-        BoltOptions settings = options.Bolt with { ChecksumPath = options.ChecksumPath };
-        var database = OpenDatabase(world, options.Path, settings, log);
-        if (isNew)
-        {
-            world.Disk.SyncDirectory(Path.GetDirectoryName(options.Path)!);
-        }
-
-        return new BackendStore(world, options, database, damage, metrics, log, onFault);
-    }
+    public static BackendStore Open(IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault) =>
+        new(world, options, metrics, log, onFault);
 
     /// <summary>Acquires the current snapshot. The caller must release it exactly once.</summary>
     /// <exception cref="ObjectDisposedException">The backend is stopped.</exception>
@@ -198,6 +185,70 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     /// </summary>
     public void SetAppliedPosition(ulong index, ulong term) => _buffered.SetEntryPosition(index, term);
 
+    /// <summary>
+    /// Completes when all earlier writes are durable. The task fails if the disk fails or the backend stops.
+    /// </summary>
+    public Task ForceCommitAsync() => _loop.CommitAsync();
+
+    /// <summary>
+    /// Commits, then opens an image of the database for a backup or a Raft snapshot. Dispose the image promptly,
+    /// because it prevents pages from being reused.
+    /// </summary>
+    public Task<BackendImage> OpenImageAsync()
+    {
+        var request = new BackendRequest<BackendImage>(() => new BackendImage(
+            _file.Database.BeginImage(),
+            DurableIndex,
+            Term,
+            _world.Clock,
+            _metrics.Snapshot,
+            new PacedTransfer(Pace, _world)));
+        _loop.AddRequest(request);
+        return request.Task;
+    }
+
+    /// <summary>
+    /// Copies the database to a compact file while commits continue, then renames that file over the old one. If
+    /// defragmentation is already in progress, the call joins it. If the copy fails, for example because the disk is
+    /// full, the task fails and the database is unchanged.
+    /// </summary>
+    public Task DefragmentAsync() => _defragmenter.RunAsync();
+
+    /// <summary>
+    /// Computes the CRC-32C of all buckets, without the applied position, as <c>Maintenance.Hash</c> reports it.
+    /// </summary>
+    public async Task<uint> HashAsync()
+    {
+        using BackendImage image = await OpenImageAsync();
+        return await _world.RunAsync("backend hash", () => BackendHash.Compute(image.Read));
+    }
+
+    /// <summary>
+    /// Replaces the database file with a received one and discards all buffered writes. Call it on the apply loop
+    /// between entries. All state that was loaded from the database must be reloaded afterward.
+    /// </summary>
+    /// <exception cref="IOException">
+    /// The disk failed, or the file is not a valid database. The member must stop.
+    /// </exception>
+    public void ReplaceWith(string receivedPath)
+    {
+        lock (_file.WriteLock)
+        {
+            BoltDatabase received = _file.OpenReceived(receivedPath);
+            _buffered.BeginReplacing();
+            _loop.AbandonJobs(new OperationCanceledException("the database was replaced by a received snapshot"));
+            _committer.Install(received, receivedPath);
+        }
+    }
+
+    /// <summary>
+    /// Reads the whole database and returns its problems. The list is empty if the database is intact.
+    /// </summary>
+    public IReadOnlyList<string> Check() => _file.Check();
+
+    /// <summary>Makes readers verify every page again on its next use. A timer also does this.</summary>
+    public void ForgetVerifiedPages() => _file.Database.ForgetVerifiedPages();
+
     /// <summary>Commits the buffered writes and closes the database. Active readers can still finish.</summary>
     public void Stop() => Stop(lastJob: null);
 
@@ -214,33 +265,13 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     /// <summary>Like <see cref="Stop()"/>, but runs one more job to its end after the last commit.</summary>
     internal void Stop(IBackendJob? lastJob)
     {
-        _loop.Stop();
-        _trustTimer.Dispose();
-        _commitTimer.Dispose();
-        _jobTimer.Dispose();
-        _space.Dispose();
-        lock (_disk)
+        try
         {
-            if (IsClosed)
-            {
-                return;
-            }
-
-            _requests.Close();
-            try
-            {
-                if (!_buffered.IsPoisoned)
-                {
-                    CommitPending();
-                    _jobs.Finish(lastJob);
-                }
-            }
-            finally
-            {
-                FailWaiting(new ObjectDisposedException(nameof(BackendStore), "the backend was stopped"));
-                Snapshot.Release();
-                _database.Dispose();
-            }
+            _loop.Stop(lastJob);
+        }
+        finally
+        {
+            _space.Dispose();
         }
     }
 
@@ -252,42 +283,25 @@ public sealed partial class BackendStore : IBackendWriter, IBackendReader, IDisp
     internal void EndEntry(bool completed)
     {
         (int operations, long bytes) = _buffered.End(completed);
-        ScheduleCommit(operations, bytes);
+        _loop.Trigger.OnBuffered(operations, bytes);
     }
 
-    private static BoltDatabase OpenDatabase(IWorld world, string path, BoltOptions options, ILog log)
+    /// <inheritdoc cref="CommitTrigger.RequestNow"/>
+    internal void RequestCommit() => _loop.Trigger.RequestNow();
+
+    /// <summary>Commits all pending writes together with a <see cref="Stamp"/>. Backend loop only.</summary>
+    internal void CommitStamp(ulong stamp)
     {
-        var database = BoltDatabase.Open(world.Disk, path, options with { FlatBucket = BucketNames.Of(BucketId.Key).ToArray() }, log);
-        try
-        {
-            database.Stamp = database.StoredStamp;
-            using var write = database.BeginWrite();
-            for (int i = 0; i < BucketNames.Count; i++)
-            {
-                write.GetOrCreateBucket(BucketNames.Of((BucketId)i));
-            }
-
-            // The constructor reads this bucket, and could not close the file if that failed.
-            write.GetOrCreateBucket(BucketNames.Of(BucketId.Meta)).TryGet(BucketNames.ConsistentIndex, out _);
-            write.Commit();
-            return database;
-        }
-        catch
-        {
-            database.Dispose();
-            throw;
-        }
+        _file.Database.Stamp = stamp;
+        _loop.CommitPending();
     }
 
-    private void ReadAppliedPosition()
-    {
-        ulong index = ReadMetaNumber(BucketNames.ConsistentIndex);
-        _buffered.SetPosition(index, ReadMetaNumber(BucketNames.Term));
-        _durableIndex = index;
-    }
+    /// <inheritdoc cref="BackendLoop.AddJob"/>
+    internal void AddJob(IBackendJob job, bool isFirst = false) => _loop.AddJob(job, isFirst);
 
-    private ulong ReadMetaNumber(ReadOnlySpan<byte> key) =>
-        Snapshot.Pages.Read.TryGetBucket(BucketNames.Of(BucketId.Meta), out ReadBucket meta) && meta.TryGet(key, out ReadOnlySpan<byte> value) && value.Length == sizeof(ulong)
-            ? BinaryPrimitives.ReadUInt64BigEndian(value)
-            : 0;
+    /// <inheritdoc cref="DatabaseFile.RequireSpace"/>
+    internal void RequireSpace() => _file.RequireSpace();
+
+    /// <inheritdoc cref="DatabaseFile.Scrub"/>
+    internal int Scrub(long offset, int length) => _file.Scrub(offset, length);
 }

@@ -13,13 +13,20 @@ namespace Netcd.Core.Backend;
 /// since the previous one, so the job always finishes.
 /// </para>
 /// </summary>
-internal sealed class DefragmentJob(BackendStore backend, BackendOptions options, IWorld world, BackendMetrics metrics, ILog log) : IBackendJob
+internal sealed class DefragmentJob(
+    DatabaseFile file,
+    BufferedState buffered,
+    Committer committer,
+    BackendOptions options,
+    IWorld world,
+    BackendMetrics metrics,
+    ILog log) : IBackendJob
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
     private readonly string _temporary = $"{options.Path}.tmp.{(uint)world.Random.Next():x8}";
     private readonly long _started = world.Clock.GetTimestamp();
-    private readonly long _sizeBefore = backend.Size;
+    private readonly long _sizeBefore = file.Size;
     private TimeSpan _nextProgress = ProgressInterval;
     private BoltDatabase? _dense;
     private OnlineCopy? _copy;
@@ -35,10 +42,10 @@ internal sealed class DefragmentJob(BackendStore backend, BackendOptions options
         try
         {
             _copy ??= Begin();
-            _dense!.Stamp = backend.Stamp;
-            if (!_copy.Continue(backend.Snapshot.Pages.Read, options.SliceBytes + (2 * written.Bytes)))
+            _dense!.Stamp = file.Database.Stamp;
+            if (!_copy.Continue(buffered.Snapshot.Pages.Read, options.SliceBytes + (2 * written.Bytes)))
             {
-                backend.RequireSpace();
+                file.RequireSpace();
                 ShowProgress(_dense.Size);
                 return TimeSpan.Zero;
             }
@@ -53,8 +60,8 @@ internal sealed class DefragmentJob(BackendStore backend, BackendOptions options
         }
 
         // The old file has been replaced, so any failure from here on stops the member.
-        backend.SwitchTo(_dense, dropBuffer: false);
-        log.Info("finished defragmenting directory", [("path", options.Path), ("current-db-size-bytes-diff", backend.Size - _sizeBefore), ("current-db-size-bytes", backend.Size), ("took", Elapsed)]);
+        committer.SwitchTo(_dense, dropBuffer: false);
+        log.Info("finished defragmenting directory", [("path", options.Path), ("current-db-size-bytes-diff", file.Size - _sizeBefore), ("current-db-size-bytes", file.Size), ("took", Elapsed)]);
         End(static waiter => waiter.SetResult());
         return Timeout.InfiniteTimeSpan;
     }
@@ -70,10 +77,10 @@ internal sealed class DefragmentJob(BackendStore backend, BackendOptions options
     private OnlineCopy Begin()
     {
         metrics.DefragmentInflight.Set(1);
-        log.Info("defragmenting", [("path", options.Path), ("current-db-size-bytes", _sizeBefore), ("current-db-size-in-use-bytes", backend.SizeInUse)]);
+        log.Info("defragmenting", [("path", options.Path), ("current-db-size-bytes", _sizeBefore), ("current-db-size-in-use-bytes", file.SizeInUse)]);
         Failpoint.Fail("defragOpenFileError");
         world.Disk.Delete(_temporary);
-        _dense = BoltDatabase.Open(world.Disk, _temporary, options.Bolt, log);
+        _dense = BoltDatabase.Open(world.Disk, _temporary, file.Settings, log);
         Failpoint.Reach("defragBeforeCopy");
         Failpoint.Fail("defragdbFail");
         return new OnlineCopy(_dense, BucketNames.Of(BucketId.Key).ToArray());
@@ -86,7 +93,7 @@ internal sealed class DefragmentJob(BackendStore backend, BackendOptions options
             _nextProgress = Elapsed + ProgressInterval;
             log.Info(
                 "defragmentation in progress",
-                [("copied-bytes", copied), ("current-db-size-in-use-bytes", backend.SizeInUse)]);
+                [("copied-bytes", copied), ("current-db-size-in-use-bytes", file.SizeInUse)]);
         }
     }
 
