@@ -148,8 +148,10 @@ public sealed partial class RaftLoop
     {
         while (_inbox.Commands.TryDequeue(out Action<RawNode>? command))
         {
-            // A command that waited for the WAL expects Raft to know what has become durable.
+            // A command that waited for the WAL expects Raft to know what has become durable. Likewise, Raft
+            // would refuse the apply loop's campaign if it did not know that the membership changes are applied.
             TakePersisted();
+            TakeApplied();
             command(_node);
         }
     }
