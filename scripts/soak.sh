@@ -8,6 +8,7 @@
 # Stages:
 #   seeds      simulates seeds that have never been tried; add one that fails to KnownSeedsTests
 #   planted    plants known bugs in a copy of the sources and checks that the simulator finds each (needs Python 3)
+#   threads    pauses real threads at seeded points, and checks that planted races are caught (needs Python 3)
 #   processes  kills, pauses and partitions real servers under load
 #   workloads  runs fresh generated workloads beside etcd (needs what scripts/test-extended.sh needs)
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
@@ -28,6 +29,10 @@ soak_seeds() {
 
 soak_planted() {
   tools/Netcd.Simulation/Planted/plant.py
+}
+
+soak_threads() {
+  tools/Netcd.Stress/stress.py --minutes "${MINUTES:-5}"
 }
 
 soak_processes() {
@@ -66,10 +71,10 @@ soak_tenants() {
 }
 
 stages=("$@")
-(($# > 0)) || stages=(seeds planted processes workloads clusters upgrade chart tenants)
+(($# > 0)) || stages=(seeds planted threads processes workloads clusters upgrade chart tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
-    sed -n '2,16s/^# \?//p' scripts/soak.sh >&2
+    sed -n '2,17s/^# \?//p' scripts/soak.sh >&2
     exit 2
   fi
 done

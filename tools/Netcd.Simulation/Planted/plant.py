@@ -6,7 +6,7 @@
     --seeds N   seeds, spread over the bug's profiles, before it counts as not found (default 2000)
     --jobs N    runs at the same time
     --processes  with real processes instead of the simulation; the table stays (default then: 30 runs)
-    --check     only whether every edit fits the sources
+    --check     only whether every edit, also of races.py, fits the sources
 
 All bugs are built into one copy, each behind a switch that an environment variable turns on; the working tree and what it builds
 know nothing of them. Exit code 0 when every bug was found.
@@ -15,7 +15,6 @@ import argparse
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -23,8 +22,9 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
 from bugs import BUGS  # noqa: E402
+from planting import apply_edits, build, copy_sources, find_misfits  # noqa: E402
+from races import RACES  # noqa: E402
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
 PROJECTS = ["Netcd.Core", "Netcd.Storage", "Netcd.Raft"]  # Offline and Backup see the switch of Core.
 RESULTS = pathlib.Path(__file__).resolve().with_name("results.md")
 INTRODUCTION = """# Planted bugs
@@ -34,55 +34,20 @@ failed. If a bug names several profiles, its seeds are counted across all of the
 issue or pull request in etcd's repository about the same kind of bug.
 
 """
-SWITCH = """namespace Netcd;
-
-internal static class PlantedBug
-{
-    private static readonly string? Active = System.Environment.GetEnvironmentVariable("NETCD_PLANTED_BUG");
-
-    public static bool Is(string name) => Active == name;
-
-    public static void Ignore(bool condition, string message)
-    {
-    }
-}
-"""
 
 
 def plant(copy: pathlib.Path) -> None:
-    for name, _, _, edits in BUGS:
-        for file, find, replacement in edits:
-            path = copy / "src" / file
-            text = path.read_text()
-            if text.count(find) != 1:
-                sys.exit(f"{name}: {file} holds {text.count(find)} times: {find}")
-            path.write_text(text.replace(find, replacement.replace("$BUG", f'global::Netcd.PlantedBug.Is("{name}")')))
+    copy_sources(copy, ["tools/Netcd.Simulation", "tests/support"])
+    apply_edits(copy, BUGS, PROJECTS)
     # The assertions of consensus would stop many bugs early, which would leave the simulator's own checks untested.
     for path in (copy / "src/Netcd.Core/Consensus").glob("*.cs"):
         path.write_text(path.read_text().replace("Invariant.That(", "global::Netcd.PlantedBug.Ignore("))
-    for project in PROJECTS:
-        (copy / "src" / project / "PlantedBug.cs").write_text(SWITCH)
 
 
 def check() -> int:
-    wrong = [f"{name}: {file} does not hold once: {find}" for name, _, _, edits in BUGS for file, find, _ in edits
-             if (ROOT / "src" / file).read_text().count(find) != 1]
-    print("\n".join(wrong) or f"{len(BUGS)} bugs fit")
+    wrong = find_misfits(BUGS + RACES)
+    print("\n".join(wrong) or f"{len(BUGS)} bugs and {len(RACES)} races fit")
     return 1 if wrong else 0
-
-
-def build(copy: pathlib.Path) -> pathlib.Path:
-    ignore = shutil.ignore_patterns("bin", "obj", ".git", "node_modules")
-    for part in ["src", "tools/Netcd.Simulation", "tests/support", "protos", "packaging"]:
-        shutil.copytree(ROOT / part, copy / part, ignore=ignore)
-    for file in [*ROOT.glob("Directory.*"), *ROOT.glob("*.json"), *ROOT.glob(".editorconfig")]:
-        if file.exists():
-            shutil.copy(file, copy / file.relative_to(ROOT))
-    plant(copy)
-    project = copy / "tools/Netcd.Simulation/Netcd.Simulation.csproj"
-    # The switch reads the environment, which the analyzers of the product rightly forbid.
-    subprocess.run(["dotnet", "build", "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:GenerateDocumentationFile=false", str(project)], check=True)
-    return copy / "tools/Netcd.Simulation/bin/Release/net10.0/Netcd.Simulation.dll"
 
 
 def hunt(program: pathlib.Path, name: str, profiles: str, seeds: int, jobs: int, target: str):
@@ -121,7 +86,8 @@ def main() -> int:
     rows = rows_of(RESULTS.read_text())
     missed = 0
     with tempfile.TemporaryDirectory() as folder:
-        program = build(pathlib.Path(folder))
+        plant(pathlib.Path(folder))
+        program = build(pathlib.Path(folder, "tools/Netcd.Simulation"))
         for name, what, profiles, _ in chosen:
             found = hunt(program, name, "kill,pause,network" if options.processes else profiles, seeds, options.jobs, target)
             if found is None:
