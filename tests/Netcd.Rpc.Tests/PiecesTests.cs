@@ -1,3 +1,6 @@
+using System.Buffers;
+using Netcd.Rpc.Calls;
+
 namespace Netcd.Rpc.Tests;
 
 /// <summary>Messages that are made while they are sent.</summary>
@@ -56,6 +59,58 @@ public sealed class PiecesTests
         }
 
         Assert.True(received.ToArray().AsSpan().SequenceEqual(RawHttp2Client.Message(TestPieces.Join(content))));
+    }
+
+    [Fact]
+    public async Task Stream_whose_window_is_full_holds_one_small_piece()
+    {
+        const int size = 300_000, window = 20_000;
+        Zeros? zeros = null;
+        await using TestServer server =
+            await TestServer.StartAsync(t => t.Unary(Path, (c, _) => c.WriteInPiecesAsync(size, zeros = new(c, size))));
+        using RawHttp2Client client = await RawHttp2Client.OpenAsync(server, window);
+        await client.SendAsync(
+            RawHttp2Client.Window(0, size),
+            RawHttp2Client.Headers(1, RawHttp2Client.Post(Path)),
+            RawHttp2Client.Data(1, RawHttp2Client.Message("x"u8)));
+
+        for (int received = 0, granted = window; received < size;)
+        {
+            Http2Frame frame = (await client.ReceiveAsync())!;
+            received += frame.Type == Http2Frame.Data ? frame.Payload.Length : 0;
+            Assert.InRange(zeros!.Made, 0, granted + (8 << 10));
+            if (received == granted)
+            {
+                granted += window;
+                await client.SendAsync(RawHttp2Client.Window(1, window));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Message_is_not_compressed_while_slow_clients_hold_the_memory_for_that()
+    {
+        var pieces = TestPieces.Random(new Random(1), 100, 6_000);
+        await using TestServer server = await TestServer.StartAsync(t => t.Unary(Path, (call, _) =>
+        {
+            var message = new TestPieces(pieces);
+            return call.WriteInPiecesAsync(message.Size, message);
+        }));
+        server.Server.Calls.Output.Limit = 3 * TestPieces.Join(pieces).Length;
+        using RawHttp2Client first = await RawHttp2Client.OpenAsync(server);
+        using RawHttp2Client second = await RawHttp2Client.OpenAsync(server);
+
+        Assert.True(await IsCompressedAsync(first));
+        Assert.False(await IsCompressedAsync(second));
+
+        static async Task<bool> IsCompressedAsync(RawHttp2Client client)
+        {
+            await client.SendAsync(
+                RawHttp2Client.Headers(1, RawHttp2Client.Post(Path, ("grpc-encoding", "gzip"))),
+                RawHttp2Client.Data(1, RawHttp2Client.Message("x"u8)));
+            Assert.NotEqual(Http2Frame.Data, (await client.ReceiveAsync())!.Type);
+            return (await client.ReceiveAsync())!.Payload[0] == 1;
+        }
     }
 
     [Theory]
@@ -131,5 +186,19 @@ public sealed class PiecesTests
         RpcException failed = await Assert.ThrowsAsync<RpcException>(() => Soon.In(server.Channel.UnaryAsync(Path, new byte[1])));
         Assert.Equal(RpcStatusCode.Internal, failed.Status.Code);
         Assert.Equal("firstsecond"u8.ToArray(), await Soon.In(server.Channel.UnaryAsync(Path, default)));
+    }
+
+    private sealed class Zeros(RpcCall call, int size) : IMessagePieces
+    {
+        private int _made;
+
+        public int Made => Volatile.Read(ref _made);
+
+        public void WriteNext(IBufferWriter<byte> output)
+        {
+            int count = Math.Min(call.SendRoom, size - _made);
+            output.Write(new byte[count]);
+            Interlocked.Add(ref _made, count);
+        }
     }
 }

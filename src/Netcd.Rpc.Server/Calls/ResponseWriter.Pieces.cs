@@ -7,22 +7,24 @@ namespace Netcd.Rpc.Calls;
 // grpc-go's servers.
 internal sealed partial class ResponseWriter
 {
-    // Compression needs the whole message in memory. gRPC allows any message of a call to be sent uncompressed.
+    // Compression needs the whole message in memory. gRPC allows any message of a call to be sent uncompressed,
+    // so a message is sent that way if it is larger than this or if the memory for responses is short.
     private const int MaxCompressedSize = 16 << 20;
     private const int PiecesPerSlice = 16;
 
     /// <summary>Sends a message that is made while it is sent. On a call that ends meanwhile the rest is not made.</summary>
     /// <exception cref="RpcException">The message is above the send limit.</exception>
-    public async ValueTask WriteInPiecesAsync(long size, IMessagePieces pieces)
+    public ValueTask WriteInPiecesAsync(long size, IMessagePieces pieces)
     {
         CheckSize(size);
-        if (_state.IsCompressed && size <= MaxCompressedSize)
-        {
-            await WriteCompressedAsync((int)size, pieces);
-            return;
-        }
+        return _state.IsCompressed && size <= MaxCompressedSize && settings.Output.TryAdd(size)
+            ? SendCompressedAsync((int)size, pieces)
+            : SendAsync((int)size, pieces);
+    }
 
-        long left = MessageFrame.PrefixSize + size;
+    private async ValueTask SendAsync(int size, IMessagePieces pieces)
+    {
+        long left = (long)MessageFrame.PrefixSize + size;
         for (int piece = 0; left > 0; piece++)
         {
             if (piece > 0 && stream.Connection.Backlog.Wait(isPiece: true) is { } room)
@@ -34,14 +36,14 @@ internal sealed partial class ResponseWriter
                 await Task.Yield();
             }
 
-            if (!TryWritePiece(pieces, (int)size, ref left))
+            if (!TryWritePiece(pieces, size, ref left))
             {
                 return;
             }
 
             try
             {
-                await FlushAsync();
+                await FlushAsync(drains: left > 0);
             }
             catch (OperationCanceledException)
             {
@@ -57,60 +59,78 @@ internal sealed partial class ResponseWriter
             return false;
         }
 
-        int prefix = 0;
+        (int earlier, int prefix) = (stream.Output.Unflushed.Length, 0);
         if (left > size)
         {
             Start();
             _state.IsInPieces = true;
             prefix = MessageFrame.PrefixSize;
-            MessageFrame.WritePrefix(stream.Output.GetSpan(prefix), size);
+            MessageFrame.WritePrefix(stream.Output.GetSpan(prefix), size, isCompressed: pieces is CompressedPieces);
             stream.Output.Advance(prefix);
         }
 
         pieces.WriteNext(stream.Output);
-        ReadOnlyMemory<byte> written = stream.Output.Unflushed;
-        CheckPiece(written.Length - prefix, left - prefix, size);
+        ReadOnlyMemory<byte> written = stream.Output.Unflushed[earlier..];
+        CheckPiece(pieces, written.Length - prefix, left - prefix, size);
         left -= written.Length;
         if (left == 0)
         {
             _state.IsInPieces = false;
-            Notify(pieces.Summary.IsEmpty ? written[prefix..] : pieces.Summary, size, 1);
+            int plainSize = pieces is CompressedPieces compressed ? compressed.PlainSize : size;
+            Notify(pieces.Summary.IsEmpty ? written[prefix..] : pieces.Summary, plainSize, 1);
         }
 
         lifetime.Leave();
         return true;
     }
 
-    /// <summary>Sends a message that is made piece by piece. Its compressed size has to be known first, so it is sent when all of it is there.</summary>
-    private async ValueTask WriteCompressedAsync(int size, IMessagePieces pieces)
+    /// <summary>
+    /// Compresses a whole message, because its size must be sent first. The budget has been charged the plain size,
+    /// and is charged the memory that is really held while the client reads.
+    /// </summary>
+    private async ValueTask SendCompressedAsync(int size, IMessagePieces pieces)
+    {
+        long charged = size;
+        try
+        {
+            if (await CompressAsync(size, pieces) is { } compressed)
+            {
+                settings.Output.Add(compressed.HeldBytes - charged);
+                charged = compressed.HeldBytes;
+                await SendAsync(compressed.Size, compressed);
+            }
+        }
+        finally
+        {
+            settings.Output.Add(-charged);
+        }
+    }
+
+    /// <returns>Null if the call has ended.</returns>
+    private async ValueTask<CompressedPieces?> CompressAsync(int size, IMessagePieces pieces)
     {
         using var gzip = new GzipWriter();
         var piece = new ArrayBufferWriter<byte>();
-        for (int left = size; left > 0; left -= piece.WrittenCount)
+        for (int left = size, count = 1; left > 0; left -= piece.WrittenCount, count++)
         {
+            if (count % PiecesPerSlice == 0)
+            {
+                await Task.Yield();
+            }
+
+            if (lifetime.IsOver)
+            {
+                return null;
+            }
+
             piece.ResetWrittenCount();
             pieces.WriteNext(piece);
             gzip.Write(piece.WrittenSpan);
-            CheckPiece(piece.WrittenCount, left, size);
+            CheckPiece(pieces, piece.WrittenCount, left, size);
         }
 
-        if (!lifetime.TryEnter())
-        {
-            return;
-        }
-
-        Start();
-        WriteFrame(gzip.Finish());
-        Notify(pieces.Summary.IsEmpty ? piece.WrittenMemory : pieces.Summary, size, 1);
-        lifetime.Leave();
-        try
-        {
-            await FlushAsync();
-        }
-        catch (OperationCanceledException)
-        {
-            // The call is over, as its token says.
-        }
+        ReadOnlyMemory<byte> summary = pieces.Summary.IsEmpty ? piece.WrittenSpan.ToArray() : pieces.Summary;
+        return new CompressedPieces(call, gzip.Finish(), size, summary);
     }
 
     /// <summary>Appends a message. Only while the response is claimed.</summary>
@@ -118,20 +138,16 @@ internal sealed partial class ResponseWriter
     {
         using var gzip = new GzipWriter();
         gzip.Write(message);
-        WriteFrame(gzip.Finish());
-    }
-
-    private void WriteFrame(ReadOnlySpan<byte> compressed)
-    {
+        ReadOnlySpan<byte> compressed = gzip.Finish();
         Span<byte> target = stream.Output.GetSpan(MessageFrame.PrefixSize + compressed.Length);
         MessageFrame.WritePrefix(target, compressed.Length, isCompressed: true);
         compressed.CopyTo(target[MessageFrame.PrefixSize..]);
         stream.Output.Advance(MessageFrame.PrefixSize + compressed.Length);
     }
 
-    private static void CheckPiece(int written, long left, int size)
+    private static void CheckPiece(IMessagePieces pieces, int written, long left, int size)
     {
-        if (written <= 0 || written > left)
+        if ((written == 0 && !pieces.MayPause) || written > left)
         {
             throw new InvalidOperationException($"the pieces of a message do not have the {size} bytes that were announced");
         }

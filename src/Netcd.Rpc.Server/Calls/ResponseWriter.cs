@@ -114,7 +114,7 @@ internal sealed partial class ResponseWriter(RpcCall call, Http2Stream stream, C
 
     /// <summary>Sends what has been written and waits until the client's window and the response buffer have room again.</summary>
     /// <exception cref="OperationCanceledException">The call is over.</exception>
-    public ValueTask FlushAsync()
+    public ValueTask FlushAsync(bool drains = false)
     {
         if (!_state.HasStarted)
         {
@@ -132,6 +132,7 @@ internal sealed partial class ResponseWriter(RpcCall call, Http2Stream stream, C
             return ValueTask.FromException(lifetime.OverException());
         }
 
+        stream.Output.Drains = drains;
         ValueTask<FlushResult> flush = stream.Output.FlushAsync();
         if (!flush.IsCompletedSuccessfully)
         {

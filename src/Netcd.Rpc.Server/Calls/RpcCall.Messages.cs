@@ -34,6 +34,12 @@ public sealed partial class RpcCall
     /// </summary>
     public ReadOnlySpan<byte> SentMessage => _response.Message;
 
+    /// <summary>
+    /// How many bytes to write before the next <see cref="DrainAsync"/>, so that little waits for a slow client. It is
+    /// between 8 and 64 KiB, depending on the client's window and the server's memory.
+    /// </summary>
+    public int SendRoom => _connection.Backlog.RoomOf(_stream);
+
     /// <summary>Whether at least one message or the headers have been written.</summary>
     public bool HasResponseStarted => _response.HasStarted;
 
@@ -101,6 +107,10 @@ public sealed partial class RpcCall
     /// </summary>
     /// <exception cref="OperationCanceledException">The call is over: see <see cref="Cancellation"/>.</exception>
     public ValueTask FlushAsync() => _response.FlushAsync();
+
+    /// <summary>Does the same as <see cref="FlushAsync"/>, and also waits while the stream's window is full.</summary>
+    /// <exception cref="OperationCanceledException">The call is over: see <see cref="Cancellation"/>.</exception>
+    public ValueTask DrainAsync() => _response.FlushAsync(drains: true);
 
     /// <summary>Sends a message and waits for room, see <see cref="FlushAsync"/>.</summary>
     /// <exception cref="OperationCanceledException">The call is over: see <see cref="Cancellation"/>.</exception>

@@ -15,18 +15,26 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
     private const int PieceLimit = 128 << 10;
     private const int CallLimit = 8 << 20;
     private const int ScarceLimit = 32 << 10;
+    private const int MinRoom = 8 << 10;
+
+    // With its frame headers, this much still fits into an array of 64 KiB.
+    private const int MaxRoom = 63 << 10;
     private const int HandlersPerRun = 16;
 
     private readonly Queue<TaskCompletionSource> _pieces = new();
     private readonly Queue<TaskCompletionSource> _calls = new();
     private long _bytes;
+    private int _blockedBytes;
     private bool _isResuming;
     private bool _isTurnOfPiece;
     private bool _isClosed;
 
-    private bool CanResumeCall => _calls.Count > 0 && HasRoom(CallLimit);
+    /// <summary>Whether a write to the transport waits for the client. Requires the lock.</summary>
+    public bool IsBlocked => _blockedBytes > 0;
 
-    private bool CanResumePiece => _pieces.Count > 0 && HasRoom(PieceLimit);
+    private bool CanResumeCall => _calls.Count > 0 && HasRoom(isPiece: false);
+
+    private bool CanResumePiece => _pieces.Count > 0 && HasRoom(isPiece: true);
 
     /// <summary>Sets the bytes that are counted for a stream. Requires the lock.</summary>
     public void Count(Http2Stream stream, int bytes)
@@ -39,6 +47,20 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
         }
     }
 
+    /// <summary>Sets the size of the write that waits for the client, or 0 for none. Requires the lock.</summary>
+    public void CountBlocked(int bytes)
+    {
+        (int change, _blockedBytes) = (bytes - _blockedBytes, bytes);
+        if (change != 0 && !_isClosed)
+        {
+            Add(change);
+        }
+    }
+
+    /// <summary>Returns how many bytes a stream should write next. Thread-safe.</summary>
+    public int RoomOf(Http2Stream stream) =>
+        budget.IsExceeded ? MinRoom : (int)Math.Clamp(stream.Output.FreeWindow, MinRoom, MaxRoom);
+
     /// <summary>Resumes all handlers, because nothing is sent anymore. Requires the lock.</summary>
     public void Close()
     {
@@ -50,7 +72,7 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
     public Task? Wait(bool isPiece)
     {
         Queue<TaskCompletionSource> queue = isPiece ? _pieces : _calls;
-        if (queue.Count == 0 && HasRoom(isPiece ? PieceLimit : CallLimit))
+        if (queue.Count == 0 && HasRoom(isPiece))
         {
             return null;
         }
@@ -78,8 +100,9 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
         }
     }
 
-    private bool HasRoom(int limit) =>
-        Volatile.Read(ref _bytes) is var bytes && (bytes < ScarceLimit || (bytes < limit && !budget.IsExceeded));
+    private bool HasRoom(bool isPiece) => Volatile.Read(ref _bytes) is var bytes
+        && (bytes < (isPiece ? MinRoom : ScarceLimit)
+            || (bytes < (isPiece ? PieceLimit : CallLimit) && !budget.IsExceeded));
 
     private void Add(long bytes)
     {

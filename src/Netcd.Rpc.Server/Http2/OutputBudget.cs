@@ -9,5 +9,13 @@ internal sealed class OutputBudget
 
     public bool IsExceeded => Volatile.Read(ref _bytes) > Limit;
 
+    /// <summary>Counts optional bytes, unless the total would exceed half of the limit.</summary>
+    public bool TryAdd(long bytes)
+    {
+        bool fits = Interlocked.Add(ref _bytes, bytes) <= Limit / 2;
+        Add(fits ? 0 : -bytes);
+        return fits;
+    }
+
     public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
 }

@@ -62,7 +62,9 @@ internal sealed class ResponseSender(FrameWriter frames, StreamTable streams, Pi
             WriteHead(stream, null);
         }
 
-        int sent = stream.Output.Pending.IsEmpty ? WriteData(stream, stream.Output.Unflushed.Span) : 0;
+        // While the transport is blocked, the data stays in its stream, where it is counted.
+        bool sends = stream.Output.Pending.IsEmpty && !backlog.IsBlocked;
+        int sent = sends ? WriteData(stream, stream.Output.Unflushed.Span) : 0;
         stream.Output.FlushedUpTo(sent);
         Queue(stream);
     }
@@ -86,6 +88,9 @@ internal sealed class ResponseSender(FrameWriter frames, StreamTable streams, Pi
         WriteHead(stream, trailers);
         EndStream(stream);
     }
+
+    /// <inheritdoc cref="OutputBacklog.CountBlocked"/>
+    public void OnBlocked(int bytes) => backlog.CountBlocked(bytes);
 
     /// <summary>Sends what has waited for a window or for the transport, as far as that is possible now.</summary>
     public void SendWaiting()

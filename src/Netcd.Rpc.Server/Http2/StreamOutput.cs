@@ -29,6 +29,12 @@ internal sealed class StreamOutput(Http2Stream stream) : PipeWriter, IValueTaskS
     /// <summary>Bytes that were flushed and cannot be sent yet. Under the connection's lock.</summary>
     public ReadOnlySpan<byte> Pending => _pending.AsSpan(_pendingStart, _pendingEnd - _pendingStart);
 
+    /// <summary>Whether a flush also waits while some of the pending bytes exceed the stream's window.</summary>
+    public bool Drains { get; set; }
+
+    /// <summary>The window that the pending bytes leave. Without the lock, it is an estimate.</summary>
+    public long FreeWindow => Math.Max(0, stream.SendWindow) - (_pendingEnd - _pendingStart);
+
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     public override Memory<byte> GetMemory(int sizeHint = 0)
@@ -99,7 +105,7 @@ internal sealed class StreamOutput(Http2Stream stream) : PipeWriter, IValueTaskS
             _pendingStart = _pendingEnd = 0;
         }
 
-        if (_isWaiting && _pendingEnd - _pendingStart <= MaxPending / 2)
+        if (_isWaiting && HasRoom(MaxPending / 2))
         {
             Wake();
         }
@@ -108,7 +114,7 @@ internal sealed class StreamOutput(Http2Stream stream) : PipeWriter, IValueTaskS
     /// <summary>The result of a flush: waits while too much is pending. Under the connection's lock.</summary>
     public ValueTask<FlushResult> Wait(bool isOver)
     {
-        if (isOver || _isCancelled || _pendingEnd - _pendingStart <= MaxPending)
+        if (isOver || _isCancelled || HasRoom(MaxPending))
         {
             return new(Result(isOver));
         }
@@ -139,7 +145,7 @@ internal sealed class StreamOutput(Http2Stream stream) : PipeWriter, IValueTaskS
         Return(ref _building);
         Return(ref _pending);
         _built = _pendingStart = _pendingEnd = 0;
-        _isCancelled = false;
+        _isCancelled = Drains = false;
     }
 
     /// <summary>Drops what waits for the client: nobody will read it. Under the connection's lock.</summary>
@@ -159,6 +165,8 @@ internal sealed class StreamOutput(Http2Stream stream) : PipeWriter, IValueTaskS
 
     void IValueTaskSource<FlushResult>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _signal.OnCompleted(continuation, state, token, flags & ~ValueTaskSourceOnCompletedFlags.UseSchedulingContext);
+
+    private bool HasRoom(int limit) => _pendingEnd - _pendingStart <= limit && !(Drains && FreeWindow < 0);
 
     private void Cancel()
     {

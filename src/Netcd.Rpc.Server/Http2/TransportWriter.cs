@@ -123,6 +123,11 @@ internal sealed class TransportWriter(Stream transport, Lock gate, FrameWriter f
 
     private async Task AwaitWriteAsync(ValueTask write)
     {
+        lock (gate)
+        {
+            responses.OnBlocked(_sending.Length);
+        }
+
         try
         {
             await write;
@@ -141,6 +146,7 @@ internal sealed class TransportWriter(Stream transport, Lock gate, FrameWriter f
     {
         lock (gate)
         {
+            responses.OnBlocked(0);
             if (_isHeld && !_isBroken && !streams.IsDraining)
             {
                 _isWriting = false;

@@ -14,10 +14,10 @@ internal sealed class GzipWriter : IDisposable
     public void Write(ReadOnlySpan<byte> part) => _gzip.Write(part);
 
     /// <summary>The compressed message, valid until the object is disposed. Nothing is written behind it.</summary>
-    public ReadOnlySpan<byte> Finish()
+    public ArraySegment<byte> Finish()
     {
         _gzip.Dispose();
-        return _compressed.GetBuffer().AsSpan(0, (int)_compressed.Length);
+        return new ArraySegment<byte>(_compressed.GetBuffer(), 0, (int)_compressed.Length);
     }
 
     public void Dispose()
