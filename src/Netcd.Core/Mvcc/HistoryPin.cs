@@ -1,4 +1,5 @@
 using Netcd.Core.Backend;
+using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Mvcc;
 
@@ -30,13 +31,15 @@ internal sealed class HistoryPin : IDisposable
     /// <summary>The oldest revision whose state is held.</summary>
     public long Oldest { get; }
 
-    /// <summary>Returns the encoded pair that a change stored, or null if the pin has ended.</summary>
+    /// <summary>Writes the encoded pair that a change stored, or returns false if the pin has ended.</summary>
     /// <param name="change">The newest change of a key in one of the held states.</param>
-    public byte[]? Read(Revision change)
+    /// <param name="writer">Copies the part of the pair that it needs.</param>
+    public bool TryWrite(Revision change, ref PieceWriter writer)
     {
         lock (_lock)
         {
-            return _view?.State.Pair(change).ToArray();
+            writer.Raw(_view is null ? default : _view.State.Pair(change));
+            return _view is not null;
         }
     }
 

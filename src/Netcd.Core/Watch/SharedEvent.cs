@@ -1,6 +1,7 @@
 using Netcd.Core.Backend;
 using Netcd.Core.Mvcc;
 using Netcd.Primitives.Protobuf;
+using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Watch;
 
@@ -77,21 +78,45 @@ internal sealed class SharedEvent(long revision, bool isDelete, bool isCreate, R
         writer.MessageStart(EventField, BodyBytes(withPrevious, pin));
         writer.BoolField(TypeField, IsDelete);
         writer.Message(KeyValueField, KeyValue.Span);
-        if (withPrevious)
+        if (withPrevious && PreviousBytes(pin) is > 0 and int length)
         {
-            byte[]? previous = HeldBy(pin) is { } stored
-                ? pin!.Read(stored.Change) ?? throw new WatchResponseLostException()
-                : _previous as byte[];
-            writer.BytesField(PreviousField, previous);
+            var previous = new PieceWriter(writer.Reserve(PreviousField, length));
+            WritePrevious(ref previous, pin);
         }
     }
+
+    /// <summary>Writes a piece of the same bytes, for an event that is too large to copy whole.</summary>
+    /// <exception cref="WatchResponseLostException">The pin has ended.</exception>
+    public void WriteTo(ref PieceWriter writer, bool withPrevious, HistoryPin? pin)
+    {
+        writer.MessageStart(EventField, BodyBytes(withPrevious, pin));
+        writer.Raw(IsDelete ? [TypeField << 3, 1] : []);
+        writer.Message(KeyValueField, KeyValue.Span);
+        if (withPrevious && PreviousBytes(pin) is > 0 and int length)
+        {
+            writer.MessageStart(PreviousField, length);
+            WritePrevious(ref writer, pin);
+        }
+    }
+
+    private void WritePrevious(ref PieceWriter writer, HistoryPin? pin)
+    {
+        if (HeldBy(pin) is not { } stored)
+        {
+            writer.Raw((byte[])_previous!);
+        }
+        else if (!pin!.TryWrite(stored.Change, ref writer))
+        {
+            throw new WatchResponseLostException();
+        }
+    }
+
+    private int PreviousBytes(HistoryPin? pin) => (_previous as byte[])?.Length ?? HeldBy(pin)?.Length ?? 0;
 
     private int BodyBytes(bool withPrevious, HistoryPin? pin)
     {
         int bytes = (IsDelete ? 2 : 0) + ProtoSize.Message(KeyValueField, KeyValue.Length);
-        return withPrevious
-            ? bytes + ProtoSize.BytesField(PreviousField, (_previous as byte[])?.Length ?? HeldBy(pin)?.Length ?? 0)
-            : bytes;
+        return withPrevious ? bytes + ProtoSize.BytesField(PreviousField, PreviousBytes(pin)) : bytes;
     }
 
     // Another stream may have found the pair before a compaction. This one then leaves it out, as etcd would.

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Mvcc;
 using Netcd.Primitives.Protobuf;
+using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Watch;
 
@@ -188,30 +189,29 @@ public readonly struct WatchMessage
         }
     }
 
-    /// <summary>Writes about <paramref name="limit"/> bytes of the first response, starting at an event.</summary>
-    /// <returns>The first event that was not written.</returns>
-    internal int WritePiece(IBufferWriter<byte> output, int first, int limit)
+    /// <summary>Writes about <paramref name="limit"/> more bytes of the first response.</summary>
+    /// <param name="output">The destination.</param>
+    /// <param name="at">The event and the byte within it at which to continue. It starts at the default value.</param>
+    /// <param name="limit">The number of bytes after the fields that precede the events.</param>
+    internal void WritePiece(IBufferWriter<byte> output, ref (int Event, int Offset) at, int limit)
     {
-        int size = first == 0 ? HeadBytes() : 0;
-        int end = first;
-        while (end < EventCount && (end == first || size + Events[end].EncodedBytes(WithPrevious, Pin) <= limit))
+        int head = at == default ? HeadBytes() : 0;
+        Span<byte> room = output.GetSpan(head + limit)[..(head + limit)];
+        if (head > 0)
         {
-            size += Events[end++].EncodedBytes(WithPrevious, Pin);
-        }
-
-        var writer = new ProtoWriter(output.GetSpan(size));
-        if (first == 0)
-        {
+            var writer = new ProtoWriter(room);
             WriteHead(ref writer);
         }
 
-        foreach (SharedEvent e in Events[first..end])
+        for (room = room[head..]; at.Event < EventCount && !room.IsEmpty; at.Event += at.Offset == 0 ? 1 : 0)
         {
-            e.WriteTo(ref writer, WithPrevious, Pin);
+            var writer = new PieceWriter(room, at.Offset);
+            Events[at.Event].WriteTo(ref writer, WithPrevious, Pin);
+            at.Offset = writer.NextOffset;
+            room = room[writer.Written..];
         }
 
-        output.Advance(size);
-        return end;
+        output.Advance(head + limit - room.Length);
     }
 
     internal WatchMessage WithIds(WatchHeaderIds ids) => new(this, _kind, ids, _first, EventCount);

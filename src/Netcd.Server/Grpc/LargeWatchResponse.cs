@@ -4,13 +4,16 @@ using Netcd.Rpc.Calls;
 
 namespace Netcd.Server.Grpc;
 
-/// <summary>A watch response whose events are encoded as the client reads them.</summary>
-internal sealed class LargeWatchResponse(WatchMessage message) : IMessagePieces
+/// <summary>A watch response that is copied from the shared events as the client reads it.</summary>
+internal sealed class LargeWatchResponse(RpcCall call, WatchMessage message) : IMessagePieces
 {
-    private const int PieceBytes = 64 << 10;
+    private static readonly byte[] EmptyHeader = [0x0A, 0];
 
-    private int _next;
+    private (int Event, int Offset) _next;
 
     /// <inheritdoc/>
-    public void WriteNext(IBufferWriter<byte> output) => _next = message.WritePiece(output, _next, PieceBytes);
+    public ReadOnlyMemory<byte> Summary => EmptyHeader;
+
+    /// <inheritdoc/>
+    public void WriteNext(IBufferWriter<byte> output) => message.WritePiece(output, ref _next, call.SendRoom);
 }

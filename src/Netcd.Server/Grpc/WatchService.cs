@@ -17,12 +17,6 @@ namespace Netcd.Server.Grpc;
 /// <param name="durations">Told how long writing takes; null for nobody.</param>
 internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers, WatchSendMetrics? durations)
 {
-    /// <summary>Written at most without asking whether the client has room.</summary>
-    private const int FlushBytes = 64 << 10;
-
-    /// <summary>A larger response is encoded piece by piece.</summary>
-    private const int LargeBytes = 128 << 10;
-
     /// <summary>Logs the watches that are denied, or null for no log.</summary>
     public RefusalLog? Refusals { get; init; }
 
@@ -38,7 +32,9 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
         try
         {
             await ReadAsync(call, stream);
-            await writing;
+
+            // After a half-close, no read notices that the client leaves, and an idle writer does not either.
+            await writing.WaitAsync(call.Cancellation);
         }
         finally
         {
@@ -104,12 +100,12 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
                     int written = WriteSmall(call, stream, ref message, ref turn, out isEmpty);
                     if (written > 0 || isEmpty)
                     {
-                        await call.FlushAsync();
+                        await call.DrainAsync();
                         continue;
                     }
 
                     Failpoint.Reach("beforeSendWatchResponse");
-                    await call.WriteInPiecesAsync(message.Size, new LargeWatchResponse(message));
+                    await call.WriteInPiecesAsync(message.Size, new LargeWatchResponse(call, message));
                     call.Cancellation.ThrowIfCancellationRequested();
                     message = message.Skip(1);
                 }
@@ -129,14 +125,15 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
         }
     }
 
-    /// <summary>Writes responses until a flush is due, the queue is empty, or the next response is large.</summary>
+    /// <summary>Writes responses until the queue is empty or the client has no room for the next one.</summary>
     /// <returns>The number of bytes written.</returns>
     private static int WriteSmall(
         RpcCall call, WatchStream stream, ref WatchMessage message, ref WatchSendTurn turn, out bool isEmpty)
     {
         int written = 0;
+        int room = call.SendRoom;
         isEmpty = false;
-        while (written < FlushBytes)
+        while (true)
         {
             if (message.Responses == 0)
             {
@@ -144,26 +141,24 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
                 turn.Add(message);
             }
 
-            if (isEmpty || message.Size is var size && size > LargeBytes)
+            if (isEmpty || message.Size is var size && size > room - written)
             {
-                break;
+                return written;
             }
 
-            message = Write(call, message, (int)size, ref written);
+            message = Write(call, message, (int)size, room, ref written);
         }
-
-        return written;
     }
 
     /// <summary>Writes the first of several responses, those that are of one size and fit into one flush.</summary>
     /// <returns>The others.</returns>
-    private static WatchMessage Write(RpcCall call, in WatchMessage message, int size, ref int unsent)
+    private static WatchMessage Write(RpcCall call, in WatchMessage message, int size, int room, ref int unsent)
     {
-        int count = message.CountOfSameSize(1 + (FlushBytes / size));
+        int count = message.CountOfSameSize((room - unsent) / (size + RpcCall.MessageGap));
         Failpoint.Reach("beforeSendWatchResponse");
         message.Take(count).WriteAlike(call.BeginMessages(count, size), RpcCall.MessageGap);
         call.EndMessages(count, size);
-        unsent += count * size;
+        unsent += count * (size + RpcCall.MessageGap);
         return message.Skip(count);
     }
 }

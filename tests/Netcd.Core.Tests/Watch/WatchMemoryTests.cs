@@ -76,9 +76,11 @@ public sealed class WatchMemoryTests : IDisposable
         Assert.True(stream.TryRead(out WatchMessage message));
         var output = new ArrayBufferWriter<byte>();
 
-        for (int next = 0; next < Revisions;)
+        for ((int Event, int Offset) next = default; next.Event < Revisions;)
         {
-            next = message.WritePiece(output, next, 25_000);
+            int before = output.WrittenCount;
+            message.WritePiece(output, ref next, 3_001);
+            Assert.InRange(output.WrittenCount - before, 1, 3_100);
         }
 
         Assert.Equal(message.Size, output.WrittenCount);

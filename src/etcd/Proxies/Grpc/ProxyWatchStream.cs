@@ -41,7 +41,7 @@ internal sealed class ProxyWatchStream(RpcCall call, SharedWatches watches, Call
             }
 
             // The client has half-closed; its watches go on.
-            await writing;
+            await writing.WaitAsync(call.Cancellation);
         }
         finally
         {
