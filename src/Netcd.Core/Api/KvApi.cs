@@ -225,7 +225,8 @@ public sealed partial class KvApi : KvRequests
             if (error == EtcdError.None && kind != TxnKind.Write)
             {
                 ValueTask<EtcdError> barrier = kind == TxnKind.LinearizableRead ? ReadBarrierAsync() : default;
-                (RequestCost cost, long arrived) = (RequestCost.Of(Store.Index, txn), started ?? Durations.Now);
+                RequestCost cost = RequestCost.Of(Store.Index, txn, isWrite: false);
+                long arrived = started ?? Durations.Now;
                 return Reader.ReadApartAsync(barrier, bytes, credentials, arrived, origin, cost, null, isTxn: true);
             }
 

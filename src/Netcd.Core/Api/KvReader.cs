@@ -25,7 +25,7 @@ internal sealed class KvReader(
     private const int UsualBody = 8 << 10;
 
     // A larger response is streamed to the client instead of being buffered whole.
-    private const int LargeBody = 256 << 10;
+    private int LargeBody => scheduler?.InlineResponseBytes ?? (64 << 10);
 
     private ApplyResult Damaged => ApplyResult.Failed(DatabaseRules.DamageError(membership));
 
@@ -46,7 +46,8 @@ internal sealed class KvReader(
 
     /// <summary>
     /// Reads on another thread, because a long read must block neither the connection's loop, which serves other
-    /// calls, nor the loop that completed the barrier. A heavy read first waits for memory and for its turn.
+    /// calls, nor the loop that completed the barrier. A heavy read first waits for its turn, and for memory if
+    /// it holds a long list.
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ApplyResult> ReadApartAsync(
@@ -57,14 +58,14 @@ internal sealed class KvReader(
         {
             EtcdError error = await barrier;
             ResourcePool.Reservation? memory = null;
-            Flow flow = default;
-            if (error == EtcdError.None && cost.IsHeavy && scheduler is not null)
+            bool isSliced = error == EtcdError.None && cost.IsHeavy && scheduler is not null;
+            Flow flow = isSliced ? origin.FlowOf(RequestCost.FirstKey(bytes.Span, isTxn)) : default;
+            if (isSliced && cost.Memory > 0)
             {
-                flow = origin.FlowOf(RequestCost.FirstKey(bytes.Span, isTxn));
-                memory = await scheduler.Responses.ReserveAsync(origin, flow, cost.Memory, bytes.Span.Length);
+                memory = await scheduler!.Responses.ReserveAsync(origin, flow, cost.Memory, bytes.Span.Length);
                 error = memory.Error;
             }
-            else
+            else if (!isSliced)
             {
                 await Task.Yield();
             }
@@ -73,8 +74,12 @@ internal sealed class KvReader(
             await (scans?.WaitAsync() ?? Task.CompletedTask);
             try
             {
-                error = memory is { Error: EtcdError.None } ? await scheduler!.Work.WaitAsync(origin, flow) : error;
-                ApplyResult result = memory is null || error != EtcdError.None
+                if (isSliced && error == EtcdError.None)
+                {
+                    error = await scheduler!.Work.WaitAsync(origin, flow, requestBytes: bytes.Span.Length);
+                }
+
+                ApplyResult result = !isSliced || error != EtcdError.None
                     ? Read(bytes.Span, credentials, error, started, origin, isTxn)
                     : await ReadInSlicesAsync(bytes, credentials, started, origin, flow, isTxn);
                 if (result.Response is RangeRest rest)
@@ -112,7 +117,7 @@ internal sealed class KvReader(
         return result;
     }
 
-    private static int InlineBytesOf(in RequestOrigin origin) => origin.IsLocal ? DeferredPairs.Never : LargeBody;
+    private int InlineBytesOf(in RequestOrigin origin) => origin.IsLocal ? DeferredPairs.Never : LargeBody;
 
     private async ValueTask<ApplyResult> ReadInSlicesAsync(
         RequestBytes bytes, Credentials credentials, long started, RequestOrigin origin, Flow flow, bool isTxn)
@@ -152,7 +157,7 @@ internal sealed class KvReader(
             return ApplyResult.Failed(error);
         }
 
-        using var scan = new RangeScan(store.AcquireView(), range);
+        using var scan = RangeScan.Start(store, range);
         error = await scheduler!.Work.RunInSlicesAsync(origin, flow, scan.Continue);
         RangeRequestView.TryParse(bytes.Span, out RangeRequestView scanned);
         ApplyResult result = error == EtcdError.None ? Range(scanned, caller, scan) : ApplyResult.Failed(error);
@@ -238,7 +243,7 @@ internal sealed class KvReader(
     }
 
     private ApplyResult LightRange(in RangeRequestView request, in AuthCaller caller) =>
-        SingleKeyRead.TryRun(store, request, UsualBody, out PooledBuffer? body, out long revision)
+        SingleKeyRead.TryRun(store, request, UsualBody, LargeBody, out PooledBuffer? body, out long revision)
             ? ResultOf(new KvResult(EtcdError.None, revision, body), caller)
             : Range(request, caller, scan: null);
 
@@ -254,7 +259,7 @@ internal sealed class KvReader(
 
         var body = new PooledBuffer(UsualBody);
         RangeRest? rest = scan is not null && !RangeOrder.IsKeyOrder(request) ? read.Defer(new RangeOrder(request))
-            : read.WriteNext(body, LargeBody) ? null
+            : read.TryWriteAll(body, LargeBody) ? null
             : scan is not null ? read.Defer(default) : read.DetachRest();
         return new(EtcdError.None, read.Revision, body, rest);
     }

@@ -111,7 +111,7 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
         }
 
         write = StartTimeout(write);
-        ResourcePool.Reservation? memory = cost.IsHeavy
+        ResourcePool.Reservation? memory = cost.Memory > 0
             ? await scheduler!.Responses.ReserveAsync(
                 origin, write.Flow, cost.Memory, write.Request.Length, write.Terms.Since)
             : null;

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Netcd.Core.Backend;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives;
@@ -32,10 +31,8 @@ internal sealed class CompactionJob : IBackendJob
 
     private HistoryHasher? _hasher;
     private SupersededRevisions? _superseded;
-    private byte[]? _indexPosition = [];
-    private long _prunedChanges;
+    private PruneJob? _prune;
     private Revision _next;
-    private bool _started;
     private bool _recordsDone;
 
     public CompactionJob(MvccStore store, long previous, long revision, bool isResumed)
@@ -50,12 +47,12 @@ internal sealed class CompactionJob : IBackendJob
     /// <summary>Completes when all removals are durable.</summary>
     public Task Finished => _finished.Task;
 
-    private bool IsDone => _recordsDone && _indexPosition is null;
+    private bool IsDone => _recordsDone && _prune!.IsDone;
 
     /// <inheritdoc/>
     public TimeSpan RunSlice(CommitVolume written)
     {
-        if (!_started)
+        if (_prune is null)
         {
             Start();
             return TimeSpan.Zero;
@@ -65,7 +62,7 @@ internal sealed class CompactionJob : IBackendJob
         long batches = _store.Options.CompactionPause is null ? 1 + (Pace * written.Records / Math.Max(1, _store.Options.CompactionBatchLimit)) : 1;
         for (; batches > 0 && !IsDone; batches--)
         {
-            PruneIndex();
+            _prune.RunSlice(written);
             if (!_recordsDone)
             {
                 Failpoint.Reach("compactBeforeCommitBatch");
@@ -93,7 +90,7 @@ internal sealed class CompactionJob : IBackendJob
 
     private void Start()
     {
-        _started = true;
+        _prune = new PruneJob(_store, _store.Index, _revision);
         _store.Log.Info("compact tree index", [("revision", _revision)]);
         _store.Index.BeginPrune(_revision);
 
@@ -117,28 +114,6 @@ internal sealed class CompactionJob : IBackendJob
             // The previous compaction may have been abandoned at a damaged page.
             bool isPreviousDone = CompactionMeta.Read(_store.Backend, CompactionMeta.Finished) == _previous;
             _superseded = _store.Index.FindSuperseded(places, trimmedThrough: _previous, _revision, isPreviousDone);
-        }
-    }
-
-    private void PruneIndex()
-    {
-        if (_indexPosition is null)
-        {
-            return;
-        }
-
-        long start = _store.Clock.GetTimestamp();
-        lock (_store.Backend.Gate)
-        {
-            long before = _store.Index.HistoryCount;
-            _store.Index.PruneSlice(ref _indexPosition);
-            _prunedChanges += before - _store.Index.HistoryCount;
-        }
-
-        _store.Metrics.IndexPause.Observe(_store.Clock.GetElapsedTime(start).TotalMilliseconds);
-        if (_indexPosition is null)
-        {
-            _store.World.OnMemoryReleased(_prunedChanges * Unsafe.SizeOf<HistoryNode>());
         }
     }
 

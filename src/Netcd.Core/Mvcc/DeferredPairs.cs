@@ -40,7 +40,7 @@ internal struct DeferredPairs(MvccStore store, int inlineBytes)
 
             // A long sort would stall the apply loop, so it is deferred too.
             var order = new RangeOrder(request);
-            if (inlineBytes == Never || pairs.Listed <= RequestCost.MaxLightKeys)
+            if (inlineBytes == Never || (!pairs.IsBatched && pairs.Listed <= RequestCost.MaxLightKeys))
             {
                 pairs.Arrange(state, order);
                 Write(state, ref pairs, body);

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.ExceptionServices;
 using Netcd.Core.Backend;
@@ -27,33 +26,26 @@ internal static class PairSorter
         ReadState state, Memory<Revision> revisions, int target, bool isDescending, int wanted)
     {
         var order = new Order(state, target, isDescending);
-        Item[] items = ArrayPool<Item>.Shared.Rent(wanted);
-        try
+        Item[] items = new Item[wanted];
+        foreach (Range step in RangeOrder.StepsOver(revisions.Length))
         {
-            foreach (Range step in RangeOrder.StepsOver(revisions.Length))
-            {
-                SelectFirst(revisions.Span, step, items.AsSpan(0, wanted), order);
-                yield return step;
-            }
-
-            // Short runs are sorted separately and then merged, which needs no second array.
-            var runs = new PriorityQueue<Range, Item>(order);
-            foreach (Range run in RangeOrder.StepsOver(wanted))
-            {
-                SortRun(items.AsSpan(run), order);
-                runs.Enqueue(run, items[run.Start]);
-                yield return run;
-            }
-
-            foreach (Range step in RangeOrder.StepsOver(wanted))
-            {
-                Merge(runs, items, revisions.Span[step]);
-                yield return step;
-            }
+            SelectFirst(revisions.Span, step, items.AsSpan(0, wanted), order);
+            yield return step;
         }
-        finally
+
+        // Short runs are sorted separately and then merged, which needs no second array.
+        var runs = new PriorityQueue<Range, Item>(order);
+        foreach (Range run in RangeOrder.StepsOver(wanted))
         {
-            ArrayPool<Item>.Shared.Return(items);
+            SortRun(items.AsSpan(run), order);
+            runs.Enqueue(run, items[run.Start]);
+            yield return run;
+        }
+
+        foreach (Range step in RangeOrder.StepsOver(wanted))
+        {
+            Merge(runs, items, revisions.Span[step]);
+            yield return step;
         }
     }
 

@@ -27,6 +27,10 @@ internal readonly struct RangeOrder(in RangeRequestView request)
     public static bool IsKeyOrder(in RangeRequestView request) =>
         !request.HasFilters && request.SortTarget == 0 && request.SortOrder != Descend;
 
+    /// <summary>Returns whether a <see cref="RangeCursor"/> can find the keys of a request as they are sent.</summary>
+    public static bool HasCursor(in RangeRequestView request) =>
+        request.SortTarget == 0 && request.SortOrder != Descend && !request.CountOnly;
+
     /// <summary>Returns how many keys must be listed. One beyond the limit shows whether there are more.</summary>
     public static long KeysToList(in RangeRequestView request) =>
         request.CountOnly ? 0
@@ -76,12 +80,8 @@ internal readonly struct RangeOrder(in RangeRequestView request)
         return hasMore;
     }
 
-    private static bool IsWithin(long revision, (long Min, long Max) bounds) =>
-        (bounds.Min == 0 || revision >= bounds.Min) && (bounds.Max == 0 || revision <= bounds.Max);
-
-    private int WantedOf(int count) => _limit > 0 && count > _limit ? (int)_limit : count;
-
-    private int Filter(in ReadState state, ReadOnlySpan<Revision> input, Span<Revision> output)
+    /// <summary>Copies the revisions that pass the filters, and returns their number.</summary>
+    public int Filter(in ReadState state, ReadOnlySpan<Revision> input, Span<Revision> output)
     {
         int kept = 0;
         foreach (Revision revision in input)
@@ -95,4 +95,9 @@ internal readonly struct RangeOrder(in RangeRequestView request)
 
         return kept;
     }
+
+    private static bool IsWithin(long revision, (long Min, long Max) bounds) =>
+        (bounds.Min == 0 || revision >= bounds.Min) && (bounds.Max == 0 || revision <= bounds.Max);
+
+    private int WantedOf(int count) => _limit > 0 && count > _limit ? (int)_limit : count;
 }

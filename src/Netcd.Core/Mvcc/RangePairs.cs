@@ -8,7 +8,8 @@ using Netcd.Storage.Bolt;
 namespace Netcd.Core.Mvcc;
 
 /// <summary>
-/// The revisions that a range request returns, before their pairs are copied. Pass this struct by reference.
+/// The revisions that a range request returns, before their pairs are copied. Of a long list that is sent piece by
+/// piece, it holds one batch at a time. Pass this struct by reference.
 /// </summary>
 internal struct RangePairs : IDisposable
 {
@@ -19,11 +20,13 @@ internal struct RangePairs : IDisposable
     private const int MaxGuess = 16 << 20;
     private const int AnnouncedAtOnce = 64;
     private const int PrefetchDistance = 16;
+    private const int BatchesPerPiece = 16;
 
     private RevisionList _revisions;
     private IEnumerator<int>? _arranging;
     private StoredValue[]? _stored;
-    private int _located;
+    private IRevisionSource? _source;
+    private int _offset;
     private int _next;
     private int _announced;
     private bool _keysOnly;
@@ -42,11 +45,19 @@ internal struct RangePairs : IDisposable
     /// <summary>The number of revisions in the list.</summary>
     public readonly int Listed => _revisions.Count;
 
+    /// <summary>Whether the revisions come in batches, so that <see cref="WriteNext"/> cannot write them.</summary>
+    public readonly bool IsBatched => _source is not null;
+
+    /// <inheritdoc cref="IRevisionSource.HeldBytes"/>
+    public readonly long HeldBytes => _source?.HeldBytes ?? 0;
+
     /// <summary>The number of keys in the range, if <see cref="TryList"/> counted them all.</summary>
     public readonly long Count => _count;
 
     /// <summary>Whether the range has keys after those that were written.</summary>
-    public readonly bool HasMore => _more || _next < _revisions.Count;
+    public readonly bool HasMore => IsCut || _next < _revisions.Count;
+
+    private readonly bool IsCut => _more || _source is { HasMore: true };
 
     /// <summary>
     /// Finds the keys for a request whose revision has been checked, or takes them from a finished <c>scan</c>. Call
@@ -63,9 +74,9 @@ internal struct RangePairs : IDisposable
 
         // The rest of a transaction can still replace pairs in the revision that it is writing.
         (_field, ReadAt) = (RangePairsField, state.IsPartial && revision == state.Revision ? revision - 1 : revision);
-        _revisions = scan?.TakeList() ?? new RevisionList(range.IsSingle ? 1 : (int)Math.Min(limit, 64));
+        (_revisions, _source) = scan?.Take() ?? (new RevisionList(range.IsSingle ? 1 : (int)Math.Min(limit, 64)), null);
         _count = scan?.Count ?? state.Index.Collect(range, revision, limit, ref _revisions, countsAll);
-        if (!state.Index.IsReliable(revision))
+        if (scan?.IsOvertaken ?? !state.Index.IsReliable(revision))
         {
             return false;
         }
@@ -87,12 +98,18 @@ internal struct RangePairs : IDisposable
     /// <summary>Does one short step of <see cref="Arrange"/>, and returns false once the list is arranged.</summary>
     public bool ContinueArranging(in ReadState state, in RangeOrder order)
     {
+        if (IsBatched)
+        {
+            return false;
+        }
+
         if (order.Rearranges && (_arranging ??= order.Arrange(state, _revisions.Memory).GetEnumerator()).MoveNext())
         {
             _revisions.Truncate(_arranging.Current);
             return true;
         }
 
+        _arranging = null;
         _more |= order.Limit(ref _revisions);
         return false;
     }
@@ -100,7 +117,7 @@ internal struct RangePairs : IDisposable
     /// <summary>Writes the fields kvs, more and count of <c>RangeResponse</c>.</summary>
     public void WriteTo(in ReadState state, IBufferWriter<byte> output)
     {
-        if (!WriteNext(state, output, int.MaxValue))
+        if (!WritePiece(state, output, int.MaxValue))
         {
             throw new InvalidOperationException("a range of more than 2 GiB does not fit in one response");
         }
@@ -122,6 +139,45 @@ internal struct RangePairs : IDisposable
 
         WriteTail(output, _more, _count);
         return true;
+    }
+
+    /// <summary>
+    /// Writes about <paramref name="limit"/> more bytes, and divides a pair that is larger. A piece is empty if the
+    /// filters have rejected many keys in a row.
+    /// </summary>
+    /// <returns>True if the last field was written.</returns>
+    public bool WritePiece(in ReadState state, IBufferWriter<byte> output, int limit)
+    {
+        int room = limit;
+        for (int batches = 0; room > 0 && (batches < BatchesPerPiece || limit == int.MaxValue); batches++)
+        {
+            room -= _offset == 0 ? WritePairs(state, output, room, mayExceed: _keysOnly) : 0;
+            if (_next < _revisions.Count)
+            {
+                if (room == limit)
+                {
+                    ReadOnlySpan<byte> pair = state.Pair(_revisions.Items[_next]);
+                    int size = Math.Min(limit, FieldSize(pair) - _offset);
+                    var writer = new PieceWriter(output.GetSpan(size)[..size], _offset);
+                    writer.Message(_field, pair);
+                    output.Advance(size);
+                    _offset = writer.NextOffset;
+                    _next += _offset == 0 ? 1 : 0;
+                }
+
+                return false;
+            }
+
+            if (!TryReadBatch(state))
+            {
+                WriteTail(output, IsCut, _count);
+                return true;
+            }
+
+            _ = _keys is null ? Locate(state) : 0;
+        }
+
+        return false;
     }
 
     /// <summary>Writes the first pairs that fit into a limit, without <c>more</c> and <c>count</c>.</summary>
@@ -205,30 +261,54 @@ internal struct RangePairs : IDisposable
     }
 
     /// <summary>
-    /// Locates some of the pairs that <see cref="WriteNext"/> has not written yet, so that it does not have to look
-    /// them up again.
+    /// Measures one batch of the arranged pairs that are not written yet. A short list keeps its locations, so that
+    /// its pairs are looked up only once.
     /// </summary>
     /// <param name="state">The state in which the keys were found.</param>
     /// <param name="size">Grows by the exact size of the remaining output, over all calls.</param>
-    /// <returns>False once all are located. It must not be called again.</returns>
-    public bool ContinueLocating(in ReadState state, ref long size)
+    /// <returns>False once all are measured. It must not be called again.</returns>
+    public bool ContinueMeasuring(in ReadState state, ref long size)
     {
-        int start = Math.Max(_located, _next);
-        _located = Math.Min(start + RangeOrder.StepKeys, _revisions.Count);
-        size += _keys?.MeasureNext(state, _revisions.Items[start.._located]) ?? Locate(state, start, _located);
-        bool isDone = _located == _revisions.Count;
-        size += isDone ? (_more ? 2 : 0) + ProtoSize.VarintField(CountField, (ulong)_count) : 0;
-        return !isDone;
+        if (!IsBatched && _revisions.Capacity > RequestCost.MaxLightKeys)
+        {
+            // The copy leaves out the spare room of the list, and the keys beyond the limit.
+            _source = new HeldRevisions(_revisions.Items[_next..].ToArray());
+            _revisions.Dispose();
+            _revisions = new RevisionList(RangeOrder.StepKeys);
+        }
+
+        bool hasBatch = TryReadBatch(state);
+        size += _keys?.MeasureNext(state, _revisions.Items[_next..]) ?? Locate(state);
+        if (!hasBatch)
+        {
+            size += (IsCut ? 2 : 0) + ProtoSize.VarintField(CountField, (ulong)_count);
+            _source?.Rewind();
+        }
+
+        return hasBatch;
     }
 
-    /// <returns>The size of the pairs.</returns>
-    private long Locate(in ReadState state, int start, int end)
+    private bool TryReadBatch(in ReadState state)
     {
-        _stored ??= ArrayPool<StoredValue>.Shared.Rent(_revisions.Count);
+        if (_source is null)
+        {
+            return false;
+        }
+
+        (_next, _announced) = (0, 0);
+        _revisions.Truncate(0);
+        ForgetLocations();
+        return _source.TryRead(state, ref _revisions);
+    }
+
+    /// <returns>The size of the unwritten pairs of the list.</returns>
+    private long Locate(in ReadState state)
+    {
         LeafPosition position = default;
         long size = 0;
-        for (int i = start; i < end; i++)
+        for (int i = _next; i < _revisions.Count; i++)
         {
+            _stored ??= ArrayPool<StoredValue>.Shared.Rent(_revisions.Count);
             Announce(state, i, ref position);
             bool found = state.Snapshot.TryLocate(_revisions.Items[i], ref position, out _stored[i], out var pair);
             Invariant.That(found, "a revision in the key index is missing from the backend");
@@ -244,12 +324,13 @@ internal struct RangePairs : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _arranging?.Dispose();
+        _arranging = null;
+        _source?.Dispose();
         _revisions.Dispose();
         ForgetLocations();
     }
 
-    /// <summary>Drops the results of <see cref="ContinueLocating"/>, which are valid in one state only.</summary>
+    /// <summary>Drops the locations of the pairs, which are valid in one state only.</summary>
     public void ForgetLocations()
     {
         if (_stored is not null)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.ComponentModel;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
@@ -17,15 +18,15 @@ public ref struct RangeRead : IDisposable
     private RangePairs _pairs;
 
     /// <remarks>
-    /// With a finished <c>scan</c>, filters and sorting are left to <see cref="Defer"/>. If a compaction has overtaken
-    /// the scan, the keys are listed again in one step, so that frequent compactions cannot starve the read.
+    /// With a finished <c>scan</c>, filters and sorting are left to <see cref="Defer"/>.
     /// </remarks>
     internal RangeRead(
         MvccStore store, scoped in RangeRequestView request, bool countsAll = true, RangeScan? scan = null)
     {
+        Invariant.That(scan is not { IsOvertaken: true }, "a range is answered from a scan without a result");
         _store = store;
         RangeOrder order = scan is null || RangeOrder.IsKeyOrder(request) ? new(request) : default;
-        for (; ; scan = null)
+        while (true)
         {
             _view = scan?.View.Share() ?? store.AcquireView();
             Revision = _view.Revision;
@@ -69,6 +70,10 @@ public ref struct RangeRead : IDisposable
     /// <inheritdoc cref="RangePairs.WritePart"/>
     internal (int Count, byte[] LastKey) WritePart(IBufferWriter<byte> output, int limit) =>
         _pairs.WritePart(_view!.State, output, limit);
+
+    /// <summary>Writes the fields that fit into a limit, and returns true if none is left.</summary>
+    internal bool TryWriteAll(IBufferWriter<byte> output, int limit) =>
+        !_pairs.IsBatched && _pairs.WriteNext(_view!.State, output, limit, mayExceed: false);
 
     /// <summary>Writes the fields of <c>RangeResponse</c> that follow the header: kvs, more, count.</summary>
     public void WriteBody(IBufferWriter<byte> output) => _pairs.WriteTo(_view!.State, output);

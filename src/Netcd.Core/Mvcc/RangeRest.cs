@@ -13,7 +13,7 @@ namespace Netcd.Core.Mvcc;
 /// so prevents pages from being reused, until it is written or disposed. Thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RangeRest : IDisposable
+public sealed class RangeRest : IDisposable, ILargeBody
 {
     private readonly Lock _lock = new();
     private readonly MvccStore _store;
@@ -30,23 +30,40 @@ public sealed class RangeRest : IDisposable
     /// <summary>The exact total size of the remainder in bytes. It does not change as fields are written.</summary>
     public long Size { get; private set; }
 
+    /// <summary>The number of keys in the range, if this is the rest of a single range.</summary>
+    internal long Count => _parts[0].Pairs.Count;
+
     /// <summary>Whether the lists did not fit in memory and were dropped, so that there is no response.</summary>
     internal bool IsTooLarge { get; private set; }
 
     /// <summary>Whether the response belongs to a request that went through the log.</summary>
     internal bool IsOfWrite { get; set; }
 
+    bool ILargeBody.IsOfWrite => IsOfWrite;
+
     /// <summary>Whether <see cref="Prepare"/> has run. Until then, the result's body is only an outline.</summary>
     internal bool IsPrepared { get; private set; }
 
-    /// <summary>The memory that was reserved for this response. It is released with it.</summary>
-    internal ResourcePool.Reservation? Memory { get; set; }
+    /// <summary>The memory for the lists. Once they are prepared, it is the amount that they still hold.</summary>
+    internal ResourcePool.Reservation? Memory
+    {
+        get;
+        set
+        {
+            field = value;
+            if (IsPrepared)
+            {
+                value?.Resize(HeldBytes);
+            }
+        }
+    }
+
+    private long HeldBytes => _parts.Sum(static part => part.Pairs.HeldBytes);
 
     /// <summary>Writes the next bytes. Does nothing once all are written or this object is disposed.</summary>
     /// <param name="output">The destination.</param>
     /// <param name="limit">
-    /// The maximum number of bytes to write from the store, unless a single pair is larger. With
-    /// <see cref="int.MaxValue"/>, everything is written.
+    /// About how many bytes to write from the store. With <see cref="int.MaxValue"/>, everything is written.
     /// </param>
     /// <exception cref="InvalidDatabaseException">A page was damaged after the range began.</exception>
     public void WriteNext(IBufferWriter<byte> output, int limit)
@@ -59,7 +76,7 @@ public sealed class RangeRest : IDisposable
                 Part part = _parts[_next];
                 output.Write(part.Before);
                 part.Before = [];
-                if (!part.Pairs.WriteNext(_view.State, output, limit))
+                if (!part.Pairs.WritePiece(_view.State, output, limit))
                 {
                     return;
                 }
@@ -89,9 +106,9 @@ public sealed class RangeRest : IDisposable
         {
             LetGo();
         }
-
-        Memory?.Dispose();
     }
+
+    bool ILargeBody.IsInTheWay() => !TryMoveToNewestState() || (_view is not null && Memory is { IsContended: true });
 
     /// <summary>Takes over a list of pairs, and returns the number for its placeholder.</summary>
     internal int Add(ref RangePairs pairs, in RangeOrder order)
@@ -119,8 +136,8 @@ public sealed class RangeRest : IDisposable
         }
 
         Part part = _parts[_located];
-        if (!part.Pairs.ContinueArranging(_view!.State, part.Order)
-            && !part.Pairs.ContinueLocating(_view.State, ref part.Size))
+        part.IsArranged = part.IsArranged || !part.Pairs.ContinueArranging(_view!.State, part.Order);
+        if (part.IsArranged && !part.Pairs.ContinueMeasuring(_view!.State, ref part.Size))
         {
             Size += part.Size;
             _located++;
@@ -159,6 +176,7 @@ public sealed class RangeRest : IDisposable
             Size += gaps.Sum(static gap => gap.Length);
         }
 
+        Memory?.Resize(HeldBytes);
         IsPrepared = true;
     }
 
@@ -185,7 +203,10 @@ public sealed class RangeRest : IDisposable
             }
 
             bool hasSamePages = newest.State.Snapshot.Pages == _view.State.Snapshot.Pages;
-            if (hasSamePages || _parts.Skip(_next).Any(part => part.Pairs.ReadAt < newest.Compacted))
+
+            // A cursor keeps its index, which would double that memory after the store has been replaced.
+            bool isReplaced = newest.State.Index != _view.State.Index;
+            if (hasSamePages || isReplaced || _parts.Skip(_next).Any(part => part.Pairs.ReadAt < newest.Compacted))
             {
                 newest.Release();
                 return hasSamePages;
@@ -203,12 +224,14 @@ public sealed class RangeRest : IDisposable
         _parts.ForEach(static part => part.Pairs.Dispose());
         _view?.Release();
         _view = null;
+        Memory?.Dispose();
     }
 
     private sealed class Part
     {
         public RangePairs Pairs;
         public long Size;
+        public bool IsArranged;
 
         public RangeOrder Order { get; init; }
 

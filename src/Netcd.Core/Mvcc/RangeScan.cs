@@ -6,25 +6,61 @@ using Netcd.Protocol.Errors;
 namespace Netcd.Core.Mvcc;
 
 /// <summary>
-/// Finds the keys of a range request in short steps, between which the store may change. Pass the finished scan to
-/// <see cref="RangePairs.TryList"/>, which detects a compaction. Not thread-safe.
+/// Counts the keys of a range request in short steps, between which the store may change. It also lists them, unless
+/// they are many and a cursor can find them later. Pass the finished scan to <see cref="RangePairs.TryList"/>. Not
+/// thread-safe.
 /// </summary>
-/// <param name="view">An acquired state, which is released with this object.</param>
-/// <param name="request">The range. Nothing is scanned if its revision cannot be read.</param>
-internal sealed class RangeScan(MvccView view, in RangeRequestView request) : IDisposable
+internal sealed class RangeScan : IDisposable
 {
     private const int LeavesPerStep = 128;
 
-    private readonly long _revision = request.Revision <= 0 ? view.Revision : request.Revision;
-    private readonly long _limit = RangeOrder.KeysToList(request);
-    private readonly byte[] _end = request.RangeEnd.ToArray();
-    private byte[]? _next = view.State.Check(request.Revision) == EtcdError.None ? request.Key.ToArray() : null;
+    private readonly long _revision;
+    private readonly long _wanted;
+    private readonly long _limit;
+    private readonly byte[] _end;
+    private byte[]? _next;
+    private RangeCursor? _cursor;
     private RevisionList _found = new(64);
 
-    public MvccView View => view;
+    /// <param name="store">The store to read.</param>
+    /// <param name="view">An acquired state, which is released with this object.</param>
+    /// <param name="request">The range. Nothing is scanned if its revision cannot be read.</param>
+    public RangeScan(MvccStore store, MvccView view, in RangeRequestView request)
+    {
+        (View, _revision) = (view, request.Revision <= 0 ? view.Revision : request.Revision);
+        (_wanted, _end) = (RangeOrder.KeysToList(request), request.RangeEnd.ToArray());
+        _limit = RangeOrder.HasCursor(request) ? Math.Min(_wanted, RequestCost.MaxLightKeys) : _wanted;
+        if (view.State.Check(request.Revision) == EtcdError.None)
+        {
+            // Every scan has a cursor, because its pin also protects the scan itself from a compaction.
+            _cursor = RangeCursor.TryOpen(store, view.State.Index, request, _revision);
+            IsOvertaken = _cursor is null;
+            _next = IsOvertaken ? null : request.Key.ToArray();
+        }
+    }
+
+    public MvccView View { get; }
+
+    /// <summary>Whether a compaction had passed the revision before the scan began, so that it has no result.</summary>
+    public bool IsOvertaken { get; }
 
     /// <summary>The number of keys so far, including those beyond the limit.</summary>
     public long Count { get; private set; }
+
+    /// <summary>Starts a scan of the newest state that no compaction can overtake.</summary>
+    public static RangeScan Start(MvccStore store, in RangeRequestView request)
+    {
+        while (true)
+        {
+            var scan = new RangeScan(store, store.AcquireView(), request);
+            if (!scan.IsOvertaken)
+            {
+                return scan;
+            }
+
+            scan.Dispose();
+        }
+    }
 
     /// <summary>Does one step, and returns false after the last one.</summary>
     public bool Continue()
@@ -32,24 +68,32 @@ internal sealed class RangeScan(MvccView view, in RangeRequestView request) : ID
         if (_next is not null)
         {
             var rest = new KeyRange(_next, _end);
-            Count += view.State.Index.CollectPart(rest, _revision, _limit, ref _found, LeavesPerStep, out _next);
+            Count += View.State.Index.CollectPart(rest, _revision, _limit, ref _found, LeavesPerStep, out _next);
         }
 
         return _next is not null;
     }
 
-    /// <summary>Returns the revisions that were found. The caller must dispose them.</summary>
-    public RevisionList TakeList()
+    /// <summary>Returns either all revisions, or an empty list and a cursor. The caller must dispose both.</summary>
+    public (RevisionList Found, RangeCursor? Cursor) Take()
     {
         Invariant.That(_next is null, "a range is answered before its scan has finished");
         (RevisionList found, _found) = (_found, default);
-        return found;
+        if (found.Count == Math.Min(Count, _wanted))
+        {
+            return (found, null);
+        }
+
+        found.Truncate(0);
+        (RangeCursor? cursor, _cursor) = (_cursor, null);
+        return (found, cursor);
     }
 
     /// <summary>Releases the state. Call it exactly once.</summary>
     public void Dispose()
     {
         _found.Dispose();
-        view.Release();
+        _cursor?.Dispose();
+        View.Release();
     }
 }

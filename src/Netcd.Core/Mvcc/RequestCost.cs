@@ -7,16 +7,19 @@ namespace Netcd.Core.Mvcc;
 /// <param name="Listed">The number of keys whose revisions it lists or changes.</param>
 /// <param name="Counted">The number of keys that it only counts, which is much cheaper.</param>
 /// <param name="Compared">The number of keys that its conditions check, which needs no memory.</param>
-internal readonly record struct RequestCost(long Listed, long Counted, long Compared = 0)
+/// <param name="Held">The number of listed keys whose revisions are in memory at the same time.</param>
+internal readonly record struct RequestCost(long Listed, long Counted, long Compared = 0, long Held = 0)
 {
-    /// <summary>The memory for one listed key: its revision, its location, and its place in a sort.</summary>
+    /// <summary>The peak memory for one held key: its revision in a growing list, and its place in a sort.</summary>
     public const int BytesPerKey = 64;
 
     /// <summary>Listing this many keys takes a fraction of a millisecond.</summary>
     public const int MaxLightKeys = 512;
 
     private const int CountedPerListed = 128;
-    private const int BufferBytes = 256 << 10;
+
+    // Such a list takes 64 KiB once it is arranged, which is no more than one piece of a response.
+    private const int MaxUnreservedKeys = 4096;
 
     /// <summary>The work, in the time that it takes to list one key.</summary>
     public long Work => Listed + Compared + (Counted / CountedPerListed);
@@ -24,30 +27,37 @@ internal readonly record struct RequestCost(long Listed, long Counted, long Comp
     /// <summary>Whether the request would noticeably delay the small calls that share a thread with it.</summary>
     public bool IsHeavy => Work > MaxLightKeys;
 
-    /// <summary>The memory that the request holds until its response is sent.</summary>
-    public long Memory => (Listed * BytesPerKey) + BufferBytes;
+    /// <summary>The memory that the request must reserve before it runs, or 0 if it needs only a little.</summary>
+    public long Memory => Held > MaxUnreservedKeys ? Held * BytesPerKey : 0;
 
-    public static RequestCost operator +(RequestCost left, RequestCost right) =>
-        new(left.Listed + right.Listed, left.Counted + right.Counted, left.Compared + right.Compared);
+    public static RequestCost operator +(RequestCost left, RequestCost right) => new(
+        left.Listed + right.Listed, left.Counted + right.Counted, left.Compared + right.Compared,
+        left.Held + right.Held);
 
-    public static RequestCost Of(KeyIndex index, in RangeRequestView range)
+    public static RequestCost Of(KeyIndex index, in RangeRequestView range, bool isOfWrite = false)
     {
         long keys = index.Estimate(new KeyRange(range.Key, range.RangeEnd));
         long listed = Math.Min(keys, RangeOrder.KeysToList(range));
-        return new RequestCost(listed, keys - listed);
+        long held = RangeOrder.HasCursor(range) && !isOfWrite ? Math.Min(listed, MaxLightKeys) : listed;
+        return new RequestCost(listed, keys - listed, Held: held);
     }
 
-    public static RequestCost Of(KeyIndex index, in DeleteRangeRequestView delete) =>
-        new(index.Estimate(new KeyRange(delete.Key, delete.RangeEnd)), 0);
+    public static RequestCost Of(KeyIndex index, in DeleteRangeRequestView delete)
+    {
+        long keys = index.Estimate(new KeyRange(delete.Key, delete.RangeEnd));
+        return new RequestCost(keys, 0, Held: delete.PrevKv ? keys : 0);
+    }
 
     /// <summary>Returns the cost of the conditions plus an upper bound for either branch.</summary>
-    public static RequestCost Of(KeyIndex index, in TxnRequestView txn)
+    public static RequestCost Of(KeyIndex index, in TxnRequestView txn, bool isWrite = true)
     {
-        (RequestCost success, RequestCost failure) = (Of(index, txn.Success), Of(index, txn.Failure));
+        RequestCost success = Of(index, txn.Success, isWrite);
+        RequestCost failure = Of(index, txn.Failure, isWrite);
         var cost = new RequestCost(
             Math.Max(success.Listed, failure.Listed),
             Math.Max(success.Counted, failure.Counted),
-            Math.Max(success.Compared, failure.Compared));
+            Math.Max(success.Compared, failure.Compared),
+            Math.Max(success.Held, failure.Held));
         foreach (CompareView compare in txn.Compares)
         {
             cost += new RequestCost(0, 0, index.Estimate(new KeyRange(compare.Key, compare.RangeEnd)));
@@ -77,14 +87,14 @@ internal readonly record struct RequestCost(long Listed, long Counted, long Comp
     private static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int field) =>
         RevisionReads.Field(message, field);
 
-    private static RequestCost Of(KeyIndex index, RequestOpEnumerator operations)
+    private static RequestCost Of(KeyIndex index, RequestOpEnumerator operations, bool isWrite)
     {
         RequestCost cost = default;
         foreach (RequestOpView operation in operations)
         {
             cost += operation.Kind switch
             {
-                RequestOpKind.Range => Of(index, operation.Range),
+                RequestOpKind.Range => Of(index, operation.Range, isWrite),
                 RequestOpKind.DeleteRange => Of(index, operation.DeleteRange),
                 RequestOpKind.Txn => Of(index, operation.Txn),
                 _ => default,

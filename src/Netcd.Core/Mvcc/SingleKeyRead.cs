@@ -13,19 +13,17 @@ internal static class SingleKeyRead
 {
     private const int PairsField = 2;
 
-    // Larger values are rare, and a RangeRead can stream them.
-    private const int MaxPairBytes = 128 << 10;
-
     /// <summary>Encodes the fields of <c>RangeResponse</c> that follow the header.</summary>
     /// <param name="store">The store to read.</param>
     /// <param name="request">Any range request.</param>
     /// <param name="capacity">The initial size of the body.</param>
+    /// <param name="maxBytes">The size of the largest pair that is copied.</param>
     /// <param name="body">The fields. The caller must dispose it.</param>
     /// <param name="revision">The store revision at the time of the read.</param>
     /// <returns>False if the request needs a <see cref="RangeRead"/>. It has not been counted then.</returns>
     public static bool TryRun(
-        MvccStore store, in RangeRequestView request, int capacity, [NotNullWhen(true)] out PooledBuffer? body,
-        out long revision)
+        MvccStore store, in RangeRequestView request, int capacity, int maxBytes,
+        [NotNullWhen(true)] out PooledBuffer? body, out long revision)
     {
         (body, revision) = (null, 0);
         if (!request.RangeEnd.IsEmpty || request.Revision > 0 || request.KeysOnly || request.CountOnly
@@ -45,7 +43,7 @@ internal static class SingleKeyRead
             }
 
             ReadOnlySpan<byte> pair = key.Exists ? view.State.Pair(key.Revision) : default;
-            if (pair.Length > MaxPairBytes)
+            if (pair.Length > maxBytes)
             {
                 return false;
             }

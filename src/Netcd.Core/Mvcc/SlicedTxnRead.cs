@@ -119,7 +119,7 @@ internal sealed class SlicedTxnRead : IDisposable
             TxnRead.WriteSucceeded(_body!, holds == true);
             for (int i = 0; error == EtcdError.None && !_pairs.IsTooLarge && i < ranges.Count; i++, reads++)
             {
-                using var scan = new RangeScan(view.Share(), RangeOf(ranges[i]));
+                using var scan = new RangeScan(_store, view.Share(), RangeOf(ranges[i]));
                 while (scan.Continue())
                 {
                     yield return true;

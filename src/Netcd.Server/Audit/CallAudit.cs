@@ -35,9 +35,7 @@ internal sealed class CallAudit(AuditLog log, CallerAuthenticator callers) : Rpc
     /// <inheritdoc/>
     public override void OnMessageSent(RpcCall call)
     {
-        // Only the last piece of a large range is known. Other large responses have a summary.
-        bool isKnown = call.SentMessage.Length == call.SentMessageSize || call.Method.Name != "Range";
-        if (call.Method.Kind == RpcMethodKind.Unary && isKnown && _running.TryGetValue(call, out AuditEvent? line) && log.MayKeep(line))
+        if (call.Method.Kind == RpcMethodKind.Unary && _running.TryGetValue(call, out AuditEvent? line) && log.MayKeep(line))
         {
             AuditDetails.AddResponse(line, call.SentMessage);
         }

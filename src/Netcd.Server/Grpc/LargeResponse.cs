@@ -7,39 +7,35 @@ using Netcd.Rpc.Calls;
 namespace Netcd.Server.Grpc;
 
 /// <summary>
-/// A large key-value response, which is copied from storage as the client reads it. It moves to the newest state of the
-/// store every second, so a slow client holds neither old pages nor a copy of its response.
+/// A large unary response, which is copied as the client reads it. It may take any time, unless it stays in the way of
+/// a compaction or of other requests.
 /// </summary>
 internal sealed class LargeResponse : IMessagePieces, IDisposable
 {
-    private const int PieceBytes = 64 << 10;
-
-    // A call ends after this many checks in which it holds compacted data, or holds scarce memory without reading.
     private const int MaxChecks = 60;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly ReadOnlyMemory<byte> _header;
-    private readonly PooledBuffer _start;
-    private readonly RangeRest _rest;
+    private readonly ILargeBody _rest;
     private readonly ITimer _timer;
+    private PooledBuffer? _start;
     private RpcCall? _call;
     private bool _hasStarted;
-    private int _outdatedChecks;
-    private int _idleChecks;
+    private int _checks;
 
     /// <summary>Starts the checks. The caller keeps owning the parts.</summary>
     /// <param name="call">The call to end if its client is too slow.</param>
-    /// <param name="header">The encoded header.</param>
-    /// <param name="start">The part of the body that is already encoded.</param>
+    /// <param name="header">The encoded header, unless the rest has it.</param>
+    /// <param name="start">The part of the body that is already encoded, if any.</param>
     /// <param name="rest">The prepared remainder.</param>
     /// <param name="clock">The source of the timer.</param>
     public LargeResponse(
-        RpcCall call, ReadOnlyMemory<byte> header, PooledBuffer start, RangeRest rest, TimeProvider clock)
+        RpcCall call, ReadOnlyMemory<byte> header, PooledBuffer? start, ILargeBody rest, TimeProvider clock)
     {
         (_call, _header, _start, _rest) = (call, header, start, rest);
-        Size = header.Length + start.Length + rest.Size;
+        Size = header.Length + (start?.Length ?? 0) + rest.Size;
         _timer = clock.CreateTimer(static state => ((LargeResponse)state!).Check(), this, CheckInterval, CheckInterval);
     }
 
@@ -50,20 +46,31 @@ internal sealed class LargeResponse : IMessagePieces, IDisposable
     public ReadOnlyMemory<byte> Summary { get; init; }
 
     /// <inheritdoc/>
+    public bool MayPause => true;
+
+    /// <inheritdoc/>
     public void WriteNext(IBufferWriter<byte> output)
     {
-        Volatile.Write(ref _idleChecks, 0);
-        if (_hasStarted)
+        int room = _call!.SendRoom;
+        if (!_hasStarted)
         {
-            _rest.WriteNext(output, PieceBytes);
-            return;
+            _hasStarted = true;
+            output.Write(_header.Span);
+            if (_start is { Length: > 0 and int length })
+            {
+                _start.Written.CopyTo(output.GetSpan(length));
+                output.Advance(length);
+                room = 0;
+            }
+
+            _start?.Dispose();
+            _start = null;
         }
 
-        _hasStarted = true;
-        output.Write(_header.Span);
-        _start.Written.CopyTo(output.GetSpan(_start.Length));
-        output.Advance(_start.Length);
-        _start.Dispose();
+        if (room > 0)
+        {
+            _rest.WriteNext(output, room);
+        }
     }
 
     /// <summary>Stops the checks. None is running afterward, so the call's object may serve another call.</summary>
@@ -80,9 +87,8 @@ internal sealed class LargeResponse : IMessagePieces, IDisposable
     {
         lock (_lock)
         {
-            _outdatedChecks = _rest.TryMoveToNewestState() ? 0 : _outdatedChecks + 1;
-            bool blocksOthers = Interlocked.Increment(ref _idleChecks) > MaxChecks && _rest.Memory?.IsContended == true;
-            if (_outdatedChecks > MaxChecks || blocksOthers)
+            _checks = _rest.IsInTheWay() ? _checks + 1 : 0;
+            if (_checks > MaxChecks)
             {
                 // etcd's Go client repeats a canceled call, which is right only for a read.
                 _call?.Abort(

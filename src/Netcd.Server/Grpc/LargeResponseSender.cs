@@ -1,8 +1,10 @@
+using Google.Protobuf;
 using Netcd.Core.Api;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Storage;
@@ -17,6 +19,9 @@ namespace Netcd.Server.Grpc;
 internal sealed class LargeResponseSender(
     HeaderSource source, KvApi kv, CallScheduling scheduling, InflightLimiter? inflight)
 {
+    // A range up to this size does not count against --max-inflight-bytes.
+    private const int MaxUnlimitedBytes = 256 << 10;
+
     /// <summary>Sends a response or fails the call, and disposes both parts.</summary>
     public async Task SendAsync(RpcCall call, long revision, PooledBuffer body, RangeRest rest)
     {
@@ -52,15 +57,17 @@ internal sealed class LargeResponseSender(
 
     private async Task SendRangeAsync(RpcCall call, byte[] header, PooledBuffer start, RangeRest rest)
     {
-        using var pieces = new LargeResponse(call, header, start, rest, TimeProvider.System);
+        byte[] summary = [.. header, .. new RangeResponse { Count = rest.Count }.ToByteArray()];
+        using var pieces = new LargeResponse(call, header, start, rest, TimeProvider.System) { Summary = summary };
+        InflightLimiter? limiter = pieces.Size > MaxUnlimitedBytes ? inflight : null;
         try
         {
-            inflight?.Take(call, pieces.Size);
+            limiter?.Take(call, pieces.Size);
             await call.WriteInPiecesAsync(pieces.Size, pieces);
         }
         finally
         {
-            inflight?.Release(pieces.Size);
+            limiter?.Release(pieces.Size);
         }
     }
 
@@ -79,8 +86,8 @@ internal sealed class LargeResponseSender(
 
         rest.Prepare(outline.Written, isTxn);
         byte[] summary = [.. header, .. outline.Written];
-        outline.Truncate(0);
-        using var pieces = new LargeResponse(call, header, outline, rest, TimeProvider.System) { Summary = summary };
+        outline.Dispose();
+        using var pieces = new LargeResponse(call, header, null, rest, TimeProvider.System) { Summary = summary };
         await call.WriteInPiecesAsync(pieces.Size, pieces);
     }
 }

@@ -52,8 +52,8 @@ internal sealed class RateLimiter(LimitOptions limits, CallerAuthenticator calle
     public override void OnMessageSent(RpcCall call)
     {
         // Counting keys is work too, however short the answer.
-        bool isWholeRange = call.Method.Name == "Range" && call.SentMessage.Length == call.SentMessageSize;
-        long keys = isWholeRange ? (long)ProtoReader.NumberIn(call.SentMessage, RangeResponse.CountFieldNumber) : 0;
+        bool isRange = call.Method.Name == "Range";
+        long keys = isRange ? (long)ProtoReader.NumberIn(call.SentMessage, RangeResponse.CountFieldNumber) : 0;
         ChargeExtra(call, (call.SentMessageSize / BytesPerUnit) + (keys / KeysPerUnit));
     }
 

@@ -53,6 +53,24 @@ public sealed class SlicedRangeTests
         Assert.Equal(0, Member.Scheduler.Responses.Used);
     }
 
+    [Theory]
+    [InlineData(SortOrder.None, 0, 0)]
+    [InlineData(SortOrder.Descend, 0, Keys * 16)]
+    [InlineData(SortOrder.Descend, 10_000, 10_000 * 16)]
+    public void Unsent_response_is_charged_only_for_the_list_that_it_holds(SortOrder order, int limit, int held)
+    {
+        var request = new RangeRequest(All) { SortOrder = order, Limit = limit };
+        var origin = new RequestOrigin(new Caller(int.MaxValue), "a");
+
+        ApplyResult result =
+            _cluster.Do(() => Member.Kv.RangeAsync(default, new(request.ToByteArray()), null, origin).InStep());
+
+        Assert.InRange(Assert.IsType<RangeRest>(result.Response).Size, 30_000, long.MaxValue);
+        Assert.Equal(held, Member.Scheduler.Responses.Used);
+        result.Discard();
+        Assert.Equal(0, Member.Scheduler.Responses.Used);
+    }
+
     [Fact]
     public void Sort_yields_to_another_client_but_not_to_its_own_flow()
     {
@@ -112,7 +130,6 @@ public sealed class SlicedRangeTests
     {
         var origin = new RequestOrigin(new Caller(turns), "a");
         ValueTask<ApplyResult> result = Member.Kv.TxnAsync(default, new(request.ToByteArray()), null, origin);
-        Assert.InRange(Member.Scheduler.Responses.Used, 1, 1 << 20);
         _finished.Add($"txn {(await result).Error}");
         return null;
     }

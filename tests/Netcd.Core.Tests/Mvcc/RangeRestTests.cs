@@ -161,7 +161,7 @@ public sealed class RangeRestTests
                 between(rest, output.WrittenCount);
                 int before = output.WrittenCount;
                 rest.WriteNext(output, limit);
-                Assert.True(output.WrittenCount > before, "no progress");
+                Assert.InRange(output.WrittenCount - before, 1, limit + 40);
             }
 
             Assert.Equal(end, output.WrittenCount);

@@ -65,7 +65,7 @@ public sealed class SingleKeyReadTests : IDisposable
     private byte[]? ReadAndCompare(RangeRequest request)
     {
         Assert.True(RangeRequestView.TryParse(request.ToByteArray(), out RangeRequestView view));
-        if (!SingleKeyRead.TryRun(_store.Store, view, capacity: 16, out PooledBuffer? body, out long revision))
+        if (!SingleKeyRead.TryRun(_store.Store, view, 16, 128 << 10, out PooledBuffer? body, out long revision))
         {
             return null;
         }

@@ -78,7 +78,7 @@ public sealed class SlicedReadTests : IDisposable
 
         (EtcdError error, long revision, byte[] body) = Run(txn, step =>
         {
-            if (step == 4)
+            if (step == 1)
             {
                 ChangeAndCompact();
             }
@@ -90,27 +90,44 @@ public sealed class SlicedReadTests : IDisposable
     }
 
     [Fact]
-    public void Range_keeps_its_revision_unless_a_compaction_passes_it()
+    public void Cursor_keeps_its_revision_through_compactions_and_lets_the_index_be_pruned_afterward()
     {
-        foreach (bool compacts in new[] { false, true })
+        RangeRequest[] requests =
+        [
+            All, new(All) { KeysOnly = true, Limit = 5000 }, new(All) { Limit = 512 }, new(All) { Limit = 511 },
+            new(All) { MinModRevision = 390 }, new(All) { MinCreateRevision = 380, MaxModRevision = 390, Limit = 700 },
+            new(All) { MinModRevision = 300, MaxModRevision = 309, Limit = 10_000 }, new(All) { MaxModRevision = 1 },
+        ];
+        foreach (RangeRequest request in requests)
         {
-            long first = _store.Revision;
-            RangeRequestView.TryParse(All.ToByteArray(), out RangeRequestView request);
-            using var scan = new RangeScan(_store.Store.AcquireView(), request);
-            Action change = compacts ? ChangeAndCompact : ChangeKeys;
-            while (scan.Continue())
+            byte[] expected = new RangeResponse(_store.Range(request).Response) { Header = null }.ToByteArray();
+            RangeRequestView.TryParse(request.ToByteArray(), out RangeRequestView view);
+            using var body = new PooledBuffer();
+            using (RangeScan scan = RangeScan.Start(_store.Store, view))
             {
-                change();
+                ChangeKeys();
+                ChangeAndCompact();
+                while (scan.Continue())
+                {
+                }
+
+                using RangeRead read = _store.Store.Range(view, scan);
+                using RangeRest rest = read.Defer(RangeOrder.IsKeyOrder(view) ? default : new RangeOrder(view));
+                rest.Prepare([], isTxn: false);
+                rest.WriteNext(body, 1000);
+                ChangeKeys();
+                ChangeAndCompact();
+                while (body.Length < rest.Size)
+                {
+                    rest.WriteNext(body, 1000);
+                }
+
+                Assert.Equal(expected.Length, rest.Size);
             }
 
-            using RangeRead read = _store.Store.Range(request, scan);
-            using var body = new PooledBuffer();
-            read.WriteBody(body);
-
-            Assert.NotEqual(first, _store.Revision);
-            Assert.Equal(compacts ? _store.Revision : first, read.Revision);
-            RangeResponse expected = _store.Range(new(All) { Revision = read.Revision }).Response;
-            Assert.True(new RangeResponse(expected) { Header = null }.ToByteArray().SequenceEqual(body.Written));
+            Assert.True(expected.SequenceEqual(body.Written), $"wrong response to {request}");
+            _store.Pass(1000);
+            Assert.Equal(0, _store.Store.Index.HistoryCount);
         }
     }
 

@@ -14,9 +14,13 @@ internal sealed partial class KeyIndex
         (long First, long End) places, long trimmedThrough, long revision, bool isTrimmedRemoved) =>
         new(_history, places, trimmedThrough, revision, isTrimmedRemoved);
 
-    /// <summary>Starts pruning. From now on, reads at older revisions are unreliable.</summary>
+    /// <summary>The revisions that readers have pinned.</summary>
+    public PruneLimit Pins { get; } = new();
+
+    /// <summary>Starts pruning. From now on, reads at older revisions are unreliable unless they are pinned.</summary>
     public void BeginPrune(long revision)
     {
+        revision = Pins.Advance(revision);
         if (revision > _prunedThrough)
         {
             Interlocked.Exchange(ref _prunedThrough, revision);

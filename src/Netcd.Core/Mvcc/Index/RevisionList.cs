@@ -4,14 +4,19 @@ using Netcd.Core.Backend;
 
 namespace Netcd.Core.Mvcc.Index;
 
-/// <summary>A growing list of revisions over a pooled array. Pass it by reference.</summary>
+/// <summary>A growing list of revisions whose array is pooled unless it is large. Pass it by reference.</summary>
 internal struct RevisionList : IDisposable
 {
+    /// <summary>The pool would keep several arrays of each larger size, which no budget accounts for.</summary>
+    public const int MaxPooled = 16 << 10;
+
     private Revision[] _items;
 
     public RevisionList(int capacity) => _items = ArrayPool<Revision>.Shared.Rent(capacity);
 
     public int Count { get; private set; }
+
+    public readonly int Capacity => _items?.Length ?? 0;
 
     public readonly Span<Revision> Items => _items.AsSpan(0, Count);
 
@@ -36,17 +41,27 @@ internal struct RevisionList : IDisposable
     {
         if (_items is { Length: > 0 })
         {
-            ArrayPool<Revision>.Shared.Return(_items);
+            Return(_items);
             _items = [];
             Count = 0;
         }
     }
 
+    private static void Return(Revision[] items)
+    {
+        if (items.Length <= MaxPooled)
+        {
+            ArrayPool<Revision>.Shared.Return(items);
+        }
+    }
+
     private void Grow()
     {
-        var larger = ArrayPool<Revision>.Shared.Rent(Count * 2);
+        Revision[] larger = Count < MaxPooled
+            ? ArrayPool<Revision>.Shared.Rent(Count * 2)
+            : GC.AllocateUninitializedArray<Revision>(Count * 2);
         Items.CopyTo(larger);
-        ArrayPool<Revision>.Shared.Return(_items);
+        Return(_items);
         _items = larger;
     }
 }
