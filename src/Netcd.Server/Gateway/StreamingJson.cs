@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Text;
 using System.Text;
 using Google.Protobuf.Reflection;
 using Netcd.Primitives.Protobuf;
@@ -16,9 +17,12 @@ namespace Netcd.Server.Gateway;
 internal sealed class StreamingJson(RpcClientStream call, ArrayBufferWriter<byte> json, IGatewayPeer peer)
 {
     /// <summary>The size from which a message is converted field by field.</summary>
-    public const int LargeMessage = 256 << 10;
+    public const int LargeMessage = 16 << 10;
 
-    private const int PartBytes = 64 << 10;
+    private const int PartBytes = 16 << 10;
+
+    // Base64 has no padding within the text if each step takes a multiple of three bytes.
+    private const int BytesPerStep = 12 << 10;
     private const int MaxFieldStart = 15;
 
     /// <summary>Converts the next bytes of the response, which are one message.</summary>
@@ -36,6 +40,11 @@ internal sealed class StreamingJson(RpcClientStream call, ArrayBufferWriter<byte
                 call.Skip(start);
                 await WriteAsync(field.MessageType, content);
             }
+            else if (field.FieldType == FieldType.Bytes && content >= LargeMessage)
+            {
+                call.Skip(start);
+                await WriteBytesAsync(content);
+            }
             else
             {
                 call.Skip(0);
@@ -45,14 +54,37 @@ internal sealed class StreamingJson(RpcClientStream call, ArrayBufferWriter<byte
             }
 
             (last, length) = (field, length - start - content);
-            if (json.WrittenCount >= PartBytes)
-            {
-                await peer.WritePartAsync(json.WrittenMemory);
-                json.ResetWrittenCount();
-            }
+            await SendIfFullAsync();
         }
 
         json.Write(last is { IsRepeated: true } ? "]}"u8 : "}"u8);
+    }
+
+    private async ValueTask WriteBytesAsync(int length)
+    {
+        json.Write("\""u8);
+        for (int count; length > 0; length -= count)
+        {
+            count = Math.Min(length, BytesPerStep);
+            ReadOnlySequence<byte> bytes = await call.PeekAsync(count);
+            Span<byte> text = json.GetSpan(Base64.GetMaxEncodedToUtf8Length(count));
+            bytes.CopyTo(text);
+            Base64.EncodeToUtf8InPlace(text, count, out int written);
+            json.Advance(written);
+            call.Skip(count);
+            await SendIfFullAsync();
+        }
+
+        json.Write("\""u8);
+    }
+
+    private async ValueTask SendIfFullAsync()
+    {
+        if (json.WrittenCount >= PartBytes)
+        {
+            await peer.WritePartAsync(json.WrittenMemory);
+            json.ResetWrittenCount();
+        }
     }
 
     /// <summary>Returns a field's number, the size of its tag and first varint, and the bytes that follow.</summary>

@@ -54,7 +54,14 @@ internal sealed class ServerApi : IAsyncDisposable
         MemberServices.Register(listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log);
         _sharing = new SharingService(member, options, callers, scheduling, network.Http, audit, metrics, log);
         _sharing.Register(listeners.Services);
-        _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions { Dial = (_, _) => listeners.Clients.DialAsync(listeners.InProcess), MaxSendMessageSize = int.MaxValue });
+        _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions
+        {
+            Dial = (_, _) => listeners.Clients.DialAsync(listeners.InProcess),
+            MaxSendMessageSize = int.MaxValue,
+
+            // Every slow JSON client fills its window, so this is the smallest one that the runtime allows.
+            StreamWindowSize = ushort.MaxValue,
+        });
         RecentCalls? recent = null;
         if (options.Http.EnableConsole)
         {
