@@ -130,6 +130,29 @@ public sealed class GoJsonWriter(IBufferWriter<byte> output)
         EndArray();
     }
 
+    /// <summary>Writes the next characters of a string value, and returns false once it is complete.</summary>
+    /// <param name="value">The whole value.</param>
+    /// <param name="at">The characters that are written. It starts at 0.</param>
+    /// <param name="count">About how many to write.</param>
+    internal bool TryContinueString(ReadOnlySpan<char> value, ref int at, int count)
+    {
+        if (at == 0)
+        {
+            Begin((byte)'"');
+        }
+
+        int end = Math.Min(at + count, value.Length);
+        end += end < value.Length && char.IsSurrogatePair(value[end - 1], value[end]) ? 1 : 0;
+        Escaped(value[at..end]);
+        at = end;
+        if (at == value.Length)
+        {
+            End((byte)'"');
+        }
+
+        return at < value.Length;
+    }
+
     private void Begin(byte bracket)
     {
         Comma();
@@ -167,6 +190,12 @@ public sealed class GoJsonWriter(IBufferWriter<byte> output)
     private void Quoted(ReadOnlySpan<char> text)
     {
         Byte((byte)'"');
+        Escaped(text);
+        Byte((byte)'"');
+    }
+
+    private void Escaped(ReadOnlySpan<char> text)
+    {
         while (!text.IsEmpty)
         {
             int plain = text.IndexOfAnyExcept(Plain);
@@ -190,8 +219,6 @@ public sealed class GoJsonWriter(IBufferWriter<byte> output)
             output.Advance(written);
             text = text[taken..];
         }
-
-        Byte((byte)'"');
     }
 
     private static int Escape(ReadOnlySpan<char> text, Span<byte> span, ref int at)

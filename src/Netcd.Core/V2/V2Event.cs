@@ -31,8 +31,32 @@ public sealed class V2Event
     /// <summary>Store index of the event.</summary>
     public ulong Index => Node.ModifiedIndex;
 
+    /// <summary>Whether <see cref="WriteInSteps"/> has no advantage.</summary>
+    internal bool IsSmall => Node.IsSmall && PrevNode is not { IsSmall: false };
+
     /// <summary>Writes the event as an answer to a client; <paramref name="prefix"/> is cut from every key.</summary>
     public void WriteTo(GoJsonWriter json, string prefix) => Write(json, prefix, withRefresh: false);
+
+    /// <summary>Does the same as <see cref="WriteTo"/>, and writes a few kilobytes at most in each step.</summary>
+    internal IEnumerable<bool> WriteInSteps(GoJsonWriter json, string prefix)
+    {
+        WriteStart(json, Action);
+        foreach (bool step in Node.WriteInSteps(json, prefix))
+        {
+            yield return step;
+        }
+
+        if (PrevNode is not null)
+        {
+            json.Name("prevNode"u8);
+            foreach (bool step in PrevNode.WriteInSteps(json, prefix))
+            {
+                yield return step;
+            }
+        }
+
+        json.EndObject();
+    }
 
     /// <summary>Writes the event as it stands in a snapshot.</summary>
     internal void WriteStored(GoJsonWriter json) => Write(json, "", withRefresh: true);
@@ -51,20 +75,22 @@ public sealed class V2Event
     /// <summary>Writes the event of a read of a file, which nobody keeps.</summary>
     internal static void WriteRead(GoJsonWriter json, string prefix, string path, V2Node file, long now)
     {
-        json.BeginObject();
-        json.Name("action"u8);
-        json.String(V2Action.Get.Name());
-        json.Name("node"u8);
+        WriteStart(json, V2Action.Get);
         V2NodeView.WriteFile(json, prefix, path, file, now);
         json.EndObject();
     }
 
-    private void Write(GoJsonWriter json, string prefix, bool withRefresh)
+    private static void WriteStart(GoJsonWriter json, V2Action action)
     {
         json.BeginObject();
         json.Name("action"u8);
-        json.String(Action.Name());
+        json.String(action.Name());
         json.Name("node"u8);
+    }
+
+    private void Write(GoJsonWriter json, string prefix, bool withRefresh)
+    {
+        WriteStart(json, Action);
         Node.WriteTo(json, prefix);
         if (PrevNode is not null)
         {

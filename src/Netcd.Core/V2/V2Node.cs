@@ -45,14 +45,14 @@ internal sealed class V2Node
     public long RemainingSeconds(long now) => ExpireAt == V2Time.Never ? 0 : V2Time.RemainingSeconds(ExpireAt, now);
 
     /// <summary>What an event shows of this node, without children.</summary>
-    public V2NodeView Represent(string key, long now, IReadOnlyList<V2NodeView>? nodes = null) => new()
+    public V2NodeView Represent(string key, long now, IEnumerable<V2NodeView>? children = null) => new()
     {
         Key = key,
         Value = IsDirectory ? null : Value,
         IsDirectory = IsDirectory,
         ExpireAt = ExpireAt,
         Ttl = RemainingSeconds(now),
-        Nodes = nodes ?? [],
+        Children = children,
         ModifiedIndex = ModifiedIndex,
         CreatedIndex = CreatedIndex,
     };

@@ -7,6 +7,11 @@ namespace Netcd.Core.V2;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class V2NodeView
 {
+    /// <summary>The characters of a value that are written in one step.</summary>
+    internal const int StepLength = 4 << 10;
+
+    private IReadOnlyList<V2NodeView>? _nodes;
+
     /// <summary>Full path, with the namespace prefix.</summary>
     public required string Key { get; init; }
 
@@ -23,7 +28,11 @@ public sealed class V2NodeView
     public long Ttl { get; init; }
 
     /// <summary>Children of a listed directory in byte order of their names, hidden ones left out; empty otherwise.</summary>
-    public IReadOnlyList<V2NodeView> Nodes { get; init; } = [];
+    public IReadOnlyList<V2NodeView> Nodes
+    {
+        get => _nodes ??= Children is null ? [] : [.. Children];
+        init => Children = _nodes = value;
+    }
 
     /// <summary>Store index of the last change.</summary>
     public ulong ModifiedIndex { get; init; }
@@ -31,34 +40,60 @@ public sealed class V2NodeView
     /// <summary>Store index of the creation.</summary>
     public ulong CreatedIndex { get; init; }
 
+    /// <summary>The same as <see cref="Nodes"/>, but made as they are enumerated. It is null if not listed.</summary>
+    internal IEnumerable<V2NodeView>? Children { get; init; }
+
+    /// <summary>Whether the node is written in one step.</summary>
+    internal bool IsSmall => Children is null && Value is not { Length: > StepLength };
+
     /// <summary>Writes the node as etcd does; <paramref name="prefix"/> is cut from every key.</summary>
     public void WriteTo(GoJsonWriter json, string prefix)
     {
-        if (Nodes.Count == 0)
+        if (IsSmall)
         {
-            WriteHead(json, prefix);
-            WriteTail(json);
+            WriteKey(json, prefix, Key);
+            WriteFields(json, Value, IsDirectory, ExpireAt, Ttl);
+            WriteTail(json, ModifiedIndex, CreatedIndex);
             return;
         }
 
-        // A stack of our own: directories may be nested deeper than a thread's stack is long.
-        var open = new Stack<(V2NodeView Node, int Next)>();
-        open.Push((this, 0));
-        while (open.TryPop(out (V2NodeView Node, int Next) at))
+        foreach (bool _ in WriteInSteps(json, prefix))
         {
-            if (at.Next == 0)
+        }
+    }
+
+    /// <summary>Does the same as <see cref="WriteTo"/>, and writes one node or part of a value in each step.</summary>
+    internal IEnumerable<bool> WriteInSteps(GoJsonWriter json, string prefix)
+    {
+        // Directories may be nested more deeply than recursion would allow.
+        var open = new Stack<(V2NodeView Directory, IEnumerator<V2NodeView> Children)>();
+        for (V2NodeView? node = this; node is not null;)
+        {
+            WriteKey(json, prefix, node.Key);
+            if (node.Value is { } value)
             {
-                at.Node.WriteHead(json, prefix);
+                json.Name("value"u8);
+                for (int at = 0; json.TryContinueString(value, ref at, StepLength);)
+                {
+                    yield return true;
+                }
             }
 
-            if (at.Next < at.Node.Nodes.Count)
+            WriteFields(json, value: null, node.IsDirectory, node.ExpireAt, node.Ttl);
+            if (node.Children?.GetEnumerator() is { } children && children.MoveNext())
             {
-                open.Push((at.Node, at.Next + 1));
-                open.Push((at.Node.Nodes[at.Next], 0));
-                continue;
+                json.Name("nodes"u8);
+                json.BeginArray();
+                open.Push((node, children));
+                node = children.Current;
+            }
+            else
+            {
+                WriteTail(json, node.ModifiedIndex, node.CreatedIndex);
+                node = NextIn(open, json);
             }
 
-            at.Node.WriteTail(json);
+            yield return true;
         }
     }
 
@@ -77,31 +112,30 @@ public sealed class V2NodeView
     /// <summary>Writes a file that stays as it is, without a view of it.</summary>
     internal static void WriteFile(GoJsonWriter json, string prefix, string key, V2Node file, long now)
     {
-        WriteHead(json, prefix, key, file.Value, isDirectory: false, file.ExpireAt, file.RemainingSeconds(now));
+        WriteKey(json, prefix, key);
+        WriteFields(json, file.Value, isDirectory: false, file.ExpireAt, file.RemainingSeconds(now));
         WriteTail(json, file.ModifiedIndex, file.CreatedIndex);
     }
 
-    private void WriteHead(GoJsonWriter json, string prefix)
+    /// <summary>Closes the directories that have no more children, and returns the next node, if any.</summary>
+    private static V2NodeView? NextIn(
+        Stack<(V2NodeView Directory, IEnumerator<V2NodeView> Children)> open, GoJsonWriter json)
     {
-        WriteHead(json, prefix, Key, Value, IsDirectory, ExpireAt, Ttl);
-        if (Nodes.Count > 0)
+        for (; open.TryPeek(out var top); open.Pop())
         {
-            json.Name("nodes"u8);
-            json.BeginArray();
-        }
-    }
+            if (top.Children.MoveNext())
+            {
+                return top.Children.Current;
+            }
 
-    private void WriteTail(GoJsonWriter json)
-    {
-        if (Nodes.Count > 0)
-        {
             json.EndArray();
+            WriteTail(json, top.Directory.ModifiedIndex, top.Directory.CreatedIndex);
         }
 
-        WriteTail(json, ModifiedIndex, CreatedIndex);
+        return null;
     }
 
-    private static void WriteHead(GoJsonWriter json, string prefix, string path, string? value, bool isDirectory, long expireAt, long ttl)
+    private static void WriteKey(GoJsonWriter json, string prefix, string path)
     {
         json.BeginObject();
         ReadOnlySpan<char> key = path.StartsWith(prefix, StringComparison.Ordinal) ? path.AsSpan(prefix.Length) : path;
@@ -110,7 +144,10 @@ public sealed class V2NodeView
             json.Name("key"u8);
             json.String(key);
         }
+    }
 
+    private static void WriteFields(GoJsonWriter json, string? value, bool isDirectory, long expireAt, long ttl)
+    {
         if (value is not null)
         {
             json.Name("value"u8);

@@ -70,12 +70,16 @@ public sealed partial class V2Store
         return result;
     }
 
-    /// <summary>Reads a file and counts that; see <see cref="V2View.TryWriteFile"/>.</summary>
+    /// <summary>Reads a file and counts that; see <c>V2View.TryWriteFile</c>.</summary>
     /// <returns>The index the file was read at, or null when there is no file.</returns>
-    public ulong? TryWriteFile(string path, long now, GoJsonWriter json, string prefix)
+    public ulong? TryWriteFile(string path, long now, GoJsonWriter json, string prefix) =>
+        TryWriteFile(path, now, json, prefix, int.MaxValue);
+
+    /// <summary>Does the same, but also returns null for a value with more characters than a limit.</summary>
+    internal ulong? TryWriteFile(string path, long now, GoJsonWriter json, string prefix, int maxLength)
     {
         V2View view = View;
-        if (!view.TryWriteFile(path, now, json, prefix))
+        if (!view.TryWriteFile(path, now, json, prefix, maxLength))
         {
             return null;
         }

@@ -48,9 +48,14 @@ public sealed class V2View
     /// <param name="json">Where to.</param>
     /// <param name="prefix">Cut from the key.</param>
     /// <returns>False when there is no file; nothing was written.</returns>
-    public bool TryWriteFile(string path, long now, GoJsonWriter json, string prefix)
+    public bool TryWriteFile(string path, long now, GoJsonWriter json, string prefix) =>
+        TryWriteFile(path, now, json, prefix, int.MaxValue);
+
+    /// <summary>Does the same, but also returns false for a value with more characters than a limit.</summary>
+    internal bool TryWriteFile(string path, long now, GoJsonWriter json, string prefix, int maxLength)
     {
-        if (V2Tree.Find(Root, V2Path.Components(path)) is not { IsDirectory: false } file)
+        if (V2Tree.Find(Root, V2Path.Components(path)) is not { IsDirectory: false } file
+            || file.Value.Length > maxLength)
         {
             return false;
         }
@@ -78,69 +83,19 @@ public sealed class V2View
         return names;
     }
 
-    private static V2NodeView List(V2Node top, string key, string path, bool recursive, long now)
+    // The tree is immutable, so a listing refers to it instead of copying it.
+    private static V2NodeView List(V2Node node, string key, string path, bool recursive, long now) =>
+        node.Represent(key, now, node.IsDirectory ? ChildrenOf(node, path, recursive, now) : null);
+
+    private static IEnumerable<V2NodeView> ChildrenOf(V2Node directory, string path, bool recursive, long now)
     {
-        if (!top.IsDirectory)
+        foreach ((string name, V2Node child) in directory.Children!)
         {
-            return top.Represent(key, now);
-        }
-
-        var open = new Stack<Listing>();
-        open.Push(new Listing(top, key, path));
-        while (true)
-        {
-            Listing listing = open.Peek();
-            if (listing.MoveNext(out string name, out V2Node child))
+            if (!name.StartsWith('_'))
             {
-                string childPath = V2Path.Child(listing.Path, name);
-                if (recursive && child.IsDirectory)
-                {
-                    open.Push(new Listing(child, childPath, childPath));
-                }
-                else
-                {
-                    listing.Done.Add(child.Represent(childPath, now));
-                }
-
-                continue;
+                string key = V2Path.Child(path, name);
+                yield return recursive ? List(child, key, key, recursive, now) : child.Represent(key, now);
             }
-
-            open.Pop();
-            V2NodeView view = listing.Node.Represent(listing.Key, now, listing.Done);
-            if (open.Count == 0)
-            {
-                return view;
-            }
-
-            open.Peek().Done.Add(view);
-        }
-    }
-
-    private sealed class Listing(V2Node node, string key, string path)
-    {
-        private System.Collections.Immutable.ImmutableSortedDictionary<string, V2Node>.Enumerator _children = node.Children!.GetEnumerator();
-
-        public V2Node Node => node;
-
-        public string Key => key;
-
-        public string Path => path;
-
-        public List<V2NodeView> Done { get; } = [];
-
-        public bool MoveNext(out string name, out V2Node child)
-        {
-            while (_children.MoveNext())
-            {
-                (name, child) = _children.Current;
-                if (!name.StartsWith('_'))
-                {
-                    return true;
-                }
-            }
-
-            (name, child) = ("", node);
-            return false;
         }
     }
 }

@@ -34,7 +34,7 @@ internal static class KeyWatch
             {
                 // Asked before the queue is emptied: what comes after the end was asked for is still taken the next time round.
                 bool isOver = watcher.End != V2WatchEnd.None;
-                if (WriteWaiting(exchange, watcher) || isOver)
+                if (await WriteWaitingAsync(exchange, watcher) || isOver)
                 {
                     await exchange.FlushAsync();
                 }
@@ -57,11 +57,17 @@ internal static class KeyWatch
         }
     }
 
-    private static bool WriteWaiting(HttpExchange exchange, V2Watcher watcher)
+    private static async ValueTask<bool> WriteWaitingAsync(HttpExchange exchange, V2Watcher watcher)
     {
         bool any = false;
         while (watcher.TryTake(out V2Event? next))
         {
+            if (!next.IsSmall)
+            {
+                await LargeEventWriter.WriteAsync(exchange, next);
+                continue;
+            }
+
             JsonResponse answer = JsonResponse.Begin();
             next.WriteTo(answer.Json, V2Path.KeysPrefix);
             exchange.ResponseBody.Write(answer.Line().Written);

@@ -67,7 +67,8 @@ internal sealed class KeysHandler(V2Api v2, ulong clusterId, V2Access access, Cl
     private ValueTask Read(HttpExchange exchange, in KeyRequest request)
     {
         JsonResponse answer = JsonResponse.Begin();
-        if (v2.Store.TryWriteFile(request.Path, v2.Now, answer.Json, V2Path.KeysPrefix) is not { } index)
+        if (v2.Store.TryWriteFile(request.Path, v2.Now, answer.Json, V2Path.KeysPrefix, V2NodeView.StepLength)
+            is not { } index)
         {
             return Finish(exchange, v2.Get(request.Path, request.Recursive), request.NoValueOnSuccess);
         }
@@ -104,17 +105,23 @@ internal sealed class KeysHandler(V2Api v2, ulong clusterId, V2Access access, Cl
         }
 
         V2Headers.SetPosition(exchange, v2, result.Event.EtcdIndex);
+        int status = result.Event.IsCreated ? 201 : 200;
         JsonResponse answer = JsonResponse.Begin();
         if (noValueOnSuccess && result.Event.Action is V2Action.Set or V2Action.CompareAndSwap or V2Action.Create or V2Action.Update)
         {
             WriteActionOnly(answer.Json, result.Event.Action);
         }
-        else
+        else if (result.Event.IsSmall)
         {
             result.Event.WriteTo(answer.Json, V2Path.KeysPrefix);
         }
+        else
+        {
+            (exchange.StatusCode, exchange.ResponseHeaders.ContentType) = (status, "application/json");
+            return LargeEventWriter.WriteAsync(exchange, result.Event);
+        }
 
-        return answer.Line().SendAsync(exchange, result.Event.IsCreated ? 201 : 200);
+        return answer.Line().SendAsync(exchange, status);
     }
 
     /// <param name="Key">Key as the client names it.</param>

@@ -1,0 +1,54 @@
+using System.Buffers;
+using Netcd.Core.V2;
+using Netcd.Rpc.Http;
+
+namespace Netcd.Classic.V2;
+
+/// <summary>Encodes a listing or a large value as the client reads it, so that a slow client holds one piece.</summary>
+internal static class LargeEventWriter
+{
+    private const int PieceBytes = 16 << 10;
+    private const int PiecesPerSlice = 64;
+
+    /// <summary>
+    /// Writes an event as one line of a response whose status and headers are set. If that response has not started,
+    /// the line is all of it, and a short one is sent with its length.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The client is gone.</exception>
+    public static async ValueTask WriteAsync(HttpExchange exchange, V2Event change)
+    {
+        var piece = new ArrayBufferWriter<byte>();
+        int pieces = 0;
+        foreach (bool _ in change.WriteInSteps(new GoJsonWriter(piece), V2Path.KeysPrefix))
+        {
+            if (piece.WrittenCount < PieceBytes)
+            {
+                continue;
+            }
+
+            if (exchange.Method == "HEAD")
+            {
+                return;
+            }
+
+            await SendAsync(exchange, piece);
+            if (++pieces % PiecesPerSlice == 0)
+            {
+                await Task.Yield();
+            }
+        }
+
+        piece.Write("\n"u8);
+        await (exchange.HasStarted
+            ? SendAsync(exchange, piece)
+            : exchange.WriteAsync(exchange.StatusCode, exchange.ResponseHeaders.ContentType!, piece.WrittenMemory));
+    }
+
+    private static async ValueTask SendAsync(HttpExchange exchange, ArrayBufferWriter<byte> piece)
+    {
+        await (exchange.HasStarted ? Task.CompletedTask : exchange.StartAsync());
+        exchange.ResponseBody.Write(piece.WrittenSpan);
+        piece.ResetWrittenCount();
+        await exchange.FlushAsync();
+    }
+}
