@@ -254,9 +254,12 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         var response = new LeaseTimeToLiveResponse { ID = status.Id, TTL = status.RemainingTtl, GrantedTTL = status.GrantedTtl };
         if (request.Keys)
         {
-            foreach (ReadOnlyMemory<byte> key in Lessor.Keys(request.ID))
+            // An attached key never changes, so the response can share it.
+            ReadOnlyMemory<byte>[] keys = Lessor.Keys(request.ID);
+            response.Keys.Capacity = keys.Length;
+            foreach (ReadOnlyMemory<byte> key in keys)
             {
-                response.Keys.Add(ByteString.CopyFrom(key.Span));
+                response.Keys.Add(UnsafeByteOperations.UnsafeWrap(key));
             }
         }
 

@@ -21,6 +21,7 @@ internal sealed class Lease(long id, long ttl, long remainingTtl)
     private readonly List<LeasedKey> _keys = [];
     private long _deadline = Forever;
     private long _remainingTtl = remainingTtl;
+    private long _keyBytes;
     private int _checkpointsTaken;
     private int _checkpointsCleared;
     private TaskCompletionSource? _settled;
@@ -55,6 +56,9 @@ internal sealed class Lease(long id, long ttl, long remainingTtl)
 
     /// <summary>The deadline in ticks of the lessor's time, or one of the special values above.</summary>
     public long Deadline => Volatile.Read(ref _deadline);
+
+    /// <summary>The number and the total length of the attached keys. During a change, it is an estimate.</summary>
+    public (int Count, long Bytes) KeySize => (_keys.Count, Volatile.Read(ref _keyBytes));
 
     /// <summary>Counts a checkpoint, and returns the deadline that it must be computed from.</summary>
     public long TakeCheckpoint()
@@ -122,6 +126,7 @@ internal sealed class Lease(long id, long ttl, long remainingTtl)
         {
             key.Slot = _keys.Count;
             _keys.Add(key);
+            _keyBytes += key.Key.Length;
         }
     }
 
@@ -133,6 +138,7 @@ internal sealed class Lease(long id, long ttl, long remainingTtl)
             _keys[key.Slot] = last;
             last.Slot = key.Slot;
             _keys.RemoveAt(_keys.Count - 1);
+            _keyBytes -= key.Key.Length;
         }
     }
 

@@ -74,6 +74,10 @@ public sealed partial class Lessor
         return ids;
     }
 
+    /// <inheritdoc cref="Lease.KeySize"/>
+    internal (int Count, long Bytes) KeySize(long id) =>
+        _leases.TryGetValue(id, out Lease? lease) ? lease.KeySize : default;
+
     // Returns false if the lease has expired but is not revoked yet. The caller must then wait, because a leader change
     // could still revive it.
     private bool TryRenew(Lease lease, out LeaseRenewal renewal)

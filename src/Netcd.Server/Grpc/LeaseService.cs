@@ -9,9 +9,11 @@ namespace Netcd.Server.Grpc;
 
 /// <summary><c>etcdserverpb.Lease</c>.</summary>
 internal sealed class LeaseService(
-    LeaseApi leases, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling)
+    LeaseApi leases, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling,
+    LeaseListSender lists)
 {
     private const int ResponsesPerFlush = 1024;
+    private const long BytesPerListedLease = 12;
 
     public void Register(RpcServiceTable table)
     {
@@ -31,11 +33,18 @@ internal sealed class LeaseService(
     private ValueTask<LeaseRevokeResponse?> Revoke(RpcCall call, LeaseRevokeRequest request) =>
         responses.CompleteAsync<LeaseRevokeResponse>(call, leases.RevokeAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);
 
-    private ValueTask<LeaseTimeToLiveResponse?> TimeToLive(RpcCall call, LeaseTimeToLiveRequest request) =>
+    private ValueTask<LeaseTimeToLiveResponse?> TimeToLive(RpcCall call, LeaseTimeToLiveRequest request) => request.Keys
+        ? lists.SendAsync(call, leases.Lessor.KeySize(request.ID), () => LookUp(call, request))
+        : LookUp(call, request);
+
+    private ValueTask<LeaseTimeToLiveResponse?> LookUp(RpcCall call, LeaseTimeToLiveRequest request) =>
         responses.CompleteAsync<LeaseTimeToLiveResponse>(
             call, leases.TimeToLiveAsync(callers.CredentialsOf(call), request, call.Cancellation), static (response, header) => response.Header = header);
 
     private ValueTask<LeaseLeasesResponse?> List(RpcCall call, LeaseLeasesRequest request) =>
+        lists.SendAsync(call, (leases.Lessor.Count, leases.Lessor.Count * BytesPerListedLease), () => ListAll(call));
+
+    private ValueTask<LeaseLeasesResponse?> ListAll(RpcCall call) =>
         responses.CompleteAsync<LeaseLeasesResponse>(call, new(leases.List(callers.CredentialsOf(call))), static (response, header) => response.Header = header);
 
     /// <summary>Requests that have arrived together are answered together: answers leave when there is something to wait for.</summary>

@@ -33,7 +33,8 @@ internal static class MemberServices
         {
             Refusals = new RefusalLog(callers, TimeProvider.System, log),
         }.Register(table);
-        new LeaseService(member.Leases, callers, responses, scheduling).Register(table);
+        var lists = new LeaseListSender(member.Scheduler, scheduling, responses);
+        new LeaseService(member.Leases, callers, responses, scheduling, lists).Register(table);
         new ClusterService(member.Members, callers, responses).Register(table);
         new MaintenanceService(member.Maintenance, callers, responses, BackupStatus.LastBackupIn(metrics), log).Register(table);
         new AuthService(member.Auth, callers, responses, scheduling).Register(table);

@@ -1,0 +1,39 @@
+using System.Buffers;
+using Netcd.Core.Mvcc;
+using Netcd.Core.Scheduling;
+
+namespace Netcd.Server.Grpc;
+
+/// <summary>A response that is in memory as a whole.</summary>
+/// <param name="message">The encoded response.</param>
+/// <param name="memory">Its reservation, which is released with this object, or null if it needs none.</param>
+internal sealed class EncodedBody(byte[] message, ResourcePool.Reservation? memory) : ILargeBody
+{
+    private volatile byte[]? _message = message;
+    private int _sent;
+
+    /// <inheritdoc/>
+    public long Size { get; } = message.Length;
+
+    /// <inheritdoc/>
+    public void WriteNext(IBufferWriter<byte> output, int limit)
+    {
+        if (_message is { } bytes)
+        {
+            int count = Math.Min(limit, bytes.Length - _sent);
+            bytes.AsSpan(_sent, count).CopyTo(output.GetSpan(count));
+            output.Advance(count);
+            _sent += count;
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool IsInTheWay() => _message is not null && memory is { IsContended: true };
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _message = null;
+        memory?.Dispose();
+    }
+}

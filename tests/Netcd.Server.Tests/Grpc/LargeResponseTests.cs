@@ -1,0 +1,144 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using Google.Protobuf;
+using Netcd.Core.Membership;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Rpc;
+using Netcd.Rpc.Client;
+using Netcd.Server.Gateway;
+using Netcd.Server.Tests.Support;
+using Netcd.TestSupport;
+
+namespace Netcd.Server.Tests.Grpc;
+
+/// <summary>Checks what a running member holds for the responses that it sends.</summary>
+public sealed class LargeResponseTests : IAsyncLifetime
+{
+    private static readonly ByteString Key = ByteString.CopyFromUtf8("key");
+
+    private RunningServer _server = null!;
+
+    public async Task InitializeAsync() => _server = await RunningServer.StartAsync(
+        EtcdRelease.Parse("3.5")!, options => options with { V2 = options.V2 with { Enable = true } });
+
+    public async Task DisposeAsync() => await _server.DisposeAsync();
+
+    [Fact]
+    public async Task Long_lease_lists_wait_for_memory_and_short_ones_do_not()
+    {
+        const int count = 5000;
+        await Task.WhenAll(Enumerable.Range(1, count).Select(id =>
+            CallAsync("Lease/LeaseGrant", new LeaseGrantRequest { ID = id, TTL = 3600 })));
+        await Task.WhenAll(Enumerable.Range(0, count).Select(i =>
+            CallAsync("KV/Put", new PutRequest { Key = ByteString.CopyFromUtf8($"{i}"), Lease = 1 })));
+        ResourcePool pool = _server.Scheduler.Responses;
+        Task<byte[]> keys, leases;
+        using (await pool.ReserveAsync(default, new Flow("other", "", ""), long.MaxValue / 2))
+        {
+            keys = CallAsync("Lease/LeaseTimeToLive", new LeaseTimeToLiveRequest { ID = 1, Keys = true });
+            leases = CallAsync("Lease/LeaseLeases", new LeaseLeasesRequest());
+            await Soon.TrueAsync(() => pool.Waiting == 2);
+            await CallAsync("Lease/LeaseTimeToLive", new LeaseTimeToLiveRequest { ID = 2, Keys = true });
+        }
+
+        Assert.Equal(count, LeaseTimeToLiveResponse.Parser.ParseFrom(await keys).Keys.Distinct().Count());
+        Assert.Equal(count, LeaseLeasesResponse.Parser.ParseFrom(await leases).Leases.Count);
+        await Soon.TrueAsync(() => pool.Used == 0);
+    }
+
+    [Fact]
+    public async Task Large_value_is_converted_to_JSON_in_small_parts()
+    {
+        byte[] value = new byte[1_000_001];
+        new Random(1).NextBytes(value);
+        await CallAsync("KV/Put", new PutRequest { Key = Key, Value = ByteString.CopyFrom(value) });
+        await using RpcClientStream call = _server.Channel.OpenStream("/etcdserverpb.KV/Range");
+        await call.WriteAsync(new RangeRequest { Key = Key });
+        call.CompleteWrites();
+        var (json, peer) = (new ArrayBufferWriter<byte>(), new RecordingPeer());
+
+        long size = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
+        await new StreamingJson(call, json, peer).WriteAsync(RangeResponse.Descriptor, size);
+
+        Assert.InRange(json.Capacity, 1, 64 << 10);
+        string text = Encoding.UTF8.GetString([.. peer.Parts.WrittenSpan, .. json.WrittenSpan]);
+        Assert.Equal(value, RangeResponse.Parser.ParseJson(text).Kvs[0].Value.ToByteArray());
+    }
+
+    [Fact]
+    public async Task Large_v2_responses_are_sent_as_they_are_encoded()
+    {
+        // The steps end at various places within these characters.
+        string value = string.Concat(Enumerable.Repeat("a\"<é😀\n", 5000));
+        foreach (string key in new[] { "d/a/x", "d/a/y", "d/b", "d/_hidden" })
+        {
+            using var form = new FormUrlEncodedContent([new("value", value)]);
+            (await _server.Http.PutAsync("/v2/keys/" + key, form)).EnsureSuccessStatusCode();
+        }
+
+        JsonElement nodes = (await GetAsync("d?recursive=true", isChunked: true)).GetProperty("nodes");
+        Assert.Equal(["/d/a", "/d/b"], nodes.EnumerateArray().Select(node => node.GetProperty("key").GetString()));
+        Assert.Equal(value, nodes[0].GetProperty("nodes")[1].GetProperty("value").GetString());
+        Assert.Equal(value, (await GetAsync("d/b", isChunked: true)).GetProperty("value").GetString());
+        Assert.Equal(1, (await GetAsync("", isChunked: false)).GetProperty("nodes").GetArrayLength());
+
+        async Task<JsonElement> GetAsync(string path, bool isChunked)
+        {
+            using HttpResponseMessage response = await _server.Http.GetAsync("/v2/keys/" + path);
+            Assert.Equal(isChunked, response.Headers.TransferEncodingChunked == true);
+            return JsonElement.Parse(await response.Content.ReadAsStringAsync()).GetProperty("node");
+        }
+    }
+
+    [Fact]
+    public async Task Idle_watch_stream_ends_when_its_client_leaves_after_a_half_close()
+    {
+        await using (RpcClientStream watch = _server.Channel.OpenStream("/etcdserverpb.Watch/Watch"))
+        {
+            await watch.WriteAsync(new WatchRequest { CreateRequest = new() { Key = Key } });
+            watch.CompleteWrites();
+            await watch.ReadAsync();
+            await CallAsync("KV/Put", new PutRequest { Key = Key });
+            Assert.Single(WatchResponse.Parser.ParseFrom((await watch.ReadAsync()).Payload).Events);
+            Assert.Equal(1, Streams());
+        }
+
+        await Soon.TrueAsync(() => Streams() == 0);
+
+        double Streams() => ((Func<double>)_server.Metrics.Families
+            .Single(family => family.Name == "etcd_debugging_mvcc_watch_stream_total").Series()[0].Value)();
+    }
+
+    private Task<byte[]> CallAsync(string method, IMessage request) =>
+        _server.Channel.UnaryAsync("/etcdserverpb." + method, request.ToByteArray()).AsTask();
+
+    private sealed class RecordingPeer : IGatewayPeer
+    {
+        public ArrayBufferWriter<byte> Parts { get; } = new();
+
+        public CancellationToken Aborted => default;
+
+        public ValueTask WritePartAsync(ReadOnlyMemory<byte> json)
+        {
+            Parts.Write(json.Span);
+            return default;
+        }
+
+        public ValueTask<byte[]?> ReadAsync(CancellationToken cancellation) => throw new NotSupportedException();
+
+        public void Abort() => throw new NotSupportedException();
+
+        public ValueTask WriteAnswerAsync(ReadOnlyMemory<byte> json) => throw new NotSupportedException();
+
+        public ValueTask WriteLineAsync(ReadOnlyMemory<byte> json) => throw new NotSupportedException();
+
+        public ValueTask WriteErrorAsync(int status, string? challenge, ReadOnlyMemory<byte> json) =>
+            throw new NotSupportedException();
+
+        public ValueTask WriteErrorLineAsync(int status, ReadOnlyMemory<byte> json) =>
+            throw new NotSupportedException();
+
+        public ValueTask CompleteAsync() => throw new NotSupportedException();
+    }
+}
