@@ -96,7 +96,7 @@ public sealed class PiecesTests
             var message = new TestPieces(pieces);
             return call.WriteInPiecesAsync(message.Size, message);
         }));
-        server.Server.Calls.Output.Limit = 3 * TestPieces.Join(pieces).Length;
+        server.Server.Calls.Output.Limit = () => 3 * pieces.Sum(static piece => piece.Length);
         using RawHttp2Client first = await RawHttp2Client.OpenAsync(server);
         using RawHttp2Client second = await RawHttp2Client.OpenAsync(server);
 

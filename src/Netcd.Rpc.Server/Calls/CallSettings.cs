@@ -38,7 +38,7 @@ internal sealed class CallSettings(HttpServerOptions options, int maxReceiveMess
     public void Open(RpcInterceptor[] interceptors, Func<RpcCall, ValueTask>? admission, IServerResources? resources = null)
     {
         Resources = resources;
-        Output.Limit = resources?.MaxOutputBytes ?? long.MaxValue;
+        Output.Limit = () => resources?.MaxOutputBytes ?? long.MaxValue;
         Interceptors = interceptors;
         Admission = admission;
     }

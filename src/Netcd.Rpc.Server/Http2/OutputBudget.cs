@@ -5,14 +5,15 @@ internal sealed class OutputBudget
 {
     private long _bytes;
 
-    public long Limit { get; set; } = long.MaxValue;
+    /// <summary>Returns the limit, which changes with the memory of the process.</summary>
+    public Func<long> Limit { get; set; } = static () => long.MaxValue;
 
-    public bool IsExceeded => Volatile.Read(ref _bytes) > Limit;
+    public bool IsExceeded => Volatile.Read(ref _bytes) > Limit();
 
     /// <summary>Counts optional bytes, unless the total would exceed half of the limit.</summary>
     public bool TryAdd(long bytes)
     {
-        bool fits = Interlocked.Add(ref _bytes, bytes) <= Limit / 2;
+        bool fits = Interlocked.Add(ref _bytes, bytes) <= Limit() / 2;
         Add(fits ? 0 : -bytes);
         return fits;
     }
