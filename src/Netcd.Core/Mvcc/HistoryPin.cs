@@ -1,4 +1,5 @@
 using Netcd.Core.Backend;
+using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Mvcc;
@@ -6,26 +7,21 @@ namespace Netcd.Core.Mvcc;
 /// <summary>Keeps the history from a revision on readable, even if a compaction removes it. Thread-safe.</summary>
 /// <remarks>
 /// A held state keeps its pages from being reused, so the pin moves to the newest state every second. After a
-/// compaction has made that impossible, it lasts for one more minute.
+/// compaction has made that impossible, it lasts until its <see cref="StallTimer"/> ends it.
 /// </remarks>
 internal sealed class HistoryPin : IDisposable
 {
-    private const int MaxOutdatedChecks = 60;
-
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
     private readonly Lock _lock = new();
     private readonly MvccStore _store;
-    private readonly ITimer _timer;
+    private readonly StallTimer _timer;
     private MvccView? _view;
-    private int _outdatedChecks;
 
     /// <summary>Holds the states from a revision on, as far as they are not compacted yet.</summary>
     public HistoryPin(MvccStore store, long revision)
     {
         (_store, _view) = (store, store.AcquireView());
         Oldest = Math.Max(revision, _view.Compacted);
-        _timer = store.Clock.CreateTimer(_ => Check(), null, CheckInterval, CheckInterval);
+        _timer = new StallTimer(store.Clock, IsOutdated, Dispose);
     }
 
     /// <summary>The oldest revision whose state is held.</summary>
@@ -54,22 +50,24 @@ internal sealed class HistoryPin : IDisposable
         }
     }
 
-    private void Check()
+    private bool IsOutdated()
     {
         lock (_lock)
         {
             if (_view is null || _store.TryAcquireView() is not { } newest)
             {
-                return;
+                return false;
             }
 
             bool canMove = newest.Compacted <= Oldest;
             (canMove ? _view : newest).Release();
             _view = canMove ? newest : _view;
-            if (!canMove && ++_outdatedChecks > MaxOutdatedChecks)
+            if (canMove)
             {
-                Dispose();
+                _timer.OnProgress();
             }
+
+            return !canMove;
         }
     }
 }

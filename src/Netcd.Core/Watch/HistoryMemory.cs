@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using Netcd.Core.Scheduling;
+
 namespace Netcd.Core.Watch;
 
 /// <summary>
@@ -6,30 +9,19 @@ namespace Netcd.Core.Watch;
 /// <remarks>
 /// Above half of the limit, history is read only for connections that hold none, so slow clients do not delay the
 /// others. A stream that holds history and stops reading is closed once others wait, because they would otherwise
-/// stay silent forever. Below half of the limit, reading ahead for a connection that holds history slows down after a
-/// few megabytes, because the garbage collector pauses all clients while it copies new objects that stay in use.
+/// stay silent forever.
 /// </remarks>
-/// <param name="limit">The bytes at which no more history is read.</param>
+/// <param name="limit">Returns the bytes at which no more history is read.</param>
 /// <param name="clock">Measures how long a stream has not read.</param>
 /// <param name="wake">Wakes the watch loop.</param>
-internal sealed class HistoryMemory(long limit, TimeProvider clock, Action wake) : IDisposable
+internal sealed class HistoryMemory(Func<long> limit, TimeProvider clock, Action wake) : IDisposable
 {
-    /// <summary>The time after which a stream that has not finished a response counts as stalled.</summary>
-    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
-
-    private const long FirstAllowance = 4 << 20;
-    private const long AllowancePerCheck = 1 << 20;
-
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
     private readonly Lock _lock = new();
-    private readonly Dictionary<WatchStream, (int Responses, long Progress)> _streams = [];
+    private readonly Dictionary<WatchStream, (int Responses, StallTimer Timer)> _streams = [];
     private readonly Dictionary<string, int> _connections = new(StringComparer.Ordinal);
-    private ITimer? _check;
+    private readonly ConcurrentQueue<WatchStream> _stalled = new();
     private long _bytes;
-    private long _allowance = FirstAllowance;
-    private bool _hasRefused;
-    private bool _isExhausted;
+    private volatile bool _hasRefused;
 
     /// <summary>The bytes that are held.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
@@ -37,22 +29,11 @@ internal sealed class HistoryMemory(long limit, TimeProvider clock, Action wake)
     /// <summary>Returns whether history may be read for a stream. If not, the watch loop is woken later.</summary>
     public bool HasRoomFor(WatchStream stream)
     {
-        if (Bytes < Math.Min(limit / 2, FirstAllowance))
-        {
-            return true;
-        }
-
         lock (_lock)
         {
-            if (_bytes < (_connections.ContainsKey(stream.Connection) ? Math.Min(limit / 2, _allowance) : limit))
-            {
-                return true;
-            }
-
-            _hasRefused = true;
-            _isExhausted |= _bytes >= limit / 2;
-            _check ??= clock.CreateTimer(_ => Check(), null, CheckInterval, Timeout.InfiniteTimeSpan);
-            return false;
+            bool hasRoom = _bytes < limit() / (_connections.ContainsKey(stream.Connection) ? 2 : 1);
+            _hasRefused |= !hasRoom;
+            return hasRoom;
         }
     }
 
@@ -62,13 +43,13 @@ internal sealed class HistoryMemory(long limit, TimeProvider clock, Action wake)
         lock (_lock)
         {
             _bytes += slice.Responses++ == 0 ? slice.Bytes : 0;
-            if (!_streams.TryGetValue(stream, out (int Responses, long Progress) held))
+            if (!_streams.TryGetValue(stream, out (int Responses, StallTimer Timer) held))
             {
-                held.Progress = clock.GetTimestamp();
+                held.Timer = new StallTimer(clock, () => _hasRefused, () => OnStalled(stream));
                 _connections[stream.Connection] = _connections.GetValueOrDefault(stream.Connection) + 1;
             }
 
-            _streams[stream] = (held.Responses + 1, held.Progress);
+            _streams[stream] = (held.Responses + 1, held.Timer);
         }
     }
 
@@ -80,12 +61,14 @@ internal sealed class HistoryMemory(long limit, TimeProvider clock, Action wake)
         {
             wakes = --slice.Responses == 0;
             _bytes -= wakes ? slice.Bytes : 0;
-            _allowance = _bytes == 0 ? FirstAllowance : _allowance;
-            int left = _streams[stream].Responses - 1;
-            _streams[stream] = (left, clock.GetTimestamp());
-            if (left == 0 && _streams.Remove(stream) && --_connections[stream.Connection] == 0)
+            (int responses, StallTimer timer) = _streams[stream];
+            _streams[stream] = (responses - 1, timer);
+            timer.OnProgress();
+            if (responses == 1)
             {
-                wakes |= _connections.Remove(stream.Connection);
+                timer.Dispose();
+                _streams.Remove(stream);
+                wakes |= --_connections[stream.Connection] == 0 && _connections.Remove(stream.Connection);
             }
 
             wakes &= _hasRefused;
@@ -98,34 +81,34 @@ internal sealed class HistoryMemory(long limit, TimeProvider clock, Action wake)
         }
     }
 
+    /// <summary>Closes the streams that have stalled. Watch loop only.</summary>
+    public void CloseStalled()
+    {
+        while (_stalled.TryDequeue(out WatchStream? stream))
+        {
+            if (!stream.IsClosed)
+            {
+                stream.OnStalled?.Invoke();
+                stream.Dispose();
+            }
+        }
+    }
+
     public void Dispose()
     {
         lock (_lock)
         {
-            _check?.Dispose();
+            foreach ((_, StallTimer timer) in _streams.Values)
+            {
+                timer.Dispose();
+            }
         }
     }
 
-    private void Check()
+    // Closing takes the stream's lock, which must not be taken under the timer's.
+    private void OnStalled(WatchStream stream)
     {
-        WatchStream[] stalled;
-        lock (_lock)
-        {
-            _check?.Dispose();
-            _check = null;
-            stalled = _isExhausted
-                ? [.. _streams.Keys.Where(s => clock.GetElapsedTime(_streams[s].Progress) >= StallTimeout)]
-                : [];
-            (_isExhausted, _allowance) = (false, Math.Max(FirstAllowance, _bytes + AllowancePerCheck));
-        }
-
-        foreach (WatchStream stream in stalled)
-        {
-            stream.OnStalled?.Invoke();
-            stream.Dispose();
-        }
-
-        // If watchers still wait, the next turn schedules another check.
+        _stalled.Enqueue(stream);
         wake();
     }
 }

@@ -60,7 +60,7 @@ public sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposabl
         _table = new WatcherTable(options);
         _table.Start(history.CurrentRevision);
         _delivery = new RevisionDelivery(_table);
-        Memory = new HistoryMemory(world.BytesOf(MemoryPlan.WatchHistory), world.Clock, WakeCatchUp);
+        Memory = new HistoryMemory(() => world.BytesOf(MemoryPlan.WatchHistory), world.Clock, WakeCatchUp);
         _catchUp = new WatchCatchUp(_table, history, options, Memory)
         {
             Cancel = (watcher, reason) => Cancel(watcher.Stream, watcher.Id, reason),
@@ -301,6 +301,7 @@ public sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposabl
         Failpoint.Reach("beforeMoveVictims");
         Failpoint.Reach("beforeSyncWatchers");
         _progress.RunDue();
+        Memory.CloseStalled();
         if (_catchUp.Continue())
         {
             _loop.Wake();

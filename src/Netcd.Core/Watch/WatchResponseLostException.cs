@@ -1,5 +1,5 @@
 namespace Netcd.Core.Watch;
 
-/// <summary>A large response was unfinished a minute after a compaction removed its previous values.</summary>
+/// <summary>A large response remained unfinished for too long after a compaction removed its previous values.</summary>
 internal sealed class WatchResponseLostException()
     : Exception("a previous value was compacted while its watch response was being sent");

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -7,23 +8,18 @@ using Netcd.Rpc.Calls;
 namespace Netcd.Server.Grpc;
 
 /// <summary>
-/// A large unary response, which is copied as the client reads it. It may take any time, unless it stays in the way of
-/// a compaction or of other requests.
+/// A large unary response, which is copied as the client reads it. It may take any time, but its progress does not
+/// count while it is in the way, because a client that reads a trickle would otherwise block others for hours.
 /// </summary>
 internal sealed class LargeResponse : IMessagePieces, IDisposable
 {
-    private const int MaxChecks = 60;
-
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
-    private readonly Lock _lock = new();
+    private readonly RpcCall _call;
     private readonly ReadOnlyMemory<byte> _header;
     private readonly ILargeBody _rest;
-    private readonly ITimer _timer;
+    private readonly StallTimer _timer;
     private PooledBuffer? _start;
-    private RpcCall? _call;
     private bool _hasStarted;
-    private int _checks;
+    private volatile bool _isInTheWay;
 
     /// <summary>Starts the checks. The caller keeps owning the parts.</summary>
     /// <param name="call">The call to end if its client is too slow.</param>
@@ -36,7 +32,7 @@ internal sealed class LargeResponse : IMessagePieces, IDisposable
     {
         (_call, _header, _start, _rest) = (call, header, start, rest);
         Size = header.Length + (start?.Length ?? 0) + rest.Size;
-        _timer = clock.CreateTimer(static state => ((LargeResponse)state!).Check(), this, CheckInterval, CheckInterval);
+        _timer = new StallTimer(clock, () => _isInTheWay = rest.IsInTheWay(), End);
     }
 
     /// <summary>The size of the whole message in bytes.</summary>
@@ -51,7 +47,12 @@ internal sealed class LargeResponse : IMessagePieces, IDisposable
     /// <inheritdoc/>
     public void WriteNext(IBufferWriter<byte> output)
     {
-        int room = _call!.SendRoom;
+        if (!_isInTheWay)
+        {
+            _timer.OnProgress();
+        }
+
+        int room = _call.SendRoom;
         if (!_hasStarted)
         {
             _hasStarted = true;
@@ -73,31 +74,17 @@ internal sealed class LargeResponse : IMessagePieces, IDisposable
         }
     }
 
-    /// <summary>Stops the checks. None is running afterward, so the call's object may serve another call.</summary>
-    public void Dispose()
-    {
-        _timer.Dispose();
-        lock (_lock)
-        {
-            _call = null;
-        }
-    }
+    /// <inheritdoc cref="StallTimer.Dispose"/>
+    public void Dispose() => _timer.Dispose();
 
-    private void Check()
+    private void End()
     {
-        lock (_lock)
-        {
-            _checks = _rest.IsInTheWay() ? _checks + 1 : 0;
-            if (_checks > MaxChecks)
-            {
-                // etcd's Go client repeats a canceled call, which is right only for a read.
-                _call?.Abort(
-                    _rest.IsOfWrite ? RpcStatusCode.Internal : RpcStatusCode.Canceled,
-                    "etcdserver: the client reads a large response too slowly");
+        // etcd's Go client repeats a canceled call, which is right only for a read.
+        _call.Abort(
+            _rest.IsOfWrite ? RpcStatusCode.Internal : RpcStatusCode.Canceled,
+            "etcdserver: the client reads a large response too slowly");
 
-                // The handler may be waiting for a connection that never drains.
-                _rest.Dispose();
-            }
-        }
+        // The handler may be waiting for a connection that never drains.
+        _rest.Dispose();
     }
 }

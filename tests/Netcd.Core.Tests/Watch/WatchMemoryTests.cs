@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Core.Scheduling;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -39,7 +40,7 @@ public sealed class WatchMemoryTests : IDisposable
         stalled.OnStalled = () => isReported = true;
         Assert.Empty(WatchFixture.Texts(_watches.Read(waiting)));
 
-        for (int i = 0; i <= HistoryMemory.StallTimeout.TotalSeconds; i++)
+        for (int i = 0; i <= StallTimer.Limit.TotalSeconds; i++)
         {
             _watches.World.ManualClock.Advance(TimeSpan.FromSeconds(1));
             _watches.World.Settle();
@@ -47,24 +48,6 @@ public sealed class WatchMemoryTests : IDisposable
 
         Assert.True(isReported);
         Assert.Equal(Revisions, WatchFixture.Texts(_watches.Read(waiting)).Length);
-    }
-
-    [Fact]
-    public void Reading_ahead_slows_down_but_closes_no_stream_while_memory_is_plentiful()
-    {
-        using var memory = new HistoryMemory(256 << 20, _watches.World.Clock, () => { });
-        using WatchStream slow = _watches.Hub.OpenStream(), other = _watches.Hub.OpenStream();
-        other.Connection = "other";
-        for (int second = 0; second < 40; second++)
-        {
-            while (memory.HasRoomFor(slow))
-            {
-                memory.Hold(slow, new HistorySlice(1 << 20));
-            }
-
-            Assert.Equal((4L + second, true, false), (memory.Bytes >> 20, memory.HasRoomFor(other), slow.IsClosed));
-            _watches.World.ManualClock.Advance(TimeSpan.FromSeconds(1));
-        }
     }
 
     [Fact]
