@@ -272,7 +272,7 @@ internal struct RangePairs : IDisposable
         if (!IsBatched && _revisions.Capacity > RequestCost.MaxLightKeys)
         {
             // The copy leaves out the spare room of the list, and the keys beyond the limit.
-            _source = new HeldRevisions(_revisions.Items[_next..].ToArray());
+            _source = new HeldRevisions(_revisions.Items[_next..]);
             _revisions.Dispose();
             _revisions = new RevisionList(RangeOrder.StepKeys);
         }

@@ -18,7 +18,7 @@ internal readonly record struct RequestCost(long Listed, long Counted, long Comp
 
     private const int CountedPerListed = 128;
 
-    // Such a list takes 64 KiB once it is arranged, which is no more than one piece of a response.
+    // Such a list is arranged within about one slice, and is then smaller than one piece of a response.
     private const int MaxUnreservedKeys = 4096;
 
     /// <summary>The work, in the time that it takes to list one key.</summary>
