@@ -13,7 +13,7 @@ public sealed partial class KvApi
 {
     /// <summary>
     /// Reads a range in parts, so that neither side holds all of it in memory. Every part is read at the revision of
-    /// the first one. Parts grow until they are about as large as the maximum request size.
+    /// the first one. Parts grow to at most 64 KiB, unless a single pair is larger.
     /// </summary>
     /// <param name="credentials">The caller's credentials.</param>
     /// <param name="request">The range, which must be in key order and have no filters.</param>
@@ -37,6 +37,16 @@ public sealed partial class KvApi
     /// </summary>
     public async IAsyncEnumerable<ApplyResult> EncodedRangeStreamAsync(Credentials credentials, RangeRequest request)
     {
+        await foreach (ApplyResult part in DeferredRangeStreamAsync(credentials, request))
+        {
+            (part.Response as RangeRest)?.Expand(part.Body!, isTxn: false);
+            yield return part with { Response = null };
+        }
+    }
+
+    /// <summary>Does the same, but a part with a large pair is an outline and a <see cref="RangeRest"/>.</summary>
+    internal async IAsyncEnumerable<ApplyResult> DeferredRangeStreamAsync(Credentials credentials, RangeRequest request)
+    {
         AuthCaller caller = default;
         EtcdError error = CheckStream(request);
         error = error == EtcdError.None && !request.Serializable ? await ReadBarrierAsync() : error;
@@ -47,7 +57,7 @@ public sealed partial class KvApi
             yield break;
         }
 
-        var parts = new RangeParts(Store, request, _streamPartBytes);
+        var parts = new RangeParts(Store, request, Math.Min(_streamPartBytes, Reader.LargeBody));
         ApplyResult part;
         do
         {
@@ -71,10 +81,11 @@ public sealed partial class KvApi
     {
         long reading = Durations.Now;
         var body = new PooledBuffer();
+        var large = new DeferredPairs(Store, inlineBytes: 0);
         EtcdError error = _auth.PermitOf(caller).Read(parts.Next.Key.Span, parts.Next.RangeEnd.Span);
         try
         {
-            error = error == EtcdError.None ? parts.WriteNext(body) : error;
+            error = error == EtcdError.None ? parts.WriteNext(body, ref large) : error;
             error = error == EtcdError.None && _auth.IsStale(caller) ? EtcdError.AuthOldRevision : error;
         }
         catch (Storage.InvalidDatabaseException)
@@ -85,10 +96,11 @@ public sealed partial class KvApi
         Durations.OnPart(reading, error);
         if (error != EtcdError.None)
         {
+            large.Take()?.Dispose();
             body.Dispose();
             return ApplyResult.Failed(error);
         }
 
-        return new(error, parts.IsDone ? parts.Revision : 0, body);
+        return new(error, parts.IsDone ? parts.Revision : 0, body, large.Take());
     }
 }

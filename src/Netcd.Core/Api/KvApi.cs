@@ -41,7 +41,7 @@ public sealed partial class KvApi : KvRequests
     private readonly int _streamPartBytes;
 
     /// <summary>
-    /// Creates the API for one member. <paramref name="maxRequestBytes"/> also sets the target size of the parts of a
+    /// Creates the API for one member. <paramref name="maxRequestBytes"/> also limits the size of the parts of a
     /// streamed range.
     /// </summary>
     [Obsolete("Use EtcdMember.Kv. The proposer checks the quota, so quota and alarm are not used.")]

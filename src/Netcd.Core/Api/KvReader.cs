@@ -24,8 +24,8 @@ internal sealed class KvReader(
     // matters because the shared pool gives a thread only one array of each size without taking a lock.
     private const int UsualBody = 8 << 10;
 
-    // A larger response is streamed to the client instead of being buffered whole.
-    private int LargeBody => scheduler?.InlineResponseBytes ?? (64 << 10);
+    /// <summary>A larger response is streamed to the client instead of being buffered whole.</summary>
+    public int LargeBody => scheduler?.InlineResponseBytes ?? (64 << 10);
 
     private ApplyResult Damaged => ApplyResult.Failed(DatabaseRules.DamageError(membership));
 

@@ -80,6 +80,15 @@ internal struct DeferredPairs(MvccStore store, int inlineBytes)
         return rest;
     }
 
+    /// <summary>Takes over a list, and writes its placeholder.</summary>
+    public void Defer(in ReadState state, ref RangePairs pairs, in RangeOrder order, PooledBuffer body)
+    {
+        _rest ??= new RangeRest(store, new MvccView(state).Share());
+        var writer = new ProtoWriter(body.GetSpan(16));
+        writer.RequiredVarintField(ResponseLayout.PlaceholderField, (ulong)_rest.Add(ref pairs, order));
+        body.Advance(writer.Written);
+    }
+
     private void Write(in ReadState state, ref RangePairs pairs, PooledBuffer body)
     {
         if (inlineBytes == Never || pairs.Listed == 0)
@@ -90,13 +99,5 @@ internal struct DeferredPairs(MvccStore store, int inlineBytes)
         {
             Defer(state, ref pairs, default, body);
         }
-    }
-
-    private void Defer(in ReadState state, ref RangePairs pairs, in RangeOrder order, PooledBuffer body)
-    {
-        _rest ??= new RangeRest(store, new MvccView(state).Share());
-        var writer = new ProtoWriter(body.GetSpan(16));
-        writer.RequiredVarintField(ResponseLayout.PlaceholderField, (ulong)_rest.Add(ref pairs, order));
-        body.Advance(writer.Written);
     }
 }

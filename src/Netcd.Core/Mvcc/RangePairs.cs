@@ -181,10 +181,20 @@ internal struct RangePairs : IDisposable
     }
 
     /// <summary>Writes the first pairs that fit into a limit, without <c>more</c> and <c>count</c>.</summary>
+    /// <remarks>A first pair that does not fit is left to <c>large</c>.</remarks>
     /// <returns>The number of pairs, and the key of the last one.</returns>
-    public (int Count, byte[] LastKey) WritePart(in ReadState state, IBufferWriter<byte> output, int limit)
+    public (int Count, byte[] LastKey) WritePart(
+        in ReadState state, PooledBuffer output, int limit, ref DeferredPairs large)
     {
-        WritePairs(state, output, limit);
+        WritePairs(state, output, limit, mayExceed: _keysOnly);
+        if (_next == 0 && _revisions.Count > 0)
+        {
+            var first = new RevisionList(1);
+            first.Add(_revisions.Items[_next++]);
+            var pair = new RangePairs(_field, first, ReadAt);
+            large.Defer(state, ref pair, default, output);
+        }
+
         ReadOnlySpan<byte> lastKey = _next == 0 ? []
             : _keys is null ? state.Decoded(_revisions.Items[_next - 1]).Key
             : _keys.LastKey;

@@ -42,7 +42,9 @@ internal sealed class RangeParts
     public bool IsDone { get; private set; }
 
     /// <summary>Writes the fields of the next <c>RangeResponse</c>. Only the last one has a count.</summary>
-    public EtcdError WriteNext(PooledBuffer body)
+    /// <param name="body">Receives the fields.</param>
+    /// <param name="large">Takes a pair that is larger than a part. The body is then an outline.</param>
+    public EtcdError WriteNext(PooledBuffer body, ref DeferredPairs large)
     {
         using RangeRead read = Read(countsAll: Next.CountOnly);
         if (read.Error != EtcdError.None)
@@ -52,7 +54,7 @@ internal sealed class RangeParts
 
         Revision = Revision == 0 ? read.Revision : Revision;
         Next.Revision = Next.Revision > 0 ? Next.Revision : Revision;
-        (int count, byte[] lastKey) = read.WritePart(body, _partBytes);
+        (int count, byte[] lastKey) = read.WritePart(body, _partBytes, ref large);
         _sent += count;
         IsDone = !read.HasMore || _sent == _wanted;
         if (!read.HasMore)

@@ -68,8 +68,8 @@ public ref struct RangeRead : IDisposable
     internal readonly bool HasMore => _pairs.HasMore;
 
     /// <inheritdoc cref="RangePairs.WritePart"/>
-    internal (int Count, byte[] LastKey) WritePart(IBufferWriter<byte> output, int limit) =>
-        _pairs.WritePart(_view!.State, output, limit);
+    internal (int Count, byte[] LastKey) WritePart(PooledBuffer output, int limit, ref DeferredPairs large) =>
+        _pairs.WritePart(_view!.State, output, limit, ref large);
 
     /// <summary>Writes the fields that fit into a limit, and returns true if none is left.</summary>
     internal bool TryWriteAll(IBufferWriter<byte> output, int limit) =>

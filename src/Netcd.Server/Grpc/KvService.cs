@@ -41,7 +41,7 @@ internal sealed class KvService(
 
     private async ValueTask RangeStream(RpcCall call, RangeRequest request, RpcStreamWriter<RangeStreamResponse> output)
     {
-        await foreach (ApplyResult part in kv.EncodedRangeStreamAsync(callers.CredentialsOf(call), request))
+        await foreach (ApplyResult part in kv.DeferredRangeStreamAsync(callers.CredentialsOf(call), request))
         {
             if (part.Error != EtcdError.None)
             {
@@ -49,8 +49,8 @@ internal sealed class KvService(
                 return;
             }
 
-            responses.WritePart(call, part.Revision, part.Body!);
-            await call.FlushAsync();
+            await responses.WritePartAsync(call, part);
+            await call.DrainAsync();
             if (part.Revision == 0 && await WaitForNextPartAsync(call, request) is not EtcdError.None and var error)
             {
                 responses.Fail(call, error);

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Netcd.Core.Api;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Quotas;
@@ -49,21 +50,27 @@ internal sealed class ResponseWriter(HeaderSource source, CallErrors errors, Lar
     }
 
     /// <summary>Writes a <c>RangeStreamResponse</c> and disposes its body. Revision 0 omits the header.</summary>
-    public void WritePart(RpcCall call, long revision, PooledBuffer body)
+    public async ValueTask WritePartAsync(RpcCall call, ApplyResult part)
     {
-        using (body)
+        using PooledBuffer body = part.Body!;
+        using var rest = part.Response as RangeRest;
+        rest?.Prepare(body.Written, isTxn: false);
+        byte[] header = part.Revision == 0 ? [] : new RangeResponse { Header = Header(part.Revision) }.ToByteArray();
+        int length = header.Length + (int)(rest?.Size ?? body.Length);
+        byte[] start = new byte[ProtoSize.Message(1, length) - length + header.Length];
+        new ProtoWriter(start).MessageStart(1, length);
+        header.CopyTo(start, start.Length - header.Length);
+        if (rest is null)
         {
-            Span<byte> header = stackalloc byte[ResponseHeaderWriter.MaxSize];
-            int length = revision == 0
-                ? 0
-                : ResponseHeaderWriter.Write(header, source.ClusterId, source.MemberId, revision, source.Term);
-            int size = ProtoSize.Message(1, length + body.Length);
-            Span<byte> message = call.BeginMessage(size);
-            new ProtoWriter(message).MessageStart(1, length + body.Length);
-            header[..length].CopyTo(message[(size - body.Length - length)..]);
-            body.Written.CopyTo(message[(size - body.Length)..]);
-            call.EndMessage(size);
+            Span<byte> message = call.BeginMessage(start.Length + body.Length);
+            start.CopyTo(message);
+            body.Written.CopyTo(message[start.Length..]);
+            call.EndMessage();
+            return;
         }
+
+        using var pieces = new LargeResponse(call, start, null, rest, TimeProvider.System);
+        await call.WriteInPiecesAsync(pieces.Size, pieces);
     }
 
     /// <summary>The header of responses that are built as messages.</summary>

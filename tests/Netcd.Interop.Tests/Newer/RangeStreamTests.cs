@@ -39,7 +39,7 @@ public sealed class RangeStreamTests
             Assert.Equal(whole, merged);
         }
 
-        Assert.InRange((await PartsAsync(channel, new RangeRequest { Key = Bytes("k"), RangeEnd = Bytes("l") })).Count, 5, 20);
+        Assert.InRange((await PartsAsync(channel, new RangeRequest { Key = Bytes("k"), RangeEnd = Bytes("l") })).Count, 75, 100);
     }
 
     [LinuxFact]

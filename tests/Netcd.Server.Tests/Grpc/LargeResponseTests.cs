@@ -67,6 +67,30 @@ public sealed class LargeResponseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Range_stream_has_small_parts_except_for_a_large_pair()
+    {
+        for (int i = 0; i < 40; i++)
+        {
+            ByteString value = ByteString.CopyFrom(new byte[i is 20 or 39 ? 300_000 : 10_000]);
+            await CallAsync("KV/Put", new PutRequest { Key = ByteString.CopyFromUtf8($"key{i:d2}"), Value = value });
+        }
+
+        var request = new RangeRequest { Key = Key, RangeEnd = ByteString.CopyFrom(0) };
+        await using RpcClientStream call = _server.Channel.OpenStream("/etcdserverpb.KV/RangeStream");
+        await call.WriteAsync(request);
+        call.CompleteWrites();
+        var merged = new RangeResponse();
+        while (await call.ReadAsync() is { IsEnd: false } message)
+        {
+            RangeResponse part = RangeStreamResponse.Parser.ParseFrom(message.Payload).RangeResponse;
+            Assert.InRange(part.Kvs.Count, 1, message.Payload.Length > 65_000 ? 1 : 6);
+            merged.MergeFrom(part);
+        }
+
+        Assert.Equal(RangeResponse.Parser.ParseFrom(await CallAsync("KV/Range", request)), merged);
+    }
+
+    [Fact]
     public async Task Large_v2_responses_are_sent_as_they_are_encoded()
     {
         // The steps end at various places within these characters.
