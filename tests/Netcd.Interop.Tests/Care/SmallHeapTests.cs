@@ -76,8 +76,9 @@ public sealed class SmallHeapTests : IAsyncLifetime
     public async Task Paused_reader_holds_no_old_pages_and_still_gets_its_revision()
     {
         await using RpcClientStream paused = _channel.OpenStream("/etcdserverpb.KV/Range");
+        await MetricAsync("etcd_mvcc_range_total 0", isPresent: true);
         await paused.WriteAsync(new RangeRequest(All) { Revision = Keys + 1 });
-        await MetricAsync("netcd_reserved_bytes{queue=\"responses\"} 0", isPresent: false);
+        await MetricAsync("etcd_mvcc_range_total 0", isPresent: false);
 
         await CallAsync("DeleteRange", new DeleteRangeRequest { Key = All.Key, RangeEnd = All.RangeEnd });
         await CallAsync("Compact", new CompactionRequest { Revision = 2, Physical = true });
