@@ -2,7 +2,6 @@ using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Leases;
 using Netcd.Core.Mvcc.Index;
-using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
