@@ -4,7 +4,7 @@ namespace Netcd.Core.Scheduling;
 internal sealed class StallTimer : IDisposable
 {
     /// <summary>The time for which a client may be in the way without making progress.</summary>
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
