@@ -38,7 +38,7 @@ internal sealed class RequestScheduler
         int spareLogins = isFair ? SpareLoginThreads : 0;
         Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads + spareLogins) { Spare = spareLogins };
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
-        Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
+        Bodies = new ResourcePool(ContextOf("bodies") with { Copies = 3 }, Share(MemoryPlan.Bodies));
         SlowUploads = new SlowUploads(ContextOf("slow-uploads"), Share(MemoryPlan.SlowUploads));
         Responses = new ResourcePool(ContextOf("responses"), Share(MemoryPlan.Responses));
 

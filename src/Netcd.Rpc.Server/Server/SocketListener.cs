@@ -29,7 +29,9 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
 
     private readonly KestrelListener?[] _listeners = new KestrelListener?[3];
     private readonly CancellationTokenSource _stop = new();
-    private readonly SocketConnectionContextFactory _kestrelSockets = new(new SocketConnectionFactoryOptions(), NullLogger.Instance);
+    // By default, Kestrel would receive 1 MB of each request that waits for memory.
+    private readonly SocketConnectionContextFactory _kestrelSockets =
+        new(new SocketConnectionFactoryOptions { MaxReadBufferSize = 64 << 10 }, NullLogger.Instance);
     private readonly RpcServerOptions _options = server.Options;
     private readonly TlsHandshake _handshake = new(listener, server.Options);
     private Socket? _socket;

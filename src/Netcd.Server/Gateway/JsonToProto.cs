@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Text;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -163,6 +164,17 @@ internal readonly ref partial struct JsonToProto(ReadOnlySpan<byte> json)
         if (reader.TokenType != JsonTokenType.String)
         {
             throw Invalid(reader, field);
+        }
+
+        // The general rules below work on strings, which would take several times the memory of a large value.
+        ReadOnlySpan<byte> plain = reader.ValueSpan;
+        if (!reader.ValueIsEscaped && !plain.Contains((byte)' ') && Base64.IsValid(plain, out int size))
+        {
+            byte[] decoded = new byte[size];
+            if (Base64.DecodeFromUtf8(plain, decoded, out _, out _) == OperationStatus.Done)
+            {
+                return decoded;
+            }
         }
 
         string text = Text(reader);

@@ -1,4 +1,4 @@
-using System.Buffers;
+using System.Numerics;
 
 namespace Netcd.Server.Gateway;
 
@@ -8,14 +8,14 @@ namespace Netcd.Server.Gateway;
 /// </summary>
 internal sealed class JsonValueSplitter
 {
-    private ArrayBufferWriter<byte> _value = new();
+    private byte[] _value = [];
     private int _validated;
     private int _depth;
     private bool _isInString;
     private bool _isEscaped;
 
     /// <summary>The bytes of the unfinished value.</summary>
-    public int Buffered => _value.WrittenCount;
+    public int Buffered { get; private set; }
 
     /// <summary>Takes the next bytes of the body, up to the end of a value.</summary>
     /// <param name="piece">The bytes.</param>
@@ -26,17 +26,24 @@ internal sealed class JsonValueSplitter
     {
         int end = FindEnd(piece);
         taken = end < 0 ? piece.Length : end;
-        _value.Write(piece[..taken]);
+        if (Buffered + taken > _value.Length)
+        {
+            // Other sizes would take the buffer of a usual request into the large object heap.
+            Array.Resize(ref _value, (int)BitOperations.RoundUpToPowerOf2((uint)(Buffered + taken)));
+        }
+
+        piece[..taken].CopyTo(_value.AsSpan(Buffered));
+        Buffered += taken;
         if (end >= 0)
         {
             return Finish();
         }
 
         // A malformed value may never close its brackets. Validating at geometric intervals stays linear.
-        if (_value.WrittenCount > 8L * _validated)
+        if (Buffered > 8L * _validated)
         {
-            _validated = _value.WrittenCount;
-            new GoJsonScanner(_value.WrittenSpan).TryNext(out _, out _, out _);
+            _validated = Buffered;
+            new GoJsonScanner(_value.AsSpan(0, Buffered)).TryNext(out _, out _, out _);
         }
 
         return null;
@@ -46,8 +53,8 @@ internal sealed class JsonValueSplitter
     /// <exception cref="GatewayException">The bytes are not JSON, or end inside a value.</exception>
     public byte[]? Finish()
     {
-        ReadOnlySpan<byte> text = _value.WrittenSpan;
-        (_value, _validated, _depth) = (new ArrayBufferWriter<byte>(), 0, 0);
+        ReadOnlySpan<byte> text = _value.AsSpan(0, Buffered);
+        (_value, Buffered, _validated, _depth) = ([], 0, 0, 0);
         return new GoJsonScanner(text).TryNext(out int start, out int length, out bool isCut)
             ? text.Slice(start, length).ToArray()
             : isCut ? throw new GatewayException("unexpected EOF") : null;
