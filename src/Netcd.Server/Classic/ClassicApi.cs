@@ -4,6 +4,7 @@ using Netcd.Classic.Timers;
 using Netcd.Classic.V1;
 using Netcd.Classic.V2;
 using Netcd.Core.Api;
+using Netcd.Core.Scheduling;
 using Netcd.Core.V2;
 using Netcd.Network.Http;
 using Netcd.Rpc.Http;
@@ -29,7 +30,10 @@ internal sealed class ClassicApi : IHttpHandler
     /// <param name="peers">The traffic with other members.</param>
     /// <param name="clock">Time of statistics.</param>
     /// <param name="log">Log of refusals.</param>
-    public ClassicApi(V2Api v2, ClusterApi cluster, EtcdOptions options, PeerStatistics peers, TimeProvider clock, ILog log)
+    /// <param name="work">The queue in which large responses are encoded.</param>
+    public ClassicApi(
+        V2Api v2, ClusterApi cluster, EtcdOptions options, PeerStatistics peers, TimeProvider clock, ILog log,
+        HeavyWork work)
     {
         _cluster = cluster;
         _redirectsWrites = options.V2.RedirectWrites;
@@ -38,7 +42,7 @@ internal sealed class ClassicApi : IHttpHandler
         var machines = new MachinesHandler(cluster);
         var locks = new LockHandler(v2, access, log);
         var dashboard = new DashboardHandler();
-        _keys = new KeysHandler(v2, cluster.ClusterId, access, peers.Timers);
+        _keys = new KeysHandler(v2, cluster.ClusterId, access, peers.Timers, new LargeEventWriter(work));
         _others =
         [
             new("/v2/stats/", stats),

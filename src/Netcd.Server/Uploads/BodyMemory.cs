@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Grpc;
 
 namespace Netcd.Server.Uploads;
 
@@ -52,7 +53,7 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
 
     private async ValueTask TakeTurnAsync(long bytes, bool isComplete)
     {
-        var flow = new Flow(exchange.RemoteAddress?.ToString() ?? "@", exchange.Peer, "");
+        Flow flow = ClientAddress.FlowOf(exchange);
         _upload ??= new Upload(scheduler, scheduler.Bodies, default, flow, _ => exchange.Abort());
         _isComplete = isComplete;
         Task<EtcdError> turn = _upload.TakeTurnAsync(Copies * bytes, isComplete).AsTask();

@@ -10,18 +10,18 @@ namespace Netcd.Classic.V2;
 internal static class KeyWatch
 {
     /// <summary>Sends the headers at once, then one event or, with <c>stream</c>, all events until either side ends.</summary>
-    public static ValueTask ServeAsync(HttpExchange exchange, V2Api v2, in KeyRequest request)
+    public static ValueTask ServeAsync(HttpExchange exchange, V2Api v2, in KeyRequest request, LargeEventWriter large)
     {
         // One pending wake-up says as much as many.
         var wakeUps = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
         void Wake() => wakeUps.Writer.TryWrite(true);
         V2WatchResult started = v2.Store.Watch(request.Path, request.Recursive, request.Stream, request.WaitIndex, Wake);
         return started.Watcher is { } watcher
-            ? SendAsync(exchange, v2, watcher, wakeUps.Reader, Wake)
+            ? SendAsync(exchange, v2, watcher, wakeUps.Reader, Wake, large)
             : V2Responses.Error(exchange, started.Error.WithoutPrefix(V2Path.KeysPrefix));
     }
 
-    private static async ValueTask SendAsync(HttpExchange exchange, V2Api v2, V2Watcher watcher, ChannelReader<bool> wakeUps, Action wake)
+    private static async ValueTask SendAsync(HttpExchange exchange, V2Api v2, V2Watcher watcher, ChannelReader<bool> wakeUps, Action wake, LargeEventWriter large)
     {
         try
         {
@@ -34,7 +34,7 @@ internal static class KeyWatch
             {
                 // Asked before the queue is emptied: what comes after the end was asked for is still taken the next time round.
                 bool isOver = watcher.End != V2WatchEnd.None;
-                if (await WriteWaitingAsync(exchange, watcher) || isOver)
+                if (await WriteWaitingAsync(exchange, watcher, large) || isOver)
                 {
                     await exchange.FlushAsync();
                 }
@@ -57,14 +57,15 @@ internal static class KeyWatch
         }
     }
 
-    private static async ValueTask<bool> WriteWaitingAsync(HttpExchange exchange, V2Watcher watcher)
+    private static async ValueTask<bool> WriteWaitingAsync(
+        HttpExchange exchange, V2Watcher watcher, LargeEventWriter large)
     {
         bool any = false;
         while (watcher.TryTake(out V2Event? next))
         {
             if (!next.IsSmall)
             {
-                await LargeEventWriter.WriteAsync(exchange, next);
+                await large.WriteAsync(exchange, next);
                 continue;
             }
 

@@ -14,7 +14,9 @@ namespace Netcd.Classic.V2;
 /// <param name="clusterId">Shown in a header.</param>
 /// <param name="access">Who may what.</param>
 /// <param name="timers">Where changes are timed; null for nowhere.</param>
-internal sealed class KeysHandler(V2Api v2, ulong clusterId, V2Access access, ClassicTimers? timers) : IPathHandler
+/// <param name="large">Writes listings and large values.</param>
+internal sealed class KeysHandler(
+    V2Api v2, ulong clusterId, V2Access access, ClassicTimers? timers, LargeEventWriter large) : IPathHandler
 {
     /// <summary>Where the keys are served.</summary>
     public const string Prefix = "/v2/keys";
@@ -57,7 +59,7 @@ internal sealed class KeysHandler(V2Api v2, ulong clusterId, V2Access access, Cl
         return exchange.Method switch
         {
             "GET" when request.Quorum => FinishAsync(exchange, v2.GetLinearizableAsync(request.Path, request.Recursive), request.NoValueOnSuccess),
-            "GET" when request.Wait => KeyWatch.ServeAsync(exchange, v2, request),
+            "GET" when request.Wait => KeyWatch.ServeAsync(exchange, v2, request, large),
             "GET" or "HEAD" => Read(exchange, request),
             _ when timers is not null => FinishAsync(exchange, TimeAsync(timers, request.ToLog(exchange.Method)), request.NoValueOnSuccess),
             _ => FinishAsync(exchange, v2.StartAsync(request.ToLog(exchange.Method)), request.NoValueOnSuccess),
@@ -118,7 +120,7 @@ internal sealed class KeysHandler(V2Api v2, ulong clusterId, V2Access access, Cl
         else
         {
             (exchange.StatusCode, exchange.ResponseHeaders.ContentType) = (status, "application/json");
-            return LargeEventWriter.WriteAsync(exchange, result.Event);
+            return large.WriteAsync(exchange, result.Event);
         }
 
         return answer.Line().SendAsync(exchange, status);

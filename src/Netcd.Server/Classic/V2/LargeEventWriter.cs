@@ -1,24 +1,26 @@
 using System.Buffers;
+using Netcd.Core.Scheduling;
 using Netcd.Core.V2;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Grpc;
 
 namespace Netcd.Classic.V2;
 
 /// <summary>Encodes a listing or a large value as the client reads it, so that a slow client holds one piece.</summary>
-internal static class LargeEventWriter
+/// <param name="work">Gives the pieces their turns.</param>
+internal sealed class LargeEventWriter(HeavyWork work)
 {
     private const int PieceBytes = 16 << 10;
-    private const int PiecesPerSlice = 64;
 
     /// <summary>
     /// Writes an event as one line of a response whose status and headers are set. If that response has not started,
     /// the line is all of it, and a short one is sent with its length.
     /// </summary>
     /// <exception cref="OperationCanceledException">The client is gone.</exception>
-    public static async ValueTask WriteAsync(HttpExchange exchange, V2Event change)
+    public async ValueTask WriteAsync(HttpExchange exchange, V2Event change)
     {
         var piece = new ArrayBufferWriter<byte>();
-        int pieces = 0;
         foreach (bool _ in change.WriteInSteps(new GoJsonWriter(piece), V2Path.KeysPrefix))
         {
             if (piece.WrittenCount < PieceBytes)
@@ -32,9 +34,12 @@ internal static class LargeEventWriter
             }
 
             await SendAsync(exchange, piece);
-            if (++pieces % PiecesPerSlice == 0)
+
+            // A socket accepts megabytes, so even slow clients would otherwise occupy all threads.
+            if (await work.WaitAsync(default, ClientAddress.FlowOf(exchange)) != EtcdError.None)
             {
-                await Task.Yield();
+                exchange.Abort();
+                return;
             }
         }
 

@@ -38,7 +38,7 @@ internal sealed class ClientEndpoints
         KeyValuePair<string, IHttpHandler>[] debugging = options.Monitoring.EnablePprof
             ? [new(ProfileEndpoints.Path, new ProfileEndpoints(TimeProvider.System)), new("/config/local/log", new LogLevelEndpoint(options.Log.Switch, log))]
             : [];
-        var classic = options.V2.Enable ? new V2RequestMetrics(new ClassicApi(member.V2, member.Members, options, peers, TimeProvider.System, log), metrics, TimeProvider.System) : null;
+        var classic = options.V2.Enable ? new V2RequestMetrics(new ClassicApi(member.V2, member.Members, options, peers, TimeProvider.System, log, member.Scheduler.Work), metrics, TimeProvider.System) : null;
         var endpoints = new AccessControl(
             options.Http,
             new PathRouter(
