@@ -111,13 +111,10 @@ internal sealed partial class ResponseWriter
     {
         using var gzip = new GzipWriter();
         var piece = new ArrayBufferWriter<byte>();
-        for (int left = size, count = 1; left > 0; left -= piece.WrittenCount, count++)
+        for (int left = size; left > 0; left -= piece.WrittenCount)
         {
-            if (count % PiecesPerSlice == 0)
-            {
-                await Task.Yield();
-            }
-
+            // Hundreds of streams can compress the same large value, and must leave threads to other calls.
+            await settings.Bursts.Yield();
             if (lifetime.IsOver)
             {
                 return null;
