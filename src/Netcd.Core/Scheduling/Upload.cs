@@ -6,9 +6,9 @@ namespace Netcd.Core.Scheduling;
 /// <summary>The memory of one large request, from its first bytes to its response. Thread-safe.</summary>
 /// <remarks>
 /// A request waits for a turn in a pool before the rest of it is received, so a flood arrives as fast as the member can
-/// serve it. A turn is short, unless the request has arrived and the member is busy with writes. Without a turn, the
-/// request is charged to <see cref="SlowUploads"/> for what has arrived, and it takes another turn once it is complete.
-/// Nobody therefore waits long for a slow client, or for a request that a proxy has queued behind a waiting one.
+/// serve it. A turn lasts while the request arrives quickly, and then while the member is busy with writes. Without a
+/// turn, the request is charged to <see cref="SlowUploads"/> for what has arrived, and it takes another turn once it is
+/// complete. Nobody therefore waits long for a slow client, or for a request that a proxy holds behind a waiting one.
 /// </remarks>
 /// <param name="scheduler">Provides the clock and the account of slow uploads.</param>
 /// <param name="pool">The pool that hands out the turns.</param>
@@ -18,17 +18,24 @@ namespace Netcd.Core.Scheduling;
 internal sealed class Upload(
     RequestScheduler scheduler, ResourcePool pool, RequestOrigin origin, Flow flow, Action<bool> abort) : IDisposable
 {
-    /// <summary>The length of a turn.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    /// <summary>The time between two checks of a turn.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A request keeps its turn if this much arrives between two checks.</summary>
+    public const int MinProgress = 128 << 10;
 
     private readonly Lock _lock = new();
     private ResourcePool.Reservation? _turn;
     private ITimer? _timer;
-    private long _held;
+    private long _arrived;
+    private long _checked;
     private bool _isComplete;
     private bool _isOver;
 
     public Flow Flow => flow;
+
+    // Buffers grow by doubling.
+    private long Held => _isComplete ? _arrived : (long)BitOperations.RoundUpToPowerOf2((ulong)_arrived);
 
     /// <summary>Waits for a turn, unless the request has one. The caller must not receive more meanwhile.</summary>
     /// <param name="bytes">The memory that the request will probably need.</param>
@@ -59,18 +66,15 @@ internal sealed class Upload(
     /// <summary>Sets the bytes that have arrived and are held. This may end the request.</summary>
     public void OnArrived(long bytes)
     {
-        // Buffers grow by doubling.
-        bytes = (long)BitOperations.RoundUpToPowerOf2((ulong)bytes);
         lock (_lock)
         {
-            bool isCharged = _turn is null && !_isOver && bytes != _held;
-            _held = bytes;
-            if (!isCharged)
+            (long before, _arrived) = (Held, bytes);
+            if (_turn is not null || _isOver || Held == before)
             {
                 return;
             }
 
-            scheduler.SlowUploads.Charge(this, bytes);
+            scheduler.SlowUploads.Charge(this, Held);
         }
 
         scheduler.SlowUploads.EndExcess();
@@ -108,7 +112,7 @@ internal sealed class Upload(
             return EtcdError.TooManyRequests;
         }
 
-        (_turn, _isComplete, _held) = (turn, isComplete, isComplete ? bytes : _held);
+        (_turn, _isComplete, _arrived) = (turn, isComplete, isComplete ? bytes : _arrived);
         turn.Resize(bytes);
         scheduler.SlowUploads.Charge(this, 0);
         _timer ??= scheduler.World.Clock.CreateTimer(static own => ((Upload)own!).Check(), this, Patience, Patience);
@@ -119,13 +123,15 @@ internal sealed class Upload(
     {
         lock (_lock)
         {
-            if (_turn is null || (_isComplete && scheduler.Writes.Used >= WindowController.MinSize))
+            (long progress, _checked) = (_arrived - _checked, _arrived);
+            if (_turn is null || progress >= MinProgress
+                || (_isComplete && scheduler.Writes.Used >= WindowController.MinSize))
             {
                 return;
             }
 
             EndTurn();
-            scheduler.SlowUploads.Charge(this, _held);
+            scheduler.SlowUploads.Charge(this, Held);
         }
 
         scheduler.SlowUploads.EndExcess();

@@ -32,6 +32,20 @@ public sealed class UploadTests
         Assert.Equal((2 * Size, 0), (_scheduler.Uploads.Used, _scheduler.SlowUploads.Used));
     }
 
+    [Fact]
+    public async Task Upload_keeps_its_turn_while_it_arrives_quickly()
+    {
+        using Upload upload = await BeginAsync("client");
+
+        for (int arrived = Upload.MinProgress; arrived < Size; arrived += Upload.MinProgress)
+        {
+            upload.OnArrived(arrived);
+            _world.ManualClock.Advance(Upload.Patience);
+        }
+
+        Assert.Equal((Size, 0), (_scheduler.Uploads.Used, _scheduler.SlowUploads.Used));
+    }
+
     [Theory]
     [InlineData(true, Size)]
     [InlineData(false, 0)]
@@ -58,7 +72,7 @@ public sealed class UploadTests
             Upload upload = await Soon.Async(BeginAsync(client));
             upload.OnArrived(Size);
             await upload.TakeTurnAsync(Size, areComplete);
-            _world.ManualClock.Advance(Upload.Patience);
+            _world.ManualClock.Advance(2 * Upload.Patience);
         }
 
         Assert.Equal(Enumerable.Repeat(("greedy", areComplete), 4), _aborted);
