@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Core.Scheduling;
 using Netcd.Rpc.Calls;
-using Netcd.Rpc.Http;
 
 namespace Netcd.Server.Grpc;
 
@@ -19,10 +18,6 @@ internal static class ClientAddress
 
     /// <summary><c>ip:port</c>; <c>@</c> for a unix socket and for clients inside this process.</summary>
     public static string Of(RpcCall call) => (call.RemoteAddress is null ? call.GetMetadata(Metadata) : null) ?? call.Peer;
-
-    /// <summary>Returns the flow of an HTTP request, whose user is not known.</summary>
-    public static Flow FlowOf(HttpExchange exchange) =>
-        new(exchange.RemoteAddress?.ToString() ?? "@", exchange.Peer, "");
 
     /// <summary>Returns the IP address in a result of <see cref="Of"/>.</summary>
     public static string HostOf(string connection) => connection.LastIndexOf(':') is >= 0 and var port

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
-using Netcd.Server.Grpc;
 
 namespace Netcd.Server.Uploads;
 
@@ -53,7 +52,7 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
 
     private async ValueTask TakeTurnAsync(long bytes, bool isComplete)
     {
-        Flow flow = ClientAddress.FlowOf(exchange);
+        Flow flow = BodyBudget.FlowOf(exchange);
         _upload ??= new Upload(scheduler, scheduler.Bodies, default, flow, _ => exchange.Abort());
         _isComplete = isComplete;
         Task<EtcdError> turn = _upload.TakeTurnAsync(Copies * bytes, isComplete).AsTask();

@@ -3,7 +3,7 @@ using Netcd.Core.Scheduling;
 using Netcd.Core.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
-using Netcd.Server.Grpc;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Classic.V2;
 
@@ -36,7 +36,7 @@ internal sealed class LargeEventWriter(HeavyWork work)
             await SendAsync(exchange, piece);
 
             // A socket accepts megabytes, so even slow clients would otherwise occupy all threads.
-            if (await work.WaitAsync(default, ClientAddress.FlowOf(exchange)) != EtcdError.None)
+            if (await work.WaitAsync(default, BodyBudget.FlowOf(exchange)) != EtcdError.None)
             {
                 exchange.Abort();
                 return;
