@@ -149,6 +149,33 @@ public sealed class ServerLifeTests
     }
 
     [Fact]
+    public async Task Connection_whose_calls_were_ended_stays_open_briefly_for_its_client()
+    {
+        var clock = new ManualClock();
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using TestServer server = await TestServer.StartAsync(
+            table => table.BidiStream(Path, async call =>
+            {
+                started.SetResult();
+                await Task.Delay(Timeout.Infinite, call.Cancellation);
+            }),
+            new RpcServerOptions { Clock = clock });
+        using RawHttp2Client client = await RawHttp2Client.OpenAsync(server);
+        await client.SendAsync(RawHttp2Client.Headers(1, RawHttp2Client.Post(Path)));
+        await Soon.In(started.Task);
+
+        server.Server.RefuseHttp2(true);
+        while (await client.ReceiveAsync() is { Type: not Http2Frame.Headers })
+        {
+        }
+
+        await client.SendAsync(new Http2Frame(Http2Frame.Ping, 0, 0, new byte[8]));
+        Assert.True(await client.ReceivePongAsync());
+        clock.Advance(TimeSpan.FromSeconds(3));
+        Assert.Null(await client.ReceiveAsync());
+    }
+
+    [Fact]
     public async Task A_channel_reconnects_to_a_server_that_came_back()
     {
         TestServer first = await TestServer.StartAsync(t => t.Unary(Path, Echo));

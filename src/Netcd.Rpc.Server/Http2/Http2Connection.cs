@@ -33,6 +33,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     private readonly TransportWriter _output;
     private readonly KeepAlive _keepAlive;
     private readonly TaskCompletionSource _handlersEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _endedCallsAt;
     private int _isFlushQueued;
     private bool _isClosed;
 
@@ -119,6 +120,10 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         lock (_lock)
         {
             handlers = [.. _streams.All.Select(static stream => stream.Handler)];
+
+            // If a write fails while an old grpc-go client reads many statuses, its other streams hang forever.
+            _output.Lingers = handlers.Length > 0;
+            _endedCallsAt = Clock.GetTimestamp();
         }
 
         foreach (IStreamHandler? handler in handlers)
@@ -139,9 +144,17 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
             return;
         }
 
+        bool hasLingered;
         lock (_lock)
         {
             _streams.DropUnused();
+            hasLingered = _output.Lingers && _options.IsOver(LingerTime, _endedCallsAt, now);
+            _output.Lingers &= !hasLingered;
+        }
+
+        if (hasLingered)
+        {
+            _output.Flush();
         }
 
         switch (_keepAlive.Check(now))

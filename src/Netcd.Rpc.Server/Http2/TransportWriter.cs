@@ -23,6 +23,9 @@ internal sealed class TransportWriter(Stream transport, Lock gate, FrameWriter f
     private bool _isHeld;
     private bool _isBroken;
 
+    /// <summary>Whether a drained connection stays open for its client to close it. Requires the lock.</summary>
+    public bool Lingers { get; set; }
+
     /// <summary>Keeps the output back until <see cref="Release"/>, unless the connection is to end.</summary>
     public void Hold()
     {
@@ -172,7 +175,7 @@ internal sealed class TransportWriter(Stream transport, Lock gate, FrameWriter f
 
             _isWriting = false;
             EndBacklog();
-            if (!streams.IsDrained)
+            if (!streams.IsDrained || Lingers)
             {
                 return false;
             }
