@@ -47,7 +47,8 @@ internal sealed class LeaseListSender(RequestScheduler scheduler, CallScheduling
         if (body is not null)
         {
             memory?.Resize(body.Size);
-            using var pieces = new LargeResponse(call, default, null, body, TimeProvider.System) { Summary = Summary() };
+            using var pieces =
+                new LargeResponse(call, default, null, body, TimeProvider.System) { Summary = Summary() };
             await call.WriteInPiecesAsync(pieces.Size, pieces);
         }
 

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Netcd.Core.Scheduling;
-using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Tests.Clusters;
