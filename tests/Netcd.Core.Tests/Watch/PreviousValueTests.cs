@@ -41,7 +41,7 @@ public sealed class PreviousValueTests : IWatchHeaderSource, IDisposable
         Delete();
         WatchMessage message = Begin(live ?? Watch());
 
-        Compact(secondsAfter: 25);
+        Compact(secondsAfter: 50);
 
         Assert.Equal(Keys, Decode(message).Events.Count(static e => e.PrevKv.Value.ToStringUtf8() == Value));
     }
@@ -59,7 +59,7 @@ public sealed class PreviousValueTests : IWatchHeaderSource, IDisposable
     }
 
     [Fact]
-    public void Compacted_values_are_kept_until_the_stall_limit()
+    public void Compacted_values_are_kept_for_a_minute()
     {
         WatchStream stream = Watch();
         Delete();
@@ -67,7 +67,7 @@ public sealed class PreviousValueTests : IWatchHeaderSource, IDisposable
         PassSeconds(100);
         Assert.Equal(Keys, Decode(message).Events.Count);
 
-        Compact(secondsAfter: 35);
+        Compact(secondsAfter: 65);
 
         Assert.Throws<WatchResponseLostException>(() => Decode(message));
     }
