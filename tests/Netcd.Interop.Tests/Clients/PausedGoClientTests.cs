@@ -43,6 +43,9 @@ public sealed class PausedGoClientTests
     private static Task<CommandResult> Start(PausingRelay relay, Func<Ctl, CommandResult> command)
     {
         Ctl ctl = new Ctl(RealEtcd.V35.Etcdctl, relay.Endpoint).With("ETCDCTL_KEEPALIVE_TIME", "10m");
+
+        // These commands span the stop and the restart of the server.
+        ctl.Limit = TimeSpan.FromMinutes(2);
         return Task.Factory.StartNew(() => command(ctl), TaskCreationOptions.LongRunning);
     }
 }

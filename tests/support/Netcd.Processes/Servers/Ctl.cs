@@ -21,13 +21,16 @@ public sealed class Ctl(string program, string? endpoint)
     /// <summary>Runs a command line to its end.</summary>
     public CommandResult Run(params IReadOnlyList<string> arguments) => Run(arguments, null);
 
+    /// <summary>The time after which a command of this instance counts as hung.</summary>
+    public TimeSpan Limit { get; set; } = Timeout;
+
     /// <summary>Runs a command line to its end with an input.</summary>
     public CommandResult Run(IReadOnlyList<string> arguments, byte[]? input) =>
-        ProcessRunner.Run(program, Complete(arguments), Timeout, input, _environment);
+        ProcessRunner.Run(program, Complete(arguments), Limit, input, _environment);
 
     /// <summary>Runs a command line that never ends until it has written a number of lines.</summary>
     public CommandResult RunUntilLines(IReadOnlyList<string> arguments, int lines, byte[]? input) =>
-        ProcessRunner.RunUntilLines(program, Complete(arguments), lines, Timeout, input, _environment);
+        ProcessRunner.RunUntilLines(program, Complete(arguments), lines, Limit, input, _environment);
 
     // The flag may not be given together with its environment variable, and given twice its values add up.
     private IReadOnlyList<string> Complete(IReadOnlyList<string> arguments) =>
