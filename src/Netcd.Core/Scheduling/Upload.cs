@@ -19,7 +19,7 @@ internal sealed class Upload(
     RequestScheduler scheduler, ResourcePool pool, RequestOrigin origin, Flow flow, Action<bool> abort) : IDisposable
 {
     /// <summary>The time between two checks of a turn.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A request keeps its turn if this much arrives between two checks.</summary>
     public const int MinProgress = 128 << 10;
@@ -115,7 +115,8 @@ internal sealed class Upload(
         (_turn, _isComplete, _arrived) = (turn, isComplete, isComplete ? bytes : _arrived);
         turn.Resize(bytes);
         scheduler.SlowUploads.Charge(this, 0);
-        _timer ??= scheduler.World.Clock.CreateTimer(static own => ((Upload)own!).Check(), this, Patience, Patience);
+        _timer ??= scheduler.World.Clock.CreateTimer(
+            static own => ((Upload)own!).Check(), this, CheckInterval, CheckInterval);
         return EtcdError.None;
     }
 

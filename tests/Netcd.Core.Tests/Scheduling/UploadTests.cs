@@ -24,7 +24,7 @@ public sealed class UploadTests
         Task<Upload> waiting = BeginAsync("other");
         Assert.False(waiting.IsCompleted);
 
-        _world.ManualClock.Advance(Upload.Patience);
+        _world.ManualClock.Advance(Upload.CheckInterval);
 
         (await Soon.Async(waiting)).Dispose();
         Assert.Equal((0, 64 << 10), (_scheduler.Uploads.Used, _scheduler.SlowUploads.Used));
@@ -40,7 +40,7 @@ public sealed class UploadTests
         for (int arrived = Upload.MinProgress; arrived < Size; arrived += Upload.MinProgress)
         {
             upload.OnArrived(arrived);
-            _world.ManualClock.Advance(Upload.Patience);
+            _world.ManualClock.Advance(Upload.CheckInterval);
         }
 
         Assert.Equal((Size, 0), (_scheduler.Uploads.Used, _scheduler.SlowUploads.Used));
@@ -55,7 +55,7 @@ public sealed class UploadTests
         await upload.TakeTurnAsync(Size, isComplete: true);
         _scheduler.Writes.Enter(isBusy ? Size : 0);
 
-        _world.ManualClock.Advance(10 * Upload.Patience);
+        _world.ManualClock.Advance(10 * Upload.CheckInterval);
 
         Assert.Equal((turns, Size - turns), (_scheduler.Uploads.Used, _scheduler.SlowUploads.Used));
         upload.Dispose();
@@ -72,7 +72,7 @@ public sealed class UploadTests
             Upload upload = await Soon.Async(BeginAsync(client));
             upload.OnArrived(Size);
             await upload.TakeTurnAsync(Size, areComplete);
-            _world.ManualClock.Advance(2 * Upload.Patience);
+            _world.ManualClock.Advance(2 * Upload.CheckInterval);
         }
 
         Assert.Equal(Enumerable.Repeat(("greedy", areComplete), 4), _aborted);
