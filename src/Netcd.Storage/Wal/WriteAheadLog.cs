@@ -8,8 +8,8 @@ namespace Netcd.Storage.Wal;
 
 /// <summary>
 /// The write-ahead log, which makes Raft's entries and votes durable. A batch consists of any number of
-/// <see cref="Append"/> calls, at most one <see cref="AppendState"/> and a <see cref="Flush"/>, and costs one write and
-/// one sync. Members are not thread-safe unless they say so.
+/// <see cref="Append"/> calls, at most one <see cref="AppendState"/> and a <see cref="Flush"/>, and costs one sync.
+/// Members are not thread-safe unless they say so.
 /// </summary>
 /// <remarks>
 /// After a write or sync has failed, every further write throws. The state on disk is then unknown, so the member must
@@ -19,12 +19,13 @@ namespace Netcd.Storage.Wal;
 public sealed partial class WriteAheadLog : IDisposable
 {
     /// <summary>
-    /// A batch larger than this is written in parts before it is synced. This bounds memory use without limiting the
-    /// batch size.
+    /// A batch larger than this is written in parts before it is synced. This keeps the buffer in the processor's
+    /// cache without limiting the batch size.
     /// </summary>
-    private const int SpillBytes = 4 << 20;
+    private const int SpillBytes = 256 << 10;
 
-    private const int LargeBatchBytes = 128 << 10;
+    private const int LargeBatchBytes = 32 << 10;
+    private const int ZeroPieceBytes = 16 << 10;
     private const int ZeroPauseBatches = 16;
 
     private static readonly TimeSpan SlowSync = TimeSpan.FromSeconds(1);
@@ -53,9 +54,7 @@ public sealed partial class WriteAheadLog : IDisposable
         _metadata = metadata;
         _segments = segments;
         _encoder = new RecordEncoder();
-
-        // The collector never copies a pinned array, so these pages are never written and take no memory.
-        _zeros = GC.AllocateArray<byte>(options.ZeroAheadBytes, pinned: true);
+        _zeros = new byte[Math.Min(options.ZeroAheadBytes, ZeroPieceBytes)];
         _pipeline = new SegmentPipeline(disk, directory, options.SegmentBytes, log);
         Metadata = WalMessages.DecodeMetadata(metadata);
     }
@@ -124,7 +123,7 @@ public sealed partial class WriteAheadLog : IDisposable
     /// on.
     /// </param>
     /// <param name="data">The payload, which may be empty.</param>
-    /// <exception cref="IOException">A very large batch had to be written early, and that failed.</exception>
+    /// <exception cref="IOException">A large batch had to be written early, and that failed.</exception>
     public void Append(int type, ulong term, ulong index, ReadOnlySpan<byte> data)
     {
         ThrowIfUnusable();
@@ -247,10 +246,12 @@ public sealed partial class WriteAheadLog : IDisposable
     /// </summary>
     private void WriteZerosAhead()
     {
-        long end = Math.Min(_offset + _zeros.Length, _options.SegmentBytes);
-        if (end > _offset && !_options.UnsafeNoSync)
+        long end = Math.Min(_offset + _options.ZeroAheadBytes, _options.SegmentBytes);
+
+        // Linux caches a large write in one large folio, which would make each small write into it expensive.
+        for (long at = _offset; at < end && !_options.UnsafeNoSync; at += _zeros.Length)
         {
-            Tail.File.Write(_zeros.AsSpan(0, (int)(end - _offset)), _offset);
+            Tail.File.Write(_zeros.AsSpan(0, (int)Math.Min(_zeros.Length, end - at)), at);
         }
 
         _zeroedTo = _zeros.Length > 0 ? end : long.MaxValue;

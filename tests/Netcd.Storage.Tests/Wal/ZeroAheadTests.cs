@@ -17,10 +17,12 @@ public sealed class ZeroAheadTests
         disk.CreateDirectory("/data");
         var options = new WalOptions { Clock = TimeProvider.System, SegmentBytes = 2 << 20, ZeroAheadBytes = Zeros };
         using var wal = WriteAheadLog.Create(disk, "/data/wal", new WalMetadata(1, 2), options, NullLog.Instance);
-        int writes = 0;
+        long zeros = 0;
         disk.Faults = operation =>
         {
-            writes += operation is { Kind: DiskOperationKind.Write, Length: Zeros } ? 1 : 0;
+            // The batches are smaller or larger than any piece of zeros.
+            bool isZeros = operation is { Kind: DiskOperationKind.Write, Length: > 1000 and <= 16 << 10 };
+            zeros += isZeros ? operation.Length : 0;
             return default;
         };
 
@@ -30,6 +32,6 @@ public sealed class ZeroAheadTests
             wal.Flush(sync: true);
         }
 
-        Assert.Equal(expected, writes);
+        Assert.Equal(expected * Zeros, zeros);
     }
 }
