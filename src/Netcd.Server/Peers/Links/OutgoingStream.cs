@@ -17,7 +17,8 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
 {
     private const int QueueLength = 4096;
     private const int WriteSize = 64 << 10;
-    private const int PieceSize = 128 << 10;
+    private const int PieceSize = 512 << 10;
+    private const int BytesPerTimeout = 128 << 10;
     private const int KeptBuffer = 4 << 20;
 
     private readonly Channel<Message> _queue = Channel.CreateBounded<Message>(new BoundedChannelOptions(QueueLength) { SingleReader = true });
@@ -126,14 +127,16 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
 
     private async ValueTask WriteAsync()
     {
-        // The timeout applies to each piece, so that a large message can cross a narrow link that makes progress.
+        // The timeout grows with the size, so that a large message can cross a narrow link that makes progress.
         for (int sent = 0; sent < _buffer.WrittenCount; sent += PieceSize)
         {
-            ValueTask<FlushResult> write = exchange.ResponseBody.WriteAsync(
-                _buffer.WrittenMemory.Slice(sent, Math.Min(PieceSize, _buffer.WrittenCount - sent)));
+            int size = Math.Min(PieceSize, _buffer.WrittenCount - sent);
+            TimeSpan timeout = context.Options.WriteTimeout;
+            timeout *= timeout == Timeout.InfiniteTimeSpan ? 1 : Math.Max(1, (double)size / BytesPerTimeout);
+            ValueTask<FlushResult> write = exchange.ResponseBody.WriteAsync(_buffer.WrittenMemory.Slice(sent, size));
             FlushResult result = write.IsCompletedSuccessfully
                 ? write.Result
-                : await write.AsTask().WaitAsync(context.Options.WriteTimeout, context.Clock, _end.Token);
+                : await write.AsTask().WaitAsync(timeout, context.Clock, _end.Token);
             ThrowIfClosed(result.IsCompleted || exchange.Aborted.IsCancellationRequested);
         }
 

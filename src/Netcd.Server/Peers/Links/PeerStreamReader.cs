@@ -15,7 +15,7 @@ namespace Netcd.Server.Peers.Links;
 /// <summary>The receiving side of one kind of stream from a peer: opens it, reads it, and opens it again when it ends. One task.</summary>
 internal sealed class PeerStreamReader
 {
-    private const int BufferSize = 64 << 10;
+    private const int BufferSize = 256 << 10;
 
     private readonly StreamKind _kind;
     private readonly LinkContext _context;
