@@ -47,6 +47,7 @@ public sealed partial class EtcdMember
         _peerSynchronizer =
             new PeerSynchronizer(Membership, peers, isolatedUntil: options.ForceNewCluster ? files.CommitIndex : 0);
         Scheduler = new RequestScheduler(world, options.FairScheduling, options.PasswordParallelism, metrics, Fault);
+        Scheduler.Writes.Voters = () => Membership.View.Voters().Length;
         _pending = new PendingRequests(world) { Durations = shared.Durations, Window = Scheduler.Writes };
         AppliedIndex = new AppliedIndex(files.AppliedIndex);
         _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault) { Pace = Scheduler.Maintenance };

@@ -17,6 +17,12 @@ internal static class WindowController
     /// <summary>Twice the window is worth its latency if it yields this many times the throughput.</summary>
     private const double MinGain = 1.25;
 
+    /// <summary>
+    /// Members get throughput in proportion to their windows. Below this part of an equal share, a member grows its
+    /// window, because its writes would otherwise time out while the other members serve theirs quickly.
+    /// </summary>
+    private const double MinShare = 0.6;
+
     /// <summary>A delay this short hardly matters to other clients, so it is not worth any throughput.</summary>
     private static readonly TimeSpan HarmlessLatency = TimeSpan.FromMilliseconds(40);
 
@@ -24,7 +30,7 @@ internal static class WindowController
     public static long Next(in WindowRound previous, in WindowRound last, long maxSize)
     {
         long size = !last.WasFull ? Math.Max(last.Size - (last.Size / 8), Math.Min(2 * last.Size, UsualSize))
-            : last.Latency < HarmlessLatency || LargerIsBetter(previous, last) ? 2 * last.Size
+            : last.Latency < HarmlessLatency || last.Share < MinShare || LargerIsBetter(previous, last) ? 2 * last.Size
             : last.Size / 2;
         return Math.Min(Math.Max(size, MinSize), maxSize);
     }

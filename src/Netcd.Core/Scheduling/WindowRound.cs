@@ -5,4 +5,6 @@ namespace Netcd.Core.Scheduling;
 /// <param name="Throughput">The cost of the writes of all members that were applied per second.</param>
 /// <param name="Latency">The mean time from the proposal of a local write to its result.</param>
 /// <param name="WasFull">Whether writes waited for the window.</param>
-internal readonly record struct WindowRound(long Size, double Throughput, TimeSpan Latency, bool WasFull);
+/// <param name="Share">This member's part of the throughput, where 1 is an equal part for each member.</param>
+internal readonly record struct WindowRound(
+    long Size, double Throughput, TimeSpan Latency, bool WasFull, double Share = 1);

@@ -37,6 +37,9 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
     /// <summary>The cost at which further writes wait.</summary>
     public long Size => Volatile.Read(ref _size);
 
+    /// <summary>Returns the number of members that can propose writes.</summary>
+    public Func<int> Voters { get; set; } = static () => 1;
+
     protected override bool HasRoom => Used < Size;
 
     /// <summary>Returns the cost of a write of some size.</summary>
@@ -75,6 +78,7 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
 
         _round.Writes++;
         _round.Cost += cost;
+        _round.OwnCost += cost;
         _round.Latencies += now - proposedAt;
         _round.WasFull |= Waiting > 0;
         TimeSpan length = Context.Clock.GetElapsedTime(_round.Since, now);
@@ -82,7 +86,8 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
         if (length >= MinRound && (now - _round.Since) * _round.Writes >= latencies * _round.Latencies)
         {
             TimeSpan latency = Context.Clock.GetElapsedTime(0, _round.Latencies / _round.Writes);
-            var last = new WindowRound(Size, _round.Cost / length.TotalSeconds, latency, _round.WasFull);
+            double share = (double)_round.OwnCost * Voters() / _round.Cost;
+            var last = new WindowRound(Size, _round.Cost / length.TotalSeconds, latency, _round.WasFull, share);
             Volatile.Write(ref _size, WindowController.Next(_previous, last, maxSize()));
             (_previous, _round, _resizedAt) = (last, default, now);
         }
@@ -93,6 +98,7 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
         public long Since;
         public long Writes;
         public long Cost;
+        public long OwnCost;
         public long Latencies;
         public bool WasFull;
     }

@@ -75,6 +75,22 @@ public sealed class WriteWindowTests
         Assert.Equal(next << 20, WindowController.Next(previous, last, maxSize: 64 << 20));
     }
 
+    [Fact]
+    public void Member_regains_its_share_when_the_others_keep_large_windows()
+    {
+        // The disk is saturated, so no window changes the total throughput.
+        const double Others = 32 << 20;
+        (WindowRound previous, long size, List<double> shares) = (default, WindowController.MinSize, []);
+        for (int i = 0; i < 20; i++)
+        {
+            var last = new WindowRound(size, 100, TimeSpan.FromSeconds(1), WasFull: true, 3 * size / (size + Others));
+            (size, previous) = (WindowController.Next(previous, last, maxSize: 64 << 20), last);
+            shares.Add(last.Share);
+        }
+
+        Assert.InRange(shares.Skip(5).Average(), 0.4, 1);
+    }
+
     [Theory]
     [InlineData(WindowController.MinSize)]
     [InlineData(64 << 20)]
