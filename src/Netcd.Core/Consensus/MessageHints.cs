@@ -88,6 +88,21 @@ internal static class MessageHints
     /// <summary>Returns the state of the sender's database in a heartbeat or a heartbeat response.</summary>
     public static DatabaseState DatabaseStateOf(in Message heartbeat) => (DatabaseState)heartbeat.LogTerm;
 
+    /// <summary>
+    /// Adds the <see cref="ReplicatedIndex"/> to a heartbeat that has its database state. The index travels as its
+    /// distance from the entry after the commit index, because only half of the field is free.
+    /// </summary>
+    public static Message WithReplicatedIndex(in Message heartbeat, ulong index) =>
+        heartbeat.Commit + 1 - Math.Min(index, heartbeat.Commit) is <= uint.MaxValue and var distance
+            ? heartbeat with { LogTerm = (distance << 32) | (uint)heartbeat.LogTerm }
+            : heartbeat;
+
+    /// <summary>Returns the last index that all members have, or 0 if a heartbeat does not report it.</summary>
+    public static ulong ReplicatedIndexOf(in Message heartbeat) =>
+        heartbeat.LogTerm >> 32 is > 0 and var distance && distance <= heartbeat.Commit
+            ? heartbeat.Commit + 1 - distance
+            : 0;
+
     /// <summary>Adds to a heartbeat whether members have different keys, and no majority decides the case.</summary>
     public static Message WithDispute(in Message heartbeat, bool isDisputed) => heartbeat with { Reject = isDisputed };
 

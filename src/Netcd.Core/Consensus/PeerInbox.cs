@@ -32,6 +32,9 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
     /// <summary>Sends the snapshots that repairing members ask for.</summary>
     public required PeerOutbox Outbox { get; init; }
 
+    /// <summary>Takes the index up to which the leader reports that all members have the log.</summary>
+    public ReplicatedIndex Replicated { get; } = new(node);
+
     /// <summary>The highest commit index that a leader has sent, which this member's log may not reach yet.</summary>
     public ulong LeaderCommit { get; private set; }
 
@@ -78,6 +81,7 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
                 Election.OnHeartbeat(message);
                 Proposals.OnHeartbeat(message);
                 Repairs.OnHeartbeat(message);
+                Replicated.OnHeartbeat(message);
                 Outbox.Preference.OnHeartbeat(message);
                 break;
             default:

@@ -57,7 +57,8 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
                 heartbeat = MessageHints.WithRivalTimeout(heartbeat, Followers.RivalTimeoutOf(message.To));
                 heartbeat = MessageHints.WithUnreached(heartbeat, Preference.Unreached);
                 heartbeat = MessageHints.WithDispute(heartbeat, Repairs.KnowsDispute());
-                Transmit(MessageHints.WithDatabaseState(heartbeat, Repairs.OwnDatabase));
+                heartbeat = MessageHints.WithDatabaseState(heartbeat, Repairs.OwnDatabase);
+                Transmit(MessageHints.WithReplicatedIndex(heartbeat, node.LowestMatch));
                 break;
             case MessageType.MsgHeartbeatResp:
                 Message response = MessageHints.WithAppliedIndex(message, node.BasicStatus.Applied);

@@ -168,6 +168,9 @@ public sealed partial class RaftLoop : ILogObserver
     /// <summary>Whether this member leads and a quorum has responded to one of its recent heartbeats.</summary>
     internal bool IsConfirmedLeader => _renewals.IsOpen && View.IsLeader;
 
+    /// <summary>The last index that is durable on every member, or 0 if it is not known. Raft loop only.</summary>
+    internal ulong ReplicatedIndex => _incoming.Replicated.Value;
+
     /// <summary>Whether the member only replays its log. It then neither campaigns, votes nor appends.</summary>
     internal bool IsHeld => _isHeld;
 

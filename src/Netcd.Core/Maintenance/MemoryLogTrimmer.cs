@@ -7,8 +7,8 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Maintenance;
 
 /// <summary>
-/// Cuts raft's log in memory: behind each snapshot, and in between while this member is the whole cluster. Then nobody lags who could need
-/// the entries, and a member that joins begins with a snapshot.
+/// Shortens the Raft log in memory. After each snapshot, it keeps the catch-up entries. In between, it drops the
+/// entries that every member has, because a member that joins can begin with a snapshot.
 /// </summary>
 /// <param name="raft">Does the cuts, between two turns.</param>
 /// <param name="raftLog">The log.</param>
@@ -42,13 +42,13 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
         {
             // Saving a snapshot takes a while, and large writes would fill the heap meanwhile.
             _bytesSinceCheck = 0;
-            raft.Run(node => CutAlone(node, index, confState));
+            raft.Run(node => CutReplicated(node, index, confState));
             CutWithoutSnapshot(index, confState);
         }
         else if (index - _lastIndex >= Interval || _bytesSinceLastIndex >= IntervalBytes)
         {
             (_lastIndex, _bytesSinceLastIndex) = (index, 0);
-            raft.Run(node => CutAlone(node, index, confState));
+            raft.Run(node => CutReplicated(node, index, confState));
         }
     }
 
@@ -66,11 +66,12 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
         }
     });
 
-    private void CutAlone(RawNode node, ulong index, ConfState confState)
+    private void CutReplicated(RawNode node, ulong index, ConfState confState)
     {
-        if (node.IsAlone && !outgoing.IsInFlight && index <= node.StableIndex)
+        ulong replicated = Math.Min(raft.ReplicatedIndex, index);
+        if (replicated >= raftLog.FirstIndex && !outgoing.IsInFlight && index <= node.StableIndex)
         {
-            TryCut(node, index, confState, kept: 0);
+            TryCut(node, index, confState, kept: index - replicated);
         }
     }
 

@@ -51,6 +51,21 @@ public sealed partial class RawNode
     /// <summary>Whether this member is the leader and the group has no other voters or learners.</summary>
     public bool IsAlone => LeadsAsOnlyVoter && _raft.IsOnlyMember;
 
+    /// <summary>On the leader, the highest index that is known to be in the log of every voter and learner.</summary>
+    public ulong LowestMatch
+    {
+        get
+        {
+            ulong lowest = StableIndex;
+            for (int i = 0; i < _raft.Progress.Count; i++)
+            {
+                lowest = Math.Min(lowest, _raft.Progress.Peers[i].Match);
+            }
+
+            return lowest;
+        }
+    }
+
     /// <summary>
     /// Whether an entry of the current term is committed. If so, the commit index covers everything that earlier
     /// leaders committed.
