@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 
 namespace Netcd.Server.Gateway;
@@ -10,6 +11,9 @@ namespace Netcd.Server.Gateway;
 internal ref struct GoJsonScanner(ReadOnlySpan<byte> text)
 {
     private const int MaxDepth = 10_000;
+
+    private static readonly SearchValues<byte> SpecialInString =
+        SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(static control => (byte)control), .. "\"\\"u8]);
 
     private readonly ReadOnlySpan<byte> _text = text;
     private int _at;
@@ -201,6 +205,10 @@ internal ref struct GoJsonScanner(ReadOnlySpan<byte> text)
                     break;
                 case < 0x20:
                     return Unexpected(symbol, "in string literal");
+                default:
+                    int plain = _text[_at..].IndexOfAny(SpecialInString);
+                    _at = (plain < 0 ? _text.Length : _at + plain) - 1;
+                    break;
             }
         }
 

@@ -9,7 +9,7 @@ namespace Netcd.Server.Gateway;
 internal sealed class HttpPeer(HttpExchange exchange) : IGatewayPeer
 {
     private const string Json = "application/json";
-    private readonly JsonValueSplitter _values = new();
+    private readonly JsonValueSplitter _values = new(exchange.RequestHeaders.ContentLength);
 
     /// <inheritdoc/>
     public CancellationToken Aborted => exchange.Aborted;

@@ -18,6 +18,7 @@ namespace Netcd.Server.Gateway;
 internal readonly ref partial struct JsonToProto(ReadOnlySpan<byte> json)
 {
     private const int MaxDepth = 10_000;
+    private const int MaxTagAndLength = 15;
 
     private readonly ReadOnlySpan<byte> _json = json;
     private readonly NestedLengths _lengths = new();
@@ -27,7 +28,7 @@ internal readonly ref partial struct JsonToProto(ReadOnlySpan<byte> json)
     public byte[] Encode(MessageDescriptor type)
     {
         var reader = new Utf8JsonReader(_json, new JsonReaderOptions { MaxDepth = MaxDepth });
-        var target = new ArrayBufferWriter<byte>(_json.Length);
+        var target = new ArrayBufferWriter<byte>((_json.Length / 4 * 3) + MaxTagAndLength);
         reader.Read();
         Message(ref reader, type, target);
         return _lengths.InsertInto(target.WrittenSpan);
@@ -108,7 +109,11 @@ internal readonly ref partial struct JsonToProto(ReadOnlySpan<byte> json)
                 _lengths.Close(nested, target.WrittenCount);
                 break;
             case FieldType.Bytes:
-                Append(target, field, Bytes(reader, field));
+                if (!TryAppendPlainBase64(reader, field, target))
+                {
+                    Append(target, field, Bytes(reader, field));
+                }
+
                 break;
             case FieldType.String:
                 string text = reader.TokenType == JsonTokenType.String ? Text(reader) : throw Invalid(reader, field);
@@ -158,23 +163,31 @@ internal readonly ref partial struct JsonToProto(ReadOnlySpan<byte> json)
     [GeneratedRegex(@"^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?(?![-+._a-zA-Z0-9])", RegexOptions.ExplicitCapture)]
     private static partial Regex LeadingNumber();
 
+    /// <summary>Decodes ordinary base64 in place. The general rules would copy a large value several times.</summary>
+    private static bool TryAppendPlainBase64(
+        in Utf8JsonReader reader, FieldDescriptor field, ArrayBufferWriter<byte> target)
+    {
+        ReadOnlySpan<byte> text = reader.ValueSpan;
+        if (reader.TokenType != JsonTokenType.String || reader.ValueIsEscaped || text.Contains((byte)' ')
+            || !Base64.IsValid(text, out int size))
+        {
+            return false;
+        }
+
+        Span<byte> room = target.GetSpan(size + MaxTagAndLength);
+        var head = new ProtoWriter(room);
+        head.MessageStart(field.FieldNumber, size);
+        bool isDecoded = Base64.DecodeFromUtf8(text, room[head.Written..], out _, out _) == OperationStatus.Done;
+        target.Advance(isDecoded ? head.Written + size : 0);
+        return isDecoded;
+    }
+
     /// <summary>Base64 with the standard or the URL-safe alphabet, not both; unpadded unless the length is a multiple of four. Line ends do not count.</summary>
     private byte[] Bytes(in Utf8JsonReader reader, FieldDescriptor field)
     {
         if (reader.TokenType != JsonTokenType.String)
         {
             throw Invalid(reader, field);
-        }
-
-        // The general rules below work on strings, which would take several times the memory of a large value.
-        ReadOnlySpan<byte> plain = reader.ValueSpan;
-        if (!reader.ValueIsEscaped && !plain.Contains((byte)' ') && Base64.IsValid(plain, out int size))
-        {
-            byte[] decoded = new byte[size];
-            if (Base64.DecodeFromUtf8(plain, decoded, out _, out _) == OperationStatus.Done)
-            {
-                return decoded;
-            }
         }
 
         string text = Text(reader);
@@ -218,7 +231,6 @@ internal readonly ref partial struct JsonToProto(ReadOnlySpan<byte> json)
 
     private static void Append(ArrayBufferWriter<byte> target, FieldDescriptor field, ReadOnlySpan<byte> bytes)
     {
-        const int MaxTagAndLength = 15;
         var writer = new ProtoWriter(target.GetSpan(bytes.Length + MaxTagAndLength));
         writer.Message(field.FieldNumber, bytes);
         target.Advance(writer.Written);

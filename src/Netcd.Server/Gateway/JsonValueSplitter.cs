@@ -6,7 +6,8 @@ namespace Netcd.Server.Gateway;
 /// Cuts a body that arrives in pieces into JSON values, at a cost that is linear in its length. It counts brackets to
 /// find where a value may end, and leaves validation to <see cref="GoJsonScanner"/>.
 /// </summary>
-internal sealed class JsonValueSplitter
+/// <param name="bodyLength">The length of the body, if it is known.</param>
+internal sealed class JsonValueSplitter(long? bodyLength = null)
 {
     private byte[] _value = [];
     private int _validated;
@@ -29,7 +30,8 @@ internal sealed class JsonValueSplitter
         if (Buffered + taken > _value.Length)
         {
             // Other sizes would take the buffer of a usual request into the large object heap.
-            Array.Resize(ref _value, (int)BitOperations.RoundUpToPowerOf2((uint)(Buffered + taken)));
+            long size = BitOperations.RoundUpToPowerOf2((uint)(Buffered + taken));
+            Array.Resize(ref _value, (int)Math.Clamp(bodyLength ?? size, Buffered + taken, size));
         }
 
         piece[..taken].CopyTo(_value.AsSpan(Buffered));
@@ -53,10 +55,11 @@ internal sealed class JsonValueSplitter
     /// <exception cref="GatewayException">The bytes are not JSON, or end inside a value.</exception>
     public byte[]? Finish()
     {
-        ReadOnlySpan<byte> text = _value.AsSpan(0, Buffered);
+        byte[] buffer = _value;
+        ReadOnlySpan<byte> text = buffer.AsSpan(0, Buffered);
         (_value, Buffered, _validated, _depth) = ([], 0, 0, 0);
         return new GoJsonScanner(text).TryNext(out int start, out int length, out bool isCut)
-            ? text.Slice(start, length).ToArray()
+            ? (length == buffer.Length ? buffer : text.Slice(start, length).ToArray())
             : isCut ? throw new GatewayException("unexpected EOF") : null;
     }
 
@@ -77,6 +80,12 @@ internal sealed class JsonValueSplitter
             else if (_isInString)
             {
                 _isEscaped = symbol == '\\';
+                if (!_isEscaped)
+                {
+                    // Nearly all of a large body is one string.
+                    int plain = piece[at..].IndexOfAny((byte)'"', (byte)'\\');
+                    at = plain < 0 ? piece.Length : at + plain - 1;
+                }
             }
             else if (symbol is (byte)'{' or (byte)'[')
             {
