@@ -114,7 +114,7 @@ internal sealed partial class ResponseWriter
         for (int left = size; left > 0; left -= piece.WrittenCount)
         {
             // Hundreds of streams can compress the same large value, and must leave threads to other calls.
-            await settings.Bursts.Yield();
+            await settings.Compression.Yield();
             if (lifetime.IsOver)
             {
                 return null;
