@@ -19,8 +19,11 @@ internal static class MemoryPlan
     /// <summary>Large gRPC requests that have their turn.</summary>
     public static readonly MemoryShare Uploads = Take(2, 64 * MiB);
 
-    /// <summary>Large JSON and v2 requests that have their turn, with their decoded copies.</summary>
-    public static readonly MemoryShare Bodies = Take(4, 256 * MiB);
+    /// <summary>Large JSON and v2 requests that have their turn.</summary>
+    public static readonly MemoryShare Bodies = Take(1, 64 * MiB);
+
+    /// <summary>The decoded copies of large JSON, v2 and compressed requests.</summary>
+    public static readonly MemoryShare Decoding = Take(3, 192 * MiB);
 
     /// <summary>Large requests that have lost their turn because their clients are slow.</summary>
     public static readonly MemoryShare SlowUploads = Take(8);

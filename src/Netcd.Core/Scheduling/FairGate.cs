@@ -182,8 +182,8 @@ internal abstract class FairGate
 
     private void Count(long bytes)
     {
-        _waitingBytes += bytes * _context.Copies;
-        _context.Memory.Add(bytes * _context.Copies);
+        _waitingBytes += bytes;
+        _context.Memory.Add(bytes);
     }
 
     private void StartWorker(bool isNewFlow)

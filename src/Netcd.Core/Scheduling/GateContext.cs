@@ -21,9 +21,6 @@ internal sealed record GateContext(
     MaintenancePace Maintenance,
     Action<Exception> OnFault)
 {
-    /// <summary>The number of buffers in which a waiting request holds its first bytes.</summary>
-    public int Copies { get; init; } = 1;
-
     /// <summary>Returns the flow under which a request is queued.</summary>
     public Flow QueueOf(in Flow flow) => IsFair ? flow : new Flow("", "", "");
 

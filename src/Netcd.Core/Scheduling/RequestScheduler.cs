@@ -38,7 +38,8 @@ internal sealed class RequestScheduler
         int spareLogins = isFair ? SpareLoginThreads : 0;
         Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads + spareLogins) { Spare = spareLogins };
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
-        Bodies = new ResourcePool(ContextOf("bodies") with { Copies = 3 }, Share(MemoryPlan.Bodies));
+        Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
+        Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));
         SlowUploads = new SlowUploads(ContextOf("slow-uploads"), Share(MemoryPlan.SlowUploads));
         Responses = new ResourcePool(ContextOf("responses"), Share(MemoryPlan.Responses));
 
@@ -48,20 +49,20 @@ internal sealed class RequestScheduler
         [
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
-            new(["reconnects"], 0),
+            new(["decoding"], Decoding.Waiting), new(["reconnects"], 0),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
             [
                 new(["bodies"], Bodies.Used), new(["responses"], Responses.Used), new(["uploads"], Uploads.Used),
-                new(["writes"], Writes.Used), new(["slow-uploads"], SlowUploads.Used),
+                new(["writes"], Writes.Used), new(["slow-uploads"], SlowUploads.Used), new(["decoding"], Decoding.Used),
             ]);
         metrics.GaugesFrom("netcd_capacity_bytes", "Bytes of memory that running requests may reserve.", ["queue"],
             () =>
             [
                 new(["bodies"], Bodies.Capacity), new(["responses"], Responses.Capacity),
                 new(["uploads"], Uploads.Capacity), new(["writes"], Writes.Size),
-                new(["slow-uploads"], SlowUploads.Capacity),
+                new(["slow-uploads"], SlowUploads.Capacity), new(["decoding"], Decoding.Capacity),
             ]);
 
         Func<long> Share(MemoryShare share) => () => world.BytesOf(share);
@@ -97,6 +98,9 @@ internal sealed class RequestScheduler
     /// <inheritdoc cref="MemoryPlan.Bodies"/>
     public ResourcePool Bodies { get; }
 
+    /// <inheritdoc cref="MemoryPlan.Decoding"/>
+    public ResourcePool Decoding { get; }
+
     /// <inheritdoc cref="MemoryPlan.SlowUploads"/>
     public SlowUploads SlowUploads { get; }
 
@@ -116,6 +120,7 @@ internal sealed class RequestScheduler
         {
             Uploads.Expire(limit, onlyWrites: false);
             Bodies.Expire(limit, onlyWrites: false);
+            Decoding.Expire(limit, onlyWrites: false);
         }
     }
 }

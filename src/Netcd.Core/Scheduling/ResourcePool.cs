@@ -33,7 +33,7 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
 
     /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
     public async ValueTask<Reservation> ReserveAsync(
-        RequestOrigin origin, Flow flow, long amount, int requestBytes = 0, long? writeSince = null)
+        RequestOrigin origin, Flow flow, long amount, int requestBytes = 0, long? writeSince = null, int buffered = 0)
     {
         lock (_lock)
         {
@@ -47,7 +47,7 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
         }
 
         Ticket ticket = WaitAsync(origin, flow, amount, requestBytes);
-        ticket.WriteSince = writeSince;
+        (ticket.WriteSince, ticket.Buffered) = (writeSince, buffered);
         EtcdError error = await ticket;
         amount = error == EtcdError.None ? amount : 0;
         Interlocked.Add(ref _used, amount);

@@ -9,24 +9,53 @@ namespace Netcd.Core.Scheduling;
 internal sealed class SlowUploads(GateContext context, Func<long> capacity)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<Upload, long> _held = [];
+    private readonly Dictionary<Upload, (long Held, long Expected)> _uploads = [];
     private long _used;
+    private long _expected;
+    private long _allArrived;
 
     public long Used => Volatile.Read(ref _used);
 
     public long Capacity => capacity();
 
-    /// <summary>Sets the bytes that an upload holds. Call <see cref="EndExcess"/> afterward, unlocked.</summary>
-    public void Charge(Upload upload, long bytes)
+    /// <summary>Whether the slow uploads will need more than half of their memory when they are complete.</summary>
+    public bool IsCrowded => Volatile.Read(ref _expected) > Capacity / 2;
+
+    /// <summary>The bytes that have ever arrived for any upload, which show whether the member is receiving.</summary>
+    public long AllArrived => Volatile.Read(ref _allArrived);
+
+    public void CountArrival(long bytes) => Interlocked.Add(ref _allArrived, bytes);
+
+    /// <summary>Sets what an upload holds and expects. Call <see cref="EndExcess"/> afterward, unlocked.</summary>
+    public void Charge(Upload upload, long held, long expected)
     {
         lock (_lock)
         {
-            _used += bytes - (_held.Remove(upload, out long before) ? before : 0);
-            if (bytes > 0)
+            expected = Math.Max(held, expected);
+            _uploads.Remove(upload, out (long Held, long Expected) before);
+            _used += held - before.Held;
+            _expected += expected - before.Expected;
+            if (expected > 0)
             {
-                _held.Add(upload, bytes);
+                _uploads.Add(upload, (held, expected));
             }
         }
+    }
+
+    /// <summary>Refuses a new upload, and counts that, if its connection holds most of the memory already.</summary>
+    public bool Refuses(Flow flow)
+    {
+        lock (_lock)
+        {
+            long most = Capacity / 4 * 3;
+            if (_used <= most || HeldBy(_uploads.Keys.Where(other => other.Flow.Connection == flow.Connection)) <= most)
+            {
+                return false;
+            }
+        }
+
+        context.OnRefused(flow);
+        return true;
     }
 
     /// <summary>Ends uploads until the others fit.</summary>
@@ -44,21 +73,23 @@ internal sealed class SlowUploads(GateContext context, Func<long> capacity)
         lock (_lock)
         {
             // The last upload may always finish, so that no request is too large to ever arrive.
-            if (_used <= Capacity || _held.Count < 2)
+            if (_used <= Capacity || _uploads.Count < 2)
             {
                 return null;
             }
 
-            IEnumerable<Upload> client = Heaviest(_held.Keys, static upload => upload.Flow.Client);
+            IEnumerable<Upload> client = Heaviest(_uploads.Keys, static upload => upload.Flow.Client);
             IEnumerable<Upload> connection = Heaviest(client, static upload => upload.Flow.Connection);
 
             // The upload that has sent the least loses the least work.
-            Upload victim = connection.MinBy(upload => _held[upload])!;
-            Charge(victim, 0);
+            Upload victim = connection.MinBy(upload => _uploads[upload].Held)!;
+            Charge(victim, 0, 0);
             return victim;
         }
     }
 
     private IGrouping<string, Upload> Heaviest(IEnumerable<Upload> uploads, Func<Upload, string> keyOf) =>
-        uploads.GroupBy(keyOf, StringComparer.Ordinal).MaxBy(group => group.Sum(upload => _held[upload]))!;
+        uploads.GroupBy(keyOf, StringComparer.Ordinal).MaxBy(HeldBy)!;
+
+    private long HeldBy(IEnumerable<Upload> uploads) => uploads.Sum(upload => _uploads[upload].Held);
 }

@@ -5,14 +5,14 @@ namespace Netcd.Core.Scheduling;
 
 /// <summary>The memory of one large request, from its first bytes to its response. Thread-safe.</summary>
 /// <remarks>
-/// A request waits for a turn in a pool before the rest of it is received, so a flood arrives as fast as the member can
-/// serve it. A turn lasts while the request arrives quickly, and then while the member is busy with writes. Without a
-/// turn, the request is charged to <see cref="SlowUploads"/> for what has arrived, and it takes another turn once it is
-/// complete. Nobody therefore waits long for a slow client, or for a request that a proxy holds behind a waiting one.
+/// A request waits for a turn before the rest of it is received, so a flood arrives as fast as the member can serve it.
+/// A turn lasts while the request arrives quickly, and then while the member is busy with writes. Otherwise, the
+/// request is charged to <see cref="SlowUploads"/> for what it holds. Other requests therefore never wait long for a
+/// slow client, or for a request that a proxy holds behind a waiting one.
 /// </remarks>
-/// <param name="scheduler">Provides the clock and the account of slow uploads.</param>
+/// <param name="scheduler">Provides the clock, the memory for decoding and the account of slow uploads.</param>
 /// <param name="pool">The pool that hands out the turns.</param>
-/// <param name="origin">The call, which is dropped from the queue if its caller leaves.</param>
+/// <param name="origin">The call, which is dropped from a queue if its caller leaves.</param>
 /// <param name="flow">The flow that is charged.</param>
 /// <param name="abort">Ends the call without waiting for it. The argument tells whether it may have run.</param>
 internal sealed class Upload(
@@ -24,43 +24,51 @@ internal sealed class Upload(
     /// <summary>A request keeps its turn if this much arrives between two checks.</summary>
     public const int MinProgress = 128 << 10;
 
+    /// <summary>The number of checks that a request may fail when the member itself may be the cause.</summary>
+    public const int MaxExcuses = 10;
+
     private readonly Lock _lock = new();
     private ResourcePool.Reservation? _turn;
+    private ResourcePool.Reservation? _decoding;
     private ITimer? _timer;
+    private Stage _stage;
+    private long _expected;
     private long _arrived;
-    private long _checked;
-    private bool _isComplete;
-    private bool _isOver;
+    private long _copies;
+    private (long Own, long All) _checked;
+    private int _excuses;
+    private bool _isSlow;
+
+    private enum Stage
+    {
+        Arriving,
+        WaitingToDecode,
+        Running,
+        Over,
+    }
 
     public Flow Flow => flow;
 
     // Buffers grow by doubling.
-    private long Held => _isComplete ? _arrived : (long)BitOperations.RoundUpToPowerOf2((ulong)_arrived);
+    private long Held => _stage == Stage.Arriving ? (long)BitOperations.RoundUpToPowerOf2((ulong)_arrived) : _arrived;
 
-    /// <summary>Waits for a turn, unless the request has one. The caller must not receive more meanwhile.</summary>
-    /// <param name="bytes">The memory that the request will probably need.</param>
-    /// <param name="isComplete">Whether all of it has arrived.</param>
-    public async ValueTask<EtcdError> TakeTurnAsync(long bytes, bool isComplete)
+    /// <summary>Waits for a turn. Call it once, and do not receive more of the request meanwhile.</summary>
+    /// <param name="expected">The probable size of the request.</param>
+    /// <param name="buffered">The bytes that the caller holds in addition to its connection's buffer.</param>
+    public async ValueTask<EtcdError> BeginAsync(long expected, int buffered = 0)
     {
-        lock (_lock)
+        // A proxy may hold the slow uploads of this connection behind this one, so a refusal must not wait.
+        if (scheduler.SlowUploads.Refuses(flow))
         {
-            if (_turn is not null || _isOver)
-            {
-                return Keep(_turn, bytes, isComplete);
-            }
+            return EtcdError.TooManyRequests;
         }
 
-        ResourcePool.Reservation turn = await pool.ReserveAsync(origin, flow, bytes, int.MaxValue);
+        ResourcePool.Reservation turn = await pool.ReserveAsync(origin, flow, expected, int.MaxValue, buffered: buffered);
         lock (_lock)
         {
-            if (turn.Error == EtcdError.None)
-            {
-                return Keep(turn, bytes, isComplete);
-            }
+            _expected = expected;
+            return Keep(ref _turn, turn);
         }
-
-        turn.Dispose();
-        return turn.Error;
     }
 
     /// <summary>Sets the bytes that have arrived and are held. This may end the request.</summary>
@@ -68,27 +76,60 @@ internal sealed class Upload(
     {
         lock (_lock)
         {
+            scheduler.SlowUploads.CountArrival(bytes - _arrived);
             (long before, _arrived) = (Held, bytes);
-            if (_turn is not null || _isOver || Held == before)
+            if (!_isSlow || _stage == Stage.Over || Held == before)
             {
                 return;
             }
 
-            scheduler.SlowUploads.Charge(this, Held);
+            scheduler.SlowUploads.Charge(this, Held, _expected);
         }
 
         scheduler.SlowUploads.EndExcess();
     }
 
-    /// <summary>Ends the request because memory is short, unless it has a turn again or is over.</summary>
+    /// <summary>Waits until the request, which has arrived, may run. A later call corrects the estimate.</summary>
+    /// <param name="copies">The additional memory that decoding the request needs.</param>
+    public async ValueTask<EtcdError> CompleteAsync(long copies)
+    {
+        lock (_lock)
+        {
+            if (_stage == Stage.Over)
+            {
+                return EtcdError.TooManyRequests;
+            }
+
+            // A request that lost its turn gets it back without waiting. Its memory is in use already, and only
+            // running the request frees it.
+            _turn!.Resize(_arrived);
+            _decoding?.Resize(copies);
+            _copies = copies;
+            StartChecks();
+            _stage = copies > 0 && _decoding is null ? Stage.WaitingToDecode : Stage.Running;
+            if (_stage == Stage.Running)
+            {
+                return EtcdError.None;
+            }
+        }
+
+        ResourcePool.Reservation decoding = await scheduler.Decoding.ReserveAsync(origin, flow, copies);
+        lock (_lock)
+        {
+            _stage = _stage == Stage.Over ? _stage : Stage.Running;
+            return Keep(ref _decoding, decoding);
+        }
+    }
+
+    /// <summary>Ends the request because memory is short, unless it is over.</summary>
     public void End()
     {
         lock (_lock)
         {
-            if (_turn is null && !_isOver)
+            if (_stage is not Stage.Over and var stage)
             {
                 Dispose();
-                abort(_isComplete);
+                abort(stage == Stage.Running);
             }
         }
     }
@@ -98,50 +139,71 @@ internal sealed class Upload(
     {
         lock (_lock)
         {
-            _isOver = true;
-            EndTurn();
-            scheduler.SlowUploads.Charge(this, 0);
+            _stage = Stage.Over;
+            _timer?.Dispose();
+            _turn?.Dispose();
+            _decoding?.Dispose();
+            scheduler.SlowUploads.Charge(this, 0, 0);
         }
     }
 
-    private EtcdError Keep(ResourcePool.Reservation? turn, long bytes, bool isComplete)
+    private EtcdError Keep(ref ResourcePool.Reservation? place, ResourcePool.Reservation granted)
     {
-        if (_isOver || turn is null)
+        place = granted;
+        EtcdError error = _stage == Stage.Over ? EtcdError.TooManyRequests : granted.Error;
+        if (error == EtcdError.None)
         {
-            turn?.Dispose();
-            return EtcdError.TooManyRequests;
+            StartChecks();
+        }
+        else
+        {
+            Dispose();
         }
 
-        (_turn, _isComplete, _arrived) = (turn, isComplete, isComplete ? bytes : _arrived);
-        turn.Resize(bytes);
-        scheduler.SlowUploads.Charge(this, 0);
+        return error;
+    }
+
+    private void StartChecks()
+    {
+        (_checked, _excuses) = ((_arrived, scheduler.SlowUploads.AllArrived), 0);
         _timer ??= scheduler.World.Clock.CreateTimer(
             static own => ((Upload)own!).Check(), this, CheckInterval, CheckInterval);
-        return EtcdError.None;
     }
 
     private void Check()
     {
         lock (_lock)
         {
-            (long progress, _checked) = (_arrived - _checked, _arrived);
-            if (_turn is null || progress >= MinProgress
-                || (_isComplete && scheduler.Writes.Used >= WindowController.MinSize))
+            if (_timer is null || _stage is Stage.Over or Stage.WaitingToDecode || KeepsTurn())
             {
                 return;
             }
 
-            EndTurn();
-            scheduler.SlowUploads.Charge(this, Held);
+            _timer.Dispose();
+            (_timer, _isSlow) = (null, true);
+            scheduler.SlowUploads.Charge(this, Held + _copies, _expected);
+            _turn!.Resize(0);
+            _decoding?.Resize(0);
         }
 
         scheduler.SlowUploads.EndExcess();
     }
 
-    private void EndTurn()
+    private bool KeepsTurn()
     {
-        _timer?.Dispose();
-        _turn?.Dispose();
-        (_timer, _turn) = (null, null);
+        ((long own, long all), _checked) = (_checked, (_arrived, scheduler.SlowUploads.AllArrived));
+        bool isRunning = _stage == Stage.Running;
+        if (isRunning && scheduler.Writes.Used >= WindowController.MinSize)
+        {
+            // Frequent checks of all waiting writes would take a noticeable part of a busy member's CPU time.
+            _timer!.Change(MaxExcuses * CheckInterval, CheckInterval);
+            return true;
+        }
+
+        // On a member that is short of CPU time or bandwidth, all requests look slow. Admitting more of them would
+        // make each slower still, until they had to be ended for lack of memory.
+        bool mayBeOverloaded = isRunning || _checked.All - all >= MinProgress;
+        return _arrived - own >= MinProgress
+            || (mayBeOverloaded && scheduler.SlowUploads.IsCrowded && _excuses++ < MaxExcuses);
     }
 }

@@ -21,6 +21,9 @@ internal abstract class Waiter
 
     public int RequestBytes { get; set; }
 
+    /// <summary>The bytes of further buffers that the request holds while it waits.</summary>
+    public int Buffered { get; set; }
+
     /// <summary>Whether the request has had a turn, and therefore goes to the front of its flow.</summary>
     public bool HasBegun { get; init; }
 
@@ -30,7 +33,7 @@ internal abstract class Waiter
     public long? WriteSince { get; set; }
 
     /// <summary>The memory that counts against the bound of the queue.</summary>
-    public int Bytes => CallBytes + Math.Min(RequestBytes, MaxRequestBytes);
+    public int Bytes => CallBytes + Math.Min(RequestBytes, MaxRequestBytes) + Buffered;
 
     /// <summary>Runs the request until its next wait. The object may serve another request afterwards.</summary>
     /// <param name="result">An error if the request was refused, has timed out, or has lost its caller.</param>

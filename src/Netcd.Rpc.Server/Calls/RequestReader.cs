@@ -85,11 +85,11 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
             }
         }
 
-        // The size of a compressed message is known only after it has been decompressed.
-        int size = IsCompressed ? settings.MaxReceiveMessageSize : _state.AnnouncedSize;
-        IUploadMemory? memory = await ReserveAsync(size);
+        IUploadMemory? memory = await ReserveAsync(Math.Max(_state.AnnouncedSize, SmallMessage));
         await ReceiveAsync(memory);
-        await (memory?.CompleteAsync(size) ?? default);
+
+        // The size of a compressed message is known only after it has been decompressed.
+        await (memory?.CompleteAsync(IsCompressed ? settings.MaxReceiveMessageSize : 0) ?? default);
         bool isTaken = TryTakeSingle(await stream.Input.ReadAsync(), out request);
         Invariant.That(isTaken, "a request that has arrived cannot be read");
         await (IsCompressed && memory is not null ? memory.CompleteAsync((int)request.Length) : default);

@@ -5,6 +5,7 @@ using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Wire;
 using Netcd.Server.Grpc;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Server.Gateway;
 
@@ -62,7 +63,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
             return;
         }
 
-        await CallAsync(route, peer, MetadataOf(exchange), timeout);
+        await CallAsync(route, peer, [.. MetadataOf(exchange), new(BodyMemory.Metadata, "1")], timeout);
     }
 
     /// <summary>The time limit a client sets.</summary>

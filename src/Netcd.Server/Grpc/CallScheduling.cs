@@ -42,8 +42,10 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     public void OnWaited(object call, TimeSpan wait) => ((RpcCall)call).AddAdmissionTime(wait);
 
     /// <inheritdoc/>
-    public ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes) =>
-        CallUpload.BeginAsync(scheduler, call, OriginOf(call), bytes);
+    /// <remarks>A JSON request has a turn already, and waiting for a second one could deadlock the member.</remarks>
+    public ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes) => BodyMemory.Covers(call)
+        ? new(Stream.Null)
+        : CallUpload.BeginAsync(scheduler, call, OriginOf(call), bytes);
 
     /// <inheritdoc/>
     public async Task ScheduleHandshakeAsync(IPAddress? client, bool isFirstStep)

@@ -1,6 +1,8 @@
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
+using Netcd.Rpc.Calls;
 using Netcd.Rpc.Http;
 
 namespace Netcd.Server.Uploads;
@@ -8,14 +10,21 @@ namespace Netcd.Server.Uploads;
 /// <summary>The <see cref="Upload"/> of a JSON or v2 request, if its body turns out to be large.</summary>
 internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler scheduler) : IDisposable
 {
-    // A body is buffered, decoded and encoded again.
-    private const int Copies = 4;
+    // A body is decoded, encoded again and passed to its handler.
+    private const int Copies = 3;
 
-    // The first turn assumes at most this size, which is that of the largest usual request.
+    // The turn assumes at most this size, which is that of the largest usual request.
     private const long LargestGuess = 2 << 20;
 
     private Upload? _upload;
     private bool _isComplete;
+    private bool _hasRead;
+
+    /// <summary>The metadata that marks a gRPC call which is made from a body. Clients cannot guess it.</summary>
+    public static string Metadata { get; } = "netcd-body-" + RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    /// <summary>Returns whether the memory of a gRPC request is counted with the body that it was made from.</summary>
+    public static bool Covers(RpcCall call) => call.GetMetadata(Metadata) is not null;
 
     /// <summary>Reports the bytes that the caller holds. Call it before each read of the body.</summary>
     /// <exception cref="BadHttpRequestException">Too many requests are waiting, or the wait timed out.</exception>
@@ -26,7 +35,7 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
     /// <inheritdoc cref="OnReadingAsync(HttpExchange, long)"/>
     public static ValueTask OnCompleteAsync(HttpExchange exchange, long bytes) =>
         bytes > HttpExchange.SmallBody && exchange.Features.Get<BodyMemory>() is { } memory
-            ? memory.TakeTurnAsync(bytes, isComplete: true)
+            ? memory.CompleteAsync(bytes)
             : default;
 
     /// <inheritdoc cref="Upload.Dispose"/>
@@ -41,21 +50,33 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
             (_upload, _isComplete) = (null, false);
         }
 
-        if (_upload is null && buffered > HttpExchange.SmallBody)
+        // A body that is known to be large waits before it is read, so that more of them fit into the queue.
+        long? length = exchange.RequestHeaders.ContentLength;
+        if (_upload is null && (buffered > HttpExchange.SmallBody || (length is not null && !_hasRead)))
         {
-            long expected = Math.Min(exchange.RequestHeaders.ContentLength ?? LargestGuess, LargestGuess);
-            await TakeTurnAsync(expected, isComplete: false);
+            await BeginAsync(Math.Min(length ?? LargestGuess, LargestGuess), buffered);
         }
 
+        _hasRead = true;
         _upload?.OnArrived(buffered);
     }
 
-    private async ValueTask TakeTurnAsync(long bytes, bool isComplete)
+    private async ValueTask CompleteAsync(long bytes)
     {
-        Flow flow = BodyBudget.FlowOf(exchange);
-        _upload ??= new Upload(scheduler, scheduler.Bodies, default, flow, _ => exchange.Abort());
-        _isComplete = isComplete;
-        Task<EtcdError> turn = _upload.TakeTurnAsync(Copies * bytes, isComplete).AsTask();
+        _isComplete = true;
+        await (_upload is null ? BeginAsync(bytes, bytes) : default);
+        _upload!.OnArrived(bytes);
+        await HoldAsync(_upload.CompleteAsync(Copies * bytes).AsTask());
+    }
+
+    private ValueTask BeginAsync(long expected, long buffered)
+    {
+        _upload = new Upload(scheduler, scheduler.Bodies, default, BodyBudget.FlowOf(exchange), _ => exchange.Abort());
+        return HoldAsync(_upload.BeginAsync(expected, (int)buffered).AsTask());
+    }
+
+    private async ValueTask HoldAsync(Task<EtcdError> turn)
+    {
         await exchange.HoldBodyAsync(turn);
         if (await turn is not EtcdError.None and var error)
         {

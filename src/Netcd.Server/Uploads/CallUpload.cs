@@ -15,7 +15,7 @@ internal sealed class CallUpload(Upload upload) : IUploadMemory
         var upload = new Upload(scheduler, scheduler.Uploads, origin, origin.FlowOf(), hasRun => Abort(call, hasRun));
 
         // An upload that is refused holds nothing.
-        ThrowIf(await upload.TakeTurnAsync(bytes, isComplete: false));
+        ThrowIf(await upload.BeginAsync(bytes));
         return new CallUpload(upload);
     }
 
@@ -23,7 +23,7 @@ internal sealed class CallUpload(Upload upload) : IUploadMemory
     public void OnArrived(int bytes) => upload.OnArrived(bytes);
 
     /// <inheritdoc/>
-    public async ValueTask CompleteAsync(int bytes) => ThrowIf(await upload.TakeTurnAsync(bytes, isComplete: true));
+    public async ValueTask CompleteAsync(int inflated) => ThrowIf(await upload.CompleteAsync(inflated));
 
     public void Dispose() => upload.Dispose();
 

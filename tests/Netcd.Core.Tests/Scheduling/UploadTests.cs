@@ -28,8 +28,66 @@ public sealed class UploadTests
 
         (await Soon.Async(waiting)).Dispose();
         Assert.Equal((0, 64 << 10), (_scheduler.Uploads.Used, _scheduler.SlowUploads.Used));
-        Assert.Equal(EtcdError.None, await Soon.Async(slow.TakeTurnAsync(2 * Size, isComplete: true).AsTask()));
-        Assert.Equal((2 * Size, 0), (_scheduler.Uploads.Used, _scheduler.SlowUploads.Used));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3 * Size)]
+    public async Task Slow_upload_that_has_arrived_runs_before_those_that_have_not_begun(int copies)
+    {
+        using Upload slow = await BeginAsync("client");
+        _world.ManualClock.Advance(Upload.CheckInterval);
+        using Upload next = await BeginAsync("client", 2 * Size);
+        Task<Upload> waiting = BeginAsync("client");
+
+        slow.OnArrived(Size);
+
+        Assert.Equal(EtcdError.None, await Soon.Async(slow.CompleteAsync(copies).AsTask()));
+        Assert.Equal((3 * Size, copies), (_scheduler.Uploads.Used, _scheduler.Decoding.Used));
+        Assert.False(waiting.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Uploads_that_share_a_slow_member_are_not_ended()
+    {
+        Queue<Task<Upload>> waiting = new(Enumerable.Range(0, 60).Select(_ => BeginAsync("client")));
+        Dictionary<Upload, int> arriving = [];
+        while (waiting.Count + arriving.Count > 0)
+        {
+            await Soon.TrueAsync(() => waiting.Count(task => !task.IsCompleted) == _scheduler.Uploads.Waiting
+                && (_scheduler.Uploads.Waiting == 0 || _scheduler.Uploads.Used >= 2 * Size));
+            while (waiting.TryPeek(out Task<Upload>? first) && first.IsCompleted)
+            {
+                arriving[await waiting.Dequeue()] = 0;
+            }
+
+            // The member receives 2.5 MB per second, however many uploads it has admitted.
+            int share = 250_000 / arriving.Count;
+            foreach (Upload upload in arriving.Keys.ToList())
+            {
+                upload.OnArrived(arriving[upload] = Math.Min(Size, arriving[upload] + share));
+                if (arriving[upload] == Size && arriving.Remove(upload))
+                {
+                    upload.Dispose();
+                }
+            }
+
+            _world.ManualClock.Advance(Upload.CheckInterval);
+            Assert.Empty(_aborted);
+        }
+    }
+
+    [Fact]
+    public async Task Connection_that_holds_most_of_the_memory_is_refused_without_waiting()
+    {
+        Upload slow = await BeginAsync("proxy");
+        _world.ManualClock.Advance(Upload.CheckInterval);
+        slow.OnArrived(7 * Size);
+
+        Assert.Equal(EtcdError.TooManyRequests, await Create("proxy").BeginAsync(Size));
+        Assert.Equal(EtcdError.None, await Create("proxy", "another").BeginAsync(Size));
+        slow.Dispose();
+        Assert.Equal(EtcdError.None, await Create("proxy").BeginAsync(Size));
     }
 
     [Fact]
@@ -52,7 +110,8 @@ public sealed class UploadTests
     public async Task Complete_request_keeps_its_turn_only_while_the_member_is_busy(bool isBusy, int turns)
     {
         Upload upload = await BeginAsync("client", 2 * Size);
-        await upload.TakeTurnAsync(Size, isComplete: true);
+        upload.OnArrived(Size);
+        await upload.CompleteAsync(0);
         _scheduler.Writes.Enter(isBusy ? Size : 0);
 
         _world.ManualClock.Advance(10 * Upload.CheckInterval);
@@ -67,23 +126,26 @@ public sealed class UploadTests
     [InlineData(false)]
     public async Task Shortage_ends_only_uploads_of_the_heaviest_client(bool areComplete)
     {
+        int connections = 0;
         foreach (string client in Enumerable.Repeat("greedy", 10).Prepend("modest").Append("modest"))
         {
-            Upload upload = await Soon.Async(BeginAsync(client));
+            Upload upload = await Soon.Async(BeginAsync(client, connection: $"{connections++}"));
             upload.OnArrived(Size);
-            await upload.TakeTurnAsync(Size, areComplete);
-            _world.ManualClock.Advance(2 * Upload.CheckInterval);
+            await (areComplete ? upload.CompleteAsync(0) : default);
+            _world.ManualClock.Advance((Upload.MaxExcuses + 1) * Upload.CheckInterval);
         }
 
         Assert.Equal(Enumerable.Repeat(("greedy", areComplete), 4), _aborted);
         Assert.Equal(8 * Size, _scheduler.SlowUploads.Used);
     }
 
-    private async Task<Upload> BeginAsync(string client, int bytes = Size)
+    private Upload Create(string client, string connection = "") => new(
+        _scheduler, _scheduler.Uploads, default, new Flow(client, connection, ""), ran => _aborted.Add((client, ran)));
+
+    private async Task<Upload> BeginAsync(string client, int bytes = Size, string connection = "")
     {
-        var upload = new Upload(
-            _scheduler, _scheduler.Uploads, default, new Flow(client, "", ""), ran => _aborted.Add((client, ran)));
-        Assert.Equal(EtcdError.None, await upload.TakeTurnAsync(bytes, isComplete: false));
+        Upload upload = Create(client, connection);
+        Assert.Equal(EtcdError.None, await upload.BeginAsync(bytes));
         return upload;
     }
 }

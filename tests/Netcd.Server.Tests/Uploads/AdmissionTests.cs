@@ -32,7 +32,7 @@ public sealed class AdmissionTests
         await client.Client.SendAsync("2\r\n\"}\r\n0\r\n\r\n"u8.ToArray());
         using var response = new StreamReader(client.GetStream());
         Assert.Contains("\"revision\":\"2\"", await Soon.Async(response.ReadToEndAsync()));
-        await Soon.TrueAsync(() => server.Scheduler is { Bodies.Used: 0, SlowUploads.Used: 0 });
+        await Soon.TrueAsync(() => server.Scheduler is { Bodies.Used: 0, Decoding.Used: 0, SlowUploads.Used: 0 });
     }
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class AdmissionTests
         Task<HttpResponseMessage> sent = server.Http.SendAsync(request);
 
         await Soon.TrueAsync(() => server.Scheduler.Writes.Waiting == 1);
-        Assert.Equal(charged, server.Scheduler.Uploads.Used);
+        Assert.Equal(charged, server.Scheduler.Decoding.Used);
         server.Scheduler.Writes.Leave(int.MaxValue);
         using HttpResponseMessage response = await Soon.Async(sent);
         Assert.Equal("0", Assert.Single(response.TrailingHeaders.GetValues("grpc-status")));

@@ -33,14 +33,15 @@ internal sealed class SimCall(string client) : ICallInspector
     {
         using var upload = new Upload(
             scheduler, scheduler.Uploads, Origin, FlowOf(this), ran => (HasEnded, _wasRefused) = (true, !ran));
-        EtcdError error = await upload.TakeTurnAsync(bytes, isComplete: false);
+        EtcdError error = await upload.BeginAsync(bytes);
         for (int part = 1; part <= Parts && error == EtcdError.None && !HasEnded; part++)
         {
             await Task.Delay(SendTime / Parts, scheduler.World.Clock);
             upload.OnArrived(bytes * part / Parts);
         }
 
-        error = error == EtcdError.None ? await upload.TakeTurnAsync(bytes, isComplete: true) : error;
+        // Every other size stands for a request that must be decoded.
+        error = error == EtcdError.None ? await upload.CompleteAsync(bytes % 2 * bytes) : error;
         Answer answer = error == EtcdError.None ? await serve() : new Answer(error, 0);
 
         // The client has been told that the request had no effect, and the checker verifies that.

@@ -55,7 +55,9 @@ internal sealed class GreedyWorkload(SimStage stage, Client pacer, int connectio
 
     private async Task CheckReleasedAsync(SimMachine machine)
     {
-        for (int tries = 0; machine.Member?.Scheduler is { } s && s.Uploads.Used + s.SlowUploads.Used > 0; tries++)
+        for (int tries = 0;
+            machine.Member?.Scheduler is { } s && s.Uploads.Used + s.Decoding.Used + s.SlowUploads.Used > 0;
+            tries++)
         {
             if (tries == 100)
             {
@@ -88,7 +90,9 @@ internal sealed class GreedyWorkload(SimStage stage, Client pacer, int connectio
             stage.Cluster.Violations.Add("memory", $"{machine.Name} has proposed {scheduler.Writes.Used} bytes");
         }
 
-        if (scheduler.Uploads.Used > scheduler.Uploads.Capacity + MaxValueBytes
+        // A slow upload that has arrived counts in both accounts.
+        if (scheduler.Uploads.Used > scheduler.Uploads.Capacity + MaxValueBytes + scheduler.SlowUploads.Used
+            || scheduler.Decoding.Used > scheduler.Decoding.Capacity + MaxValueBytes
             || scheduler.SlowUploads.Used > scheduler.SlowUploads.Capacity)
         {
             stage.Cluster.Violations.Add("memory", $"{machine.Name} holds more uploads than its memory plan allows");
