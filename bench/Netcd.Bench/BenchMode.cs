@@ -18,6 +18,6 @@ internal enum BenchMode
     /// <summary>Measures netcd beside Redis, with much data and with crowds.</summary>
     Limits,
 
-    /// <summary>Measures capacity at a latency target, latency during maintenance, and adding a member.</summary>
+    /// <summary>Measures latency during maintenance, and the time to add a member.</summary>
     Latency,
 }

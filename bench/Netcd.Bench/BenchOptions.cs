@@ -27,8 +27,8 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --out FILE       writes the report there after each row, with an SVG chart beside it; default: standard output at the end
           --list           names the rows and ends
           --failover       instead of rows: how long a cluster of three accepts no writes when its leader goes (use --rounds 15 or more)
-          --latency        instead of rows: the highest Kubernetes rate with a p99 of 50 ms;
-                           --rows chooses among capacity, maintenance and join
+          --latency        instead of rows: latency during maintenance, and the time to add a member;
+                           --rows chooses between maintenance and join
           --care           instead of rows: netcd with and without backups, audit log and limits on clients
           --limits         instead of rows: netcd at its limits; --rows chooses among redis, replication, ranges, crowds, growth, restart, join and maintenance
           --keys N         keys of --limits; default 10000000, which needs 45 GB

@@ -6,7 +6,9 @@ namespace Netcd.Bench.Latency;
 /// <summary>Runs the parts of <c>--latency</c> and writes their Markdown tables.</summary>
 internal static class LatencyRun
 {
-    private static readonly string[] Parts = ["capacity", "maintenance", "join"];
+    private const int RenewalsPerSecond = 1_000;
+
+    private static readonly string[] Parts = ["maintenance", "join"];
 
     /// <exception cref="ArgumentException">No part has such a name, or the report cannot be written.</exception>
     public static async Task RunAsync(BenchOptions options)
@@ -18,21 +20,16 @@ internal static class LatencyRun
 
         await using StreamWriter? file = OpenReport(options.Out);
         TextWriter output = file ?? Console.Out;
-        if (options.Selects("capacity") || options.Selects("maintenance"))
+        if (options.Selects("maintenance"))
         {
-            var netcd = new CapacitySearch("netcd", options.Sizes);
-            await FindCapacityAsync(netcd, options, output);
-            if (options.Selects("maintenance"))
+            var maintenance = new MaintenanceLatency();
+            for (int round = 0; round < options.Rounds; round++)
             {
-                int rate = Math.Max(CapacitySearch.MinRate, (int)new Spread(netcd.Rounds).Median / 2);
-                var maintenance = new MaintenanceLatency();
-                for (int round = 0; round < options.Rounds; round++)
-                {
-                    await OnNewClusterAsync(options.Netcd, options.Sizes, data => maintenance.RunAsync(data, rate));
-                }
-
-                output.WriteLine($"Maintenance at {rate:N0} renewals per second:\n\n{maintenance}");
+                await OnNewClusterAsync(
+                    options.Netcd, options.Sizes, data => maintenance.RunAsync(data, RenewalsPerSecond));
             }
+
+            output.WriteLine($"Maintenance at {RenewalsPerSecond:N0} renewals per second:\n\n{maintenance}");
         }
 
         if (options.Selects("join"))
@@ -45,27 +42,6 @@ internal static class LatencyRun
                 output.WriteLine(
                     $"| {delay} | {etcd.Text("0.0")} | {netcd.Text("0.0")} | {netcd.Median / etcd.Median:0.00} |");
             }
-        }
-    }
-
-    private static async Task FindCapacityAsync(CapacitySearch netcd, BenchOptions options, TextWriter output)
-    {
-        CapacitySearch[] servers = options.Selects("capacity") ? [new("etcd", options.Sizes), netcd] : [netcd];
-        for (int round = 0; round < options.Rounds; round++)
-        {
-            foreach (CapacitySearch server in servers)
-            {
-                await OnNewClusterAsync(server == netcd ? options.Netcd : options.Real, options.Sizes, server.RunAsync);
-            }
-        }
-
-        output.WriteLine($"| Server | Renewals per second with p99 ≤ {CapacitySearch.TargetMilliseconds} ms |");
-        output.WriteLine("|---|---:|");
-        output.WriteLine(
-            string.Concat(servers.Select(static s => $"| {s.Name} | {new Spread(s.Rounds).Text("N0")} |\n")));
-        if (options.Out is { } path)
-        {
-            await File.WriteAllTextAsync(Path.ChangeExtension(path, "svg"), LatencyChart.Of(servers));
         }
     }
 
