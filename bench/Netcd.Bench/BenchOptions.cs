@@ -22,6 +22,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --real-v2 ETCD   executable of real etcd 3.4 for the rows of the v2 API; default: likewise
           --netcd ETCD     executable of netcd; default: artifacts/netcd/etcd (scripts/publish.sh artifacts/netcd)
           --rows TEXT      only rows whose names contain the text; may be repeated
+          --skip TEXT      leaves out rows whose names contain the text; may be repeated
           --rounds N       rounds of each row; default 5, with --quick 1
           --quick          small sizes, for a first look in three minutes
           --out FILE       writes the report there after each row, with an SVG chart beside it; default: standard output at the end
@@ -38,6 +39,9 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
 
         """;
 
+    /// <summary>Strings that exclude a row if its name contains one of them.</summary>
+    public IReadOnlyList<string> Skipped { get; private init; } = [];
+
     /// <summary>Reads the command line.</summary>
     /// <exception cref="ArgumentException">It is wrong, or an executable is missing; the message says which.</exception>
     public static BenchOptions Parse(string[] arguments)
@@ -45,6 +49,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         var values = new Dictionary<string, string>();
         var switches = new HashSet<string>();
         var rows = new List<string>();
+        var skipped = new List<string>();
         for (int i = 0; i < arguments.Length; i++)
         {
             switch (arguments[i])
@@ -54,6 +59,9 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
                     break;
                 case "--rows" when i + 1 < arguments.Length:
                     rows.Add(arguments[++i]);
+                    break;
+                case "--skip" when i + 1 < arguments.Length:
+                    skipped.Add(arguments[++i]);
                     break;
                 case "--real" or "--real-v2" or "--netcd" or "--rounds" or "--out" or "--keys" or "--value-bytes" when i + 1 < arguments.Length:
                     values[arguments[i]] = arguments[++i];
@@ -67,7 +75,8 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         BenchMode mode = Enum.GetValues<BenchMode>().FirstOrDefault(mode => switches.Contains($"--{mode}".ToLowerInvariant()));
         Sizes sizes = isQuick ? Sizes.Quick : Sizes.Full;
         sizes = sizes with { LargeKeys = Number("--keys", sizes.LargeKeys), LargeValueBytes = Number("--value-bytes", sizes.LargeValueBytes) };
-        var options = new BenchOptions("", "", "", Number("--rounds", isQuick ? 1 : 5), sizes, rows, values.GetValueOrDefault("--out"), mode);
+        var options = new BenchOptions("", "", "", Number("--rounds", isQuick ? 1 : 5), sizes, rows, values.GetValueOrDefault("--out"), mode)
+        { Skipped = skipped };
         if (mode == BenchMode.List)
         {
             return options;
@@ -100,7 +109,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
     }
 
     /// <summary>Whether a row is asked for.</summary>
-    public bool Selects(string row) => Rows.Count == 0 || Rows.Any(row.Contains);
+    public bool Selects(string row) => (Rows.Count == 0 || Rows.Any(row.Contains)) && !Skipped.Any(row.Contains);
 
     private static string Fetched(Func<Toolset> release)
     {

@@ -17,7 +17,7 @@ internal static class Chart
     public static string Of(IEnumerable<Row> rows, Figures figures)
     {
         List<(string Name, double Factor)> bars = [];
-        foreach (Row row in rows.Where(static row => row.Section == Section.Load))
+        foreach (Row row in rows.Where(static row => row.Section == Section.Load || row.Section == Section.Kubernetes))
         {
             if (figures.Of(row.Name, Metric.Cpu) is var (etcd, netcd) && netcd.Median > 0)
             {

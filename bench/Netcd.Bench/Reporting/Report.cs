@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Netcd.Bench;
 
-/// <summary>Both servers side by side, as Markdown: a table of ratios and targets for each section, then the spread over the rounds.</summary>
+/// <summary>Writes the tables of bench/results.md, followed by the targets and the spread over the rounds.</summary>
 internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyList<Row> rows, Figures figures)
 {
     private const string Met = "met";
@@ -19,16 +19,16 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
     public override string ToString()
     {
         var text = new StringBuilder();
-        text.AppendLine("# netcd and real etcd side by side").AppendLine();
+        text.AppendLine("# Benchmark results").AppendLine();
         text.AppendLine(machine.Describe(options)).AppendLine();
-        text.AppendLine("Cells: real etcd → netcd (**ratio of the medians**). Targets are ratios netcd / real etcd, of medians; growth is netcd's own.").AppendLine();
-        Row[] judged = [.. rows.Where(r => r.Targets.Count > 0 && Verdict(r) != NotMeasured)];
-        text.AppendLine($"{judged.Count(r => Verdict(r) == Met)} of {judged.Length} rows meet all their targets.").AppendLine();
+        text.AppendLine("Each cell shows the medians as etcd → netcd, followed by the **ratio netcd / etcd**.");
+        text.AppendLine();
         foreach (Section section in Section.All)
         {
             WriteSection(text, section);
         }
 
+        WriteTargets(text);
         WriteSpread(text);
         if (!IsWhole)
         {
@@ -52,11 +52,26 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
 
         Metric[] columns = [.. section.Columns.Where(m => measured.Any(r => figures.Of(r.Name, m) is not null))];
         text.AppendLine($"## {section.Title}").AppendLine();
-        text.AppendLine($"| | {string.Join(" | ", columns.Select(static m => m.Heading))} | target | |");
-        text.AppendLine($"|---|{string.Concat(columns.Select(static _ => "---|"))}---|---|");
+        text.AppendLine($"| {section.RowHeading} | {string.Join(" | ", columns.Select(static m => m.Heading))} |");
+        text.AppendLine($"|---|{string.Concat(columns.Select(static _ => "---:|"))}");
         foreach (Row row in measured)
         {
-            text.AppendLine($"| {row.Name} | {string.Join(" | ", columns.Select(m => Cell(row, m) ?? "–"))} | {string.Join("; ", row.Targets)} | {Verdict(row)} |");
+            text.AppendLine($"| {row.Name} | {string.Join(" | ", columns.Select(m => Cell(row, m) ?? "–"))} |");
+        }
+
+        text.AppendLine();
+    }
+
+    private void WriteTargets(StringBuilder text)
+    {
+        Row[] judged = [.. rows.Where(r => r.Targets.Count > 0 && Verdict(r) != NotMeasured)];
+        text.AppendLine("## Targets").AppendLine();
+        text.AppendLine($"{judged.Count(r => Verdict(r) == Met)} of {judged.Length} rows meet all their targets.");
+        text.AppendLine("A target with × is a ratio netcd / etcd of the medians.").AppendLine();
+        text.AppendLine("| Row | Targets | Result |").AppendLine("|---|---|---|");
+        foreach (Row row in judged)
+        {
+            text.AppendLine($"| {row.Name} | {string.Join("; ", row.Targets)} | {Verdict(row)} |");
         }
 
         text.AppendLine();

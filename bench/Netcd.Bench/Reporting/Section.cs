@@ -6,11 +6,17 @@ namespace Netcd.Bench;
 internal sealed record Section(string Title, params IReadOnlyList<Metric> Columns)
 {
     public static readonly Section Load = new("Load", Metric.PerSecond, Metric.Median, Metric.P99, Metric.Cpu, Metric.Resident);
+    public static readonly Section Kubernetes = Load with { Title = "Kubernetes" };
     public static readonly Section Auth = new("Authentication", Metric.ThroughputWithAuth, Metric.CpuWithAuth, Metric.PerSecond, Metric.P99, Metric.Cpu);
-    public static readonly Section Memory = new("Memory", Metric.Resident);
-    public static readonly Section Maintenance = new("Startup and maintenance", Metric.Time, Metric.CpuTime, Metric.ReadStall, Metric.WriteStall, Metric.Resident);
+    public static readonly Section Memory = new("Memory", Metric.Resident) { RowHeading = "State" };
+    public static readonly Section Maintenance = new(
+        "Startup and maintenance", Metric.Time, Metric.CpuTime, Metric.ReadStall, Metric.WriteStall, Metric.Resident)
+    { RowHeading = "Task" };
     public static readonly Section Growth = new("Growth", Metric.Cpu, Metric.Growth, Metric.PerSecond, Metric.P99);
 
     /// <summary>All tables in their order.</summary>
-    public static IReadOnlyList<Section> All { get; } = [Load, Auth, Memory, Maintenance, Growth];
+    public static IReadOnlyList<Section> All { get; } = [Load, Kubernetes, Auth, Memory, Maintenance, Growth];
+
+    /// <summary>The heading of the column that names the rows.</summary>
+    public string RowHeading { get; private init; } = "Load";
 }

@@ -17,7 +17,7 @@ internal static class KubernetesScenarios
     {
         var row = new Row(
             $"Kubernetes, {sizes.Nodes:N0} nodes, {name}, {rate:N0} renewals/s offered",
-            Section.Load,
+            Section.Kubernetes,
             [new Target(Metric.PerSecond, rate, IsAbsolute: true), .. targets]);
         return new Scenario([row], async trial =>
         {
