@@ -24,7 +24,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --rows TEXT      only rows whose names contain the text; may be repeated
           --skip TEXT      leaves out rows whose names contain the text; may be repeated
           --rounds N       rounds of each row; default 5, with --quick 1
-          --quick          small sizes, for a first look in three minutes
+          --quick          small sizes, for a first look in a few minutes
           --out FILE       writes the report there after each row, with an SVG chart beside it; default: standard output at the end
           --list           names the rows and ends
           --failover       instead of rows: how long a cluster of three accepts no writes when its leader goes (use --rounds 15 or more)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Netcd.Bench.Reporting;
+using Netcd.Bench.Servers;
 
 namespace Netcd.Bench;
 
@@ -9,6 +10,7 @@ internal sealed class Comparison
     private readonly BenchOptions _options;
     private readonly Scenario[] _scenarios;
     private readonly Figures _figures = new();
+    private readonly DiskSpeed _disk;
     private readonly Report _report;
     private readonly long _started = Stopwatch.GetTimestamp();
 
@@ -23,7 +25,9 @@ internal sealed class Comparison
             throw new ArgumentException("--rows: no row has such a name; --list names them");
         }
 
-        _report = new Report(options, new Machine(), [.. _scenarios.SelectMany(static s => s.Rows).Where(Wants)], _figures);
+        _disk = DiskSpeed.Measure();
+        _report = new Report(
+            options, new Machine(_disk), [.. _scenarios.SelectMany(static s => s.Rows).Where(Wants)], _figures);
     }
 
     /// <summary>Measures everything. False when something could not be measured.</summary>
@@ -74,12 +78,14 @@ internal sealed class Comparison
                 Say($"{scenario.Rows.First(Wants).Name}: round {round + 1} of {rounds}, {(contestant == Contestant.Netcd ? "netcd" : "real etcd")}");
                 try
                 {
-                    await scenario.RunAsync(new Trial(program, contestant, round, _options.Sizes, _figures, Wants));
+                    await scenario.RunAsync(
+                        new Trial(program, contestant, round, _options.Sizes, _figures, Wants, _disk));
                 }
                 catch (Exception e)
                 {
                     // The other rows are still worth having.
                     _report.AddFailure($"{scenario.Rows.First(Wants).Name}, round {round + 1}, {contestant}: {e.Message}");
+                    scenario.Rows.ToList().ForEach(_report.MarkFailed);
                     Say($"failed: {e}");
                 }
             }

@@ -10,8 +10,8 @@ using Netcd.Bench.Load;
 namespace Netcd.Bench;
 
 /// <summary>
-/// One HTTP/2 connection for gRPC that costs the load generator very little. It reads on its own thread, never updates
-/// its receive windows, which hold 2 GB, and does not decode response headers. Only one thread may start calls.
+/// One HTTP/2 connection for gRPC that costs the load generator very little. It reads on its own thread, has receive
+/// windows of 2 GB, and does not decode response headers. Only one thread at a time may start calls.
 /// </summary>
 internal sealed class BulkConnection : IDisposable
 {
@@ -19,6 +19,9 @@ internal sealed class BulkConnection : IDisposable
     private const int LargestFrame = 16_384;
     private const int LargestWindow = int.MaxValue;
     private const int DefaultWindow = 65_535;
+    private const int WriteSize = 256 * 1024;
+    private const int SettingSize = 6;
+    private const ushort InitialWindowSetting = 4;
     private const byte EndStream = 1;
     private const byte Ack = 1;
     private const byte EndHeaders = 4;
@@ -28,6 +31,8 @@ internal sealed class BulkConnection : IDisposable
     private readonly ArrayBufferWriter<byte> _unsent = new();
     private readonly ConcurrentDictionary<int, BulkStream> _streams = new();
     private readonly RequestHeaders _headers;
+    private readonly List<BulkStream> _uploads = [];
+    private int _initialStreamWindow = DefaultWindow;
     private int _nextStream = 1;
     private int _sendWindow = DefaultWindow;
 
@@ -45,8 +50,8 @@ internal sealed class BulkConnection : IDisposable
             _transport = secure;
         }
 
-        Span<byte> window = stackalloc byte[6];
-        BinaryPrimitives.WriteUInt16BigEndian(window, 4);
+        Span<byte> window = stackalloc byte[SettingSize];
+        BinaryPrimitives.WriteUInt16BigEndian(window, InitialWindowSetting);
         BinaryPrimitives.WriteInt32BigEndian(window[2..], LargestWindow);
         _unsent.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
         SendFrame(FrameKind.Settings, 0, 0, window);
@@ -100,6 +105,27 @@ internal sealed class BulkConnection : IDisposable
         }
     }
 
+    /// <summary>
+    /// Starts a unary call of any size, which the reading thread sends as flow control allows. Call this method only
+    /// before <see cref="Start"/> or from a receiver.
+    /// </summary>
+    /// <param name="path">Path of the method.</param>
+    /// <param name="request">The request with gRPC's prefix. It must not change until the response arrives.</param>
+    /// <param name="received">Receives the response on the reading thread.</param>
+    public BulkStream Upload(string path, ReadOnlyMemory<byte> request, BulkStream.Receiver received)
+    {
+        BulkStream stream = Add(received, isUnary: true);
+        stream.Unsent = request;
+        _uploads.Add(stream);
+        ReadOnlySpan<byte> headers = _headers.Encode(path, hasDeadline: true);
+        lock (_writing)
+        {
+            headers.CopyTo(QueueFrame(FrameKind.Headers, EndHeaders, stream.Id, headers.Length));
+        }
+
+        return stream;
+    }
+
     /// <summary>Sends the queued calls in one write.</summary>
     public void Flush()
     {
@@ -136,12 +162,14 @@ internal sealed class BulkConnection : IDisposable
         string end = "the server closed the connection";
         try
         {
+            SendUploads();
             for (int count; (count = _transport.Read(buffer.AsSpan(length))) > 0;)
             {
                 length += count;
                 int taken = TakeFrames(buffer.AsSpan(0, length));
                 buffer.AsSpan(taken, length - taken).CopyTo(buffer);
                 length -= taken;
+                SendUploads();
             }
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidDataException)
@@ -153,6 +181,49 @@ internal sealed class BulkConnection : IDisposable
         foreach (BulkStream stream in _streams.Values)
         {
             stream.Fail(end);
+        }
+    }
+
+    private void SendUploads()
+    {
+        if (_uploads.Count == 0)
+        {
+            return;
+        }
+
+        lock (_writing)
+        {
+            foreach (BulkStream stream in _uploads)
+            {
+                while (NextFrameSize(stream) is > 0 and var size)
+                {
+                    byte flags = size == stream.Unsent.Length ? EndStream : default;
+                    stream.Unsent.Span[..size].CopyTo(QueueFrame(FrameKind.Data, flags, stream.Id, size));
+                    stream.Unsent = stream.Unsent[size..];
+                    stream.SendCredit -= size;
+                    if (_unsent.WrittenCount >= WriteSize)
+                    {
+                        Flush();
+                    }
+                }
+            }
+
+            _uploads.RemoveAll(static stream => stream.Unsent.IsEmpty);
+            Flush();
+        }
+    }
+
+    private int NextFrameSize(BulkStream stream) => Math.Min(
+        Math.Min(stream.Unsent.Length, LargestFrame), Math.Min(_sendWindow, _initialStreamWindow + stream.SendCredit));
+
+    private void TakeSettings(ReadOnlySpan<byte> settings)
+    {
+        for (; !settings.IsEmpty; settings = settings[SettingSize..])
+        {
+            if (BinaryPrimitives.ReadUInt16BigEndian(settings) == InitialWindowSetting)
+            {
+                _initialStreamWindow = BinaryPrimitives.ReadInt32BigEndian(settings[2..]);
+            }
         }
     }
 
@@ -186,7 +257,11 @@ internal sealed class BulkConnection : IDisposable
             case FrameKind.WindowUpdate when stream == 0:
                 Interlocked.Add(ref _sendWindow, BinaryPrimitives.ReadInt32BigEndian(payload));
                 break;
+            case FrameKind.WindowUpdate when _streams.TryGetValue(stream, out BulkStream? sender):
+                sender.SendCredit += BinaryPrimitives.ReadInt32BigEndian(payload);
+                break;
             case FrameKind.Settings when (flags & Ack) == 0:
+                TakeSettings(payload);
                 SendFrame(FrameKind.Settings, Ack, 0, []);
                 break;
             case FrameKind.Ping when (flags & Ack) == 0:

@@ -26,13 +26,22 @@ internal sealed class BulkStream(BulkConnection connection, int id, BulkStream.R
     /// <summary>Whether the call is unary and has received its response, so the server may end it.</summary>
     public bool IsAnswered { get; private set; }
 
+    /// <summary>The part of an upload that is still to be sent.</summary>
+    internal ReadOnlyMemory<byte> Unsent { get; set; }
+
+    /// <summary>The send window relative to its initial size, which the server may change at any time.</summary>
+    internal int SendCredit { get; set; }
+
     /// <summary>Sends a message.</summary>
-    public void Send(ReadOnlySpan<byte> message)
+    public void Send(ReadOnlySpan<byte> message) => connection.SendData(id, Frame(message));
+
+    /// <summary>Returns a copy of a message with gRPC's prefix.</summary>
+    public static byte[] Frame(ReadOnlySpan<byte> message)
     {
         byte[] framed = new byte[MessageHeaderSize + message.Length];
         BinaryPrimitives.WriteInt32BigEndian(framed.AsSpan(1), message.Length);
         message.CopyTo(framed.AsSpan(MessageHeaderSize));
-        connection.SendData(id, framed);
+        return framed;
     }
 
     internal void Fail(string reason) => Failed(reason);

@@ -1,26 +1,35 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Netcd.Bench.Servers;
 using Netcd.Processes;
 
 namespace Netcd.Bench;
 
 /// <summary>Facts about this machine, taken before the first measurement.</summary>
-internal sealed class Machine
+internal sealed class Machine(DiskSpeed disk)
 {
-    private const int Syncs = 200;
-    private readonly double _syncMilliseconds = MeasureSync();
     private readonly string _load = Load();
     private readonly long _started = Stopwatch.GetTimestamp();
 
     /// <summary>The head of a report.</summary>
     public string Describe(BenchOptions options) => string.Create(CultureInfo.InvariantCulture, $"""
-        - Machine: {Field("/proc/cpuinfo", "model name")}, {Environment.ProcessorCount} processors, {Field("/proc/meminfo", "MemTotal")} of memory, {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}
-        - Disk under {Path.GetTempPath()}: {FileSystem()}; writing and syncing 2 KB takes {_syncMilliseconds:0.00} ms
-        - Load average of the machine before: {_load}; now: {Load()} (the servers and the generator included)
-        - Real etcd: {Version(options.Real)}; for the v2 API {Version(options.RealV2)}. netcd: {Version(options.Netcd)}, {new FileInfo(options.Netcd).Length / 1e6:0} MB
-        - {DateTime.UtcNow:yyyy-MM-dd}, {(options.Sizes == Sizes.Quick ? "quick sizes (targets are meant for the full ones), " : "")}{options.Rounds} rounds unless a row says otherwise; each server fresh in each round, both in turn; {Stopwatch.GetElapsedTime(_started).TotalMinutes:0.0} minutes in all
+        | Setup | |
+        |---|---|
+        | Date | {DateTime.UtcNow:MMMM d, yyyy} |
+        | Machine | {Hardware()}, {RuntimeInformation.OSDescription}; the load generator shares the cores |
+        | Disk | {FileSystem()}; writing and syncing 2 KB takes {disk.SyncMilliseconds:0.00} ms |
+        | Disk bandwidth | {disk.BytesPerSecond / 1e6:N0} MB/s for synced sequential writes |
+        | Load average | {_load} before the run, and {Load()} at its end |
+        | etcd | {Version(options.Real)}, and {Version(options.RealV2)} for the v2 API |
+        | netcd | Emulating etcd {Version(options.Netcd)} |
+        | Rounds | Up to {options.Rounds}{(options.Sizes == Sizes.Quick ? ", with the small sizes of --quick" : "")} |
+        | Duration | {Stopwatch.GetElapsedTime(_started).TotalMinutes:0.0} minutes |
         """);
+
+    private static string Hardware() =>
+        $"{Field("/proc/cpuinfo", "model name")}, {RuntimeInformation.OSArchitecture}, {Environment.ProcessorCount} "
+        + $"cores, {GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1e9:0} GB of memory";
 
     private static string Load() => string.Join(' ', File.ReadAllText("/proc/loadavg").Split(' ').Take(3));
 
@@ -33,23 +42,5 @@ internal sealed class Machine
     {
         CommandResult result = ProcessRunner.Run(program, ["--version"], TimeSpan.FromSeconds(10));
         return result.StdoutText.Split('\n')[0].Replace("etcd Version: ", "", StringComparison.Ordinal).Trim();
-    }
-
-    private static double MeasureSync()
-    {
-        string path = Path.GetTempFileName();
-        using FileStream file = new(path, FileMode.Create, FileAccess.Write, FileShare.None, 1, FileOptions.DeleteOnClose);
-        byte[] block = new byte[2048];
-        var times = new double[Syncs];
-        for (int i = 0; i < Syncs; i++)
-        {
-            long started = Stopwatch.GetTimestamp();
-            file.Write(block);
-            file.Flush(flushToDisk: true);
-            times[i] = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
-        }
-
-        Array.Sort(times);
-        return times[Syncs / 2];
     }
 }

@@ -27,4 +27,12 @@ internal sealed record Metric(string Name, string Heading, string Format, bool I
     /// <summary>Throughput with authentication relative to that of the same server without it.</summary>
     public static readonly Metric ThroughputWithAuth = new("throughput with auth", "Relative throughput (%)", "0.0", IsMoreBetter: true);
     public static readonly Metric CpuWithAuth = new("CPU with auth", "Relative CPU (%)", "0.0");
+
+    public static readonly Metric Written = new("disk writes", "Bytes written per byte of value", "0.0");
+    public static readonly Metric Limit = new("limit", "Physical limit (puts/s)", "#,0") { IsNetcdOnly = true };
+    public static readonly Metric Share =
+        new("% of the limit", "netcd's share of the limit (%)", "0", IsMoreBetter: true) { IsNetcdOnly = true };
+
+    /// <summary>Whether a cell shows netcd's value instead of a comparison.</summary>
+    public bool IsNetcdOnly { get; private init; }
 }

@@ -9,9 +9,13 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
     private const string Met = "met";
     private const string NotMeasured = "not measured";
     private readonly List<string> _failures = [];
+    private readonly HashSet<Row> _failedRows = [];
 
     /// <summary>Notes a measurement that failed.</summary>
     public void AddFailure(string failure) => _failures.Add(failure);
+
+    /// <summary>Marks a row whose medians may lack a round.</summary>
+    public void MarkFailed(Row row) => _failedRows.Add(row);
 
     /// <summary>Whether everything could be measured.</summary>
     public bool IsWhole => _failures.Count == 0;
@@ -56,10 +60,19 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
         text.AppendLine($"|---|{string.Concat(columns.Select(static _ => "---:|"))}");
         foreach (Row row in measured)
         {
-            text.AppendLine($"| {row.Name} | {string.Join(" | ", columns.Select(m => Cell(row, m) ?? "–"))} |");
+            string name = _failedRows.Contains(row) ? $"{row.Name} (**a round failed**)" : row.Name;
+            text.AppendLine($"| {name} | {string.Join(" | ", columns.Select(m => Cell(row, m) ?? "–"))} |");
         }
 
         text.AppendLine();
+        if (section == Section.Ordinary)
+        {
+            double[] ratios = [.. measured.Select(row => Ratio(row, Metric.PerSecond))];
+            text.AppendLine(
+                $"The geometric mean of the {ratios.Length} throughput ratios is "
+                + $"**{Math.Exp(ratios.Average(Math.Log)):0.00}**, and the lowest is {ratios.Min():0.00}.");
+            text.AppendLine();
+        }
     }
 
     private void WriteTargets(StringBuilder text)
@@ -85,7 +98,7 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
         text.AppendLine("|---|---|---|---|---|---|");
         foreach (Row row in rows)
         {
-            foreach (Metric metric in row.Section.Columns)
+            foreach (Metric metric in row.Section.Columns.Where(static metric => !metric.IsNetcdOnly))
             {
                 if (figures.Of(row.Name, metric) is var (real, netcd))
                 {
@@ -97,30 +110,40 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
         text.AppendLine();
     }
 
-    private string? Cell(Row row, Metric metric) => figures.Of(row.Name, metric) is var (real, netcd)
-        ? string.Create(
-            CultureInfo.InvariantCulture,
-            $"{real.Median.ToString(metric.Format, CultureInfo.InvariantCulture)} → {netcd.Median.ToString(metric.Format, CultureInfo.InvariantCulture)} (**{netcd.Median / real.Median:0.00}**)")
-        : null;
+    private string? Cell(Row row, Metric metric)
+    {
+        if (figures.Of(row.Name, metric) is not var (real, netcd))
+        {
+            return null;
+        }
+
+        return metric.IsNetcdOnly ? Text(netcd) : $"{Text(real)} → {Text(netcd)} (**{Ratio(row, metric):0.00}**)";
+
+        string Text(Spread values) => values.Median.ToString(metric.Format, CultureInfo.InvariantCulture);
+    }
+
+    private double Ratio(Row row, Metric metric) =>
+        figures.Of(row.Name, metric) is var (real, netcd) ? netcd.Median / real.Median : double.NaN;
 
     /// <summary>"met", or the targets that were missed; nothing when there are none.</summary>
     private string Verdict(Row row)
     {
-        var missed = new List<string>();
-        foreach (Target target in row.Targets)
+        if (_failedRows.Contains(row))
         {
-            if (figures.Of(row.Name, target.Metric) is not var (real, netcd))
-            {
-                return NotMeasured;
-            }
-
-            double value = target.IsAbsolute ? netcd.Median : netcd.Median / real.Median;
-            if (!target.IsMet(value))
-            {
-                missed.Add(target.Metric.Name);
-            }
+            return "failed";
         }
 
-        return row.Targets.Count == 0 ? "" : missed.Count == 0 ? Met : $"missed: {string.Join(", ", missed)}";
+        if (row.Targets.Any(target => figures.Of(row.Name, target.Metric) is null))
+        {
+            return NotMeasured;
+        }
+
+        string[] missed = [.. row.Targets.Where(t => !IsMet(row, t)).Select(static t => t.Metric.Name)];
+        return row.Targets.Count == 0 ? "" : missed.Length == 0 ? Met : $"missed: {string.Join(", ", missed)}";
     }
+
+    private bool IsMet(Row row, Target target) =>
+        (figures.Of(row.Name, target.Metric) is var (_, netcd)
+            && target.IsMet(target.IsAbsolute ? netcd.Median : Ratio(row, target.Metric)))
+        || (target.Alternative is { } alternative && IsMet(row, alternative));
 }

@@ -6,6 +6,9 @@ namespace Netcd.Bench;
 internal sealed record Section(string Title, params IReadOnlyList<Metric> Columns)
 {
     public static readonly Section Load = new("Load", Metric.PerSecond, Metric.Median, Metric.P99, Metric.Cpu, Metric.Resident);
+    public static readonly Section Ordinary = new(
+        "Ordinary conditions",
+        Metric.PerSecond, Metric.Median, Metric.P99, Metric.Cpu, Metric.Limit, Metric.Share, Metric.Written);
     public static readonly Section Kubernetes = Load with { Title = "Kubernetes" };
     public static readonly Section Auth = new("Authentication", Metric.ThroughputWithAuth, Metric.CpuWithAuth, Metric.PerSecond, Metric.P99, Metric.Cpu);
     public static readonly Section Memory = new("Memory", Metric.Resident) { RowHeading = "State" };
@@ -15,7 +18,7 @@ internal sealed record Section(string Title, params IReadOnlyList<Metric> Column
     public static readonly Section Growth = new("Growth", Metric.Cpu, Metric.Growth, Metric.PerSecond, Metric.P99);
 
     /// <summary>All tables in their order.</summary>
-    public static IReadOnlyList<Section> All { get; } = [Load, Kubernetes, Auth, Memory, Maintenance, Growth];
+    public static IReadOnlyList<Section> All { get; } = [Ordinary, Load, Kubernetes, Auth, Memory, Maintenance, Growth];
 
     /// <summary>The heading of the column that names the rows.</summary>
     public string RowHeading { get; private init; } = "Load";

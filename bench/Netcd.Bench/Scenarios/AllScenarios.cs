@@ -7,6 +7,7 @@ internal static class AllScenarios
 {
     public static IEnumerable<Scenario> Of(Sizes sizes) =>
     [
+        .. OrdinaryScenarios.Of(sizes),
         .. UnaryScenarios.Of(sizes),
         .. AuthScenarios.Of(sizes),
         ReadScenarios.Of(sizes),

@@ -1,3 +1,5 @@
+using Netcd.Bench.Servers;
+
 namespace Netcd.Bench;
 
 /// <summary>One run of a scenario with one kind of server.</summary>
@@ -7,7 +9,10 @@ namespace Netcd.Bench;
 /// <param name="Sizes">How much load and data.</param>
 /// <param name="Figures">Takes the results.</param>
 /// <param name="Wants">Whether a row is asked for.</param>
-internal sealed record Trial(string Program, Contestant Contestant, int Round, Sizes Sizes, Figures Figures, Func<Row, bool> Wants)
+/// <param name="Disk">The speed of the disk, measured before the first row.</param>
+internal sealed record Trial(
+    string Program, Contestant Contestant, int Round, Sizes Sizes, Figures Figures, Func<Row, bool> Wants,
+    DiskSpeed Disk)
 {
     /// <summary>Notes a value.</summary>
     public void Record(Row row, Metric metric, double value) => Figures.Add(row.Name, metric, Contestant, Round, value);

@@ -14,9 +14,16 @@ internal sealed class ProcessCost(params IReadOnlyList<int> processes)
     public double ResidentMegabytes => Sum(static p => p.WorkingSet64) / 1e6;
 
     /// <summary>Resident memory in megabytes without pages of files, which the kernel takes back when it needs them.</summary>
-    public double OwnMegabytes => Sum(static p => 1024 * double.Parse(
-        File.ReadLines($"/proc/{p.Id}/status").First(static line => line.StartsWith("RssAnon:", StringComparison.Ordinal))["RssAnon:".Length..^"kB".Length],
-        CultureInfo.InvariantCulture)) / 1e6;
+    public double OwnMegabytes => Sum(static p => 1024 * Field($"/proc/{p.Id}/status", "RssAnon:")) / 1e6;
+
+    /// <summary>Bytes that were written to disk or are due to be, without the file system's journal.</summary>
+    public double WrittenBytes => Sum(static p => Field($"/proc/{p.Id}/io", "write_bytes:"));
+
+    private static double Field(string file, string name)
+    {
+        string line = File.ReadLines(file).First(line => line.StartsWith(name, StringComparison.Ordinal));
+        return double.Parse(line.AsSpan(name.Length).TrimEnd("kB"), CultureInfo.InvariantCulture);
+    }
 
     private double Sum(Func<Process, double> figure)
     {

@@ -1,0 +1,32 @@
+using System.Diagnostics;
+
+namespace Netcd.Bench.Servers;
+
+/// <summary>The speed of the disk that holds the data directories.</summary>
+/// <param name="SyncMilliseconds">The median time to append and sync 2 KB.</param>
+/// <param name="BytesPerSecond">The median bandwidth of large appends that are each followed by a sync.</param>
+internal sealed record DiskSpeed(double SyncMilliseconds, double BytesPerSecond)
+{
+    private const int LargeBlock = 32 * 1024 * 1024;
+
+    public static DiskSpeed Measure() =>
+        new(1000 * MedianSeconds(2048, count: 200), LargeBlock / MedianSeconds(LargeBlock, count: 32));
+
+    private static double MedianSeconds(int blockBytes, int count)
+    {
+        using FileStream file = new(
+            Path.GetTempFileName(), FileMode.Create, FileAccess.Write, FileShare.None, 1, FileOptions.DeleteOnClose);
+        byte[] block = new byte[blockBytes];
+        Random.Shared.NextBytes(block);
+        double[] times = new double[count];
+        for (int i = 0; i < count; i++)
+        {
+            long started = Stopwatch.GetTimestamp();
+            file.Write(block);
+            file.Flush(flushToDisk: true);
+            times[i] = Stopwatch.GetElapsedTime(started).TotalSeconds;
+        }
+
+        return Spread.Of(times).Median;
+    }
+}
