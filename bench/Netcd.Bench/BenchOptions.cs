@@ -31,9 +31,12 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --latency        instead of rows: latency during maintenance, and the time to add a member;
                            --rows chooses between maintenance and join
           --care           instead of rows: netcd with and without backups, audit log and limits on clients
-          --limits         instead of rows: netcd at its limits; --rows chooses among redis, replication, ranges, crowds, growth, restart, join and maintenance
+          --limits         instead of rows: netcd at its limits;
+                           --rows chooses among redis, replication, ranges, crowds, pods,
+                           growth, restart, join and maintenance
           --keys N         keys of --limits; default 10000000, which needs 45 GB
           --value-bytes N  size of their values; default 1024
+          --gigabytes N    largest database of --limits --rows pods, in GB; default 30
 
         Unary load comes from h2load (Debian package nghttp2-client), that of the v2 API from wrk. Data directories are made under $TMPDIR; the full run needs 20 GB there.
 
@@ -63,7 +66,8 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
                 case "--skip" when i + 1 < arguments.Length:
                     skipped.Add(arguments[++i]);
                     break;
-                case "--real" or "--real-v2" or "--netcd" or "--rounds" or "--out" or "--keys" or "--value-bytes" when i + 1 < arguments.Length:
+                case "--real" or "--real-v2" or "--netcd" or "--rounds" or "--out" or "--keys" or "--value-bytes"
+                    or "--gigabytes" when i + 1 < arguments.Length:
                     values[arguments[i]] = arguments[++i];
                     break;
                 default:
@@ -75,6 +79,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         BenchMode mode = Enum.GetValues<BenchMode>().FirstOrDefault(mode => switches.Contains($"--{mode}".ToLowerInvariant()));
         Sizes sizes = isQuick ? Sizes.Quick : Sizes.Full;
         sizes = sizes with { LargeKeys = Number("--keys", sizes.LargeKeys), LargeValueBytes = Number("--value-bytes", sizes.LargeValueBytes) };
+        sizes = sizes with { PodGigabytes = Number("--gigabytes", sizes.PodGigabytes) };
         var options = new BenchOptions("", "", "", Number("--rounds", isQuick ? 1 : 5), sizes, rows, values.GetValueOrDefault("--out"), mode)
         { Skipped = skipped };
         if (mode == BenchMode.List)

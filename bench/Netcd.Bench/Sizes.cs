@@ -25,6 +25,8 @@ internal sealed record Sizes
         Revisions = 50_000,
         Nodes = 10_000,
         Pods = 10_000,
+        ListedPods = 2_000,
+        PodGigabytes = 1,
         RenewalsPerSecond = 1_000,
         KubernetesTime = TimeSpan.FromSeconds(3),
         JoinKeys = 20_000,
@@ -81,6 +83,18 @@ internal sealed record Sizes
     /// <summary>Pods of the Kubernetes cluster.</summary>
     public int Pods { get; private init; } = 150_000;
 
+    /// <summary>The size of a pod.</summary>
+    public int PodBytes { get; private init; } = 3_000;
+
+    /// <summary>The number of renewals for each pod update and event.</summary>
+    public int RenewalsPerPodUpdate { get; private init; } = 20;
+
+    /// <summary>The number of large pods in a whole list.</summary>
+    public int ListedPods { get; private init; } = 10_000;
+
+    /// <summary>The largest database of pods that <c>--limits</c> creates.</summary>
+    public int PodGigabytes { get; init; } = 30;
+
     /// <summary>The rate at which all nodes together renew their leases, if each does so every ten seconds.</summary>
     public int RenewalsPerSecond { get; private init; } = 13_000;
 
@@ -101,6 +115,17 @@ internal sealed record Sizes
 
     /// <summary>Pause before memory is read.</summary>
     public TimeSpan Settling { get; private init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns the sizes of a Kubernetes cluster whose load comes mostly from pods of 15 KB.</summary>
+    public Sizes WithLargePods(int pods) => this with
+    {
+        Pods = pods,
+        PodBytes = 15_000,
+        Nodes = 5_000,
+        RenewalsPerSecond = 500,
+        RenewalsPerPodUpdate = 1,
+        KubernetesTime = KubernetesTime * 0.6,
+    };
 
     /// <summary>1,000 as "1 k", 1,000,000 as "1 M", others with separators.</summary>
     public static string Short(int count) => count switch

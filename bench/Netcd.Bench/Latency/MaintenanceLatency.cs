@@ -42,7 +42,7 @@ internal sealed class MaintenanceLatency
         {
             using KubernetesLoad load = await KubernetesLoad.StartAsync(data, rate);
             await load.RunAsync(started?.WaitAsync(Timeout) ?? Task.CompletedTask);
-            (LoadResult writes, LoadResult reads) = await load.RunAsync(Task.Run(task).WaitAsync(Timeout));
+            (LoadResult writes, LoadResult reads, _, _) = await load.RunAsync(Task.Run(task).WaitAsync(Timeout));
             _results.Add((name, writes.Seconds, writes.Percentile(0.99), reads.Percentile(0.99)));
             Console.Error.WriteLine(
                 $"{name} at {rate:N0}/s for {writes.Seconds:0.0} s: p99 {_results[^1].Write:0.0} ms for writes and "

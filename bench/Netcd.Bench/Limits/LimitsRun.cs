@@ -3,7 +3,8 @@ namespace Netcd.Bench.Limits;
 /// <summary>netcd at its limits: beside Redis, with much data, under maintenance, with crowds of watchers and leases.</summary>
 internal static class LimitsRun
 {
-    private static readonly string[] Parts = ["redis", "replication", "ranges", "crowds", "growth", "restart", "join", "maintenance"];
+    private static readonly string[] Parts =
+        ["redis", "replication", "ranges", "crowds", "pods", "growth", "restart", "join", "maintenance"];
 
     /// <summary>Measures the parts that are asked for and prints each line of a Markdown table when it is known.</summary>
     /// <exception cref="ArgumentException">No part has such a name.</exception>
@@ -36,7 +37,12 @@ internal static class LimitsRun
             await Crowds.LeaseAsync(options, table);
         }
 
-        if (Parts[4..].Any(options.Selects))
+        if (options.Selects("pods"))
+        {
+            await LargePods.RunAsync(options, table);
+        }
+
+        if (Parts[5..].Any(options.Selects))
         {
             await RunLargeAsync(options, table);
         }

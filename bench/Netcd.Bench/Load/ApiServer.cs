@@ -17,13 +17,16 @@ internal sealed class ApiServer : IDisposable
 {
     private const string Txn = "/etcdserverpb.KV/Txn";
     private const string Range = "/etcdserverpb.KV/Range";
+    private const string RangeStream = "/etcdserverpb.KV/RangeStream";
     private const int MaxInFlight = 500;
 
     private readonly Dictionary<string, Resource> _resources = [];
+    private readonly ByteString _pod;
     private int _inFlight;
 
-    public ApiServer(IPEndPoint member, Func<SslClientAuthenticationOptions> tls)
+    public ApiServer(IPEndPoint member, Func<SslClientAuthenticationOptions> tls, ByteString pod)
     {
+        _pod = pod;
         foreach (string name in (string[])[Leases, Pods, Events])
         {
             var connection = new BulkConnection(member, tls());
@@ -46,29 +49,56 @@ internal sealed class ApiServer : IDisposable
 
     /// <summary>Writes an object that must have the given revision, and passes on its new revision.</summary>
     public void Update(string resource, int number, long revision, Action<long> updated) =>
-        Call(resource, Txn, KubernetesObjects.Update(resource, number, revision), response => updated(
+        Call(resource, Txn, KubernetesObjects.Update(resource, number, revision, _pod), response => updated(
             ProtoReader.NumberIn(response, TxnResponse.SucceededFieldNumber) != 0
                 ? RevisionOf(response)
                 : throw new InvalidDataException($"{Key(resource, number).ToStringUtf8()} was not at {revision}")));
 
     /// <summary>Reads a pod, calls <paramref name="read"/>, and then writes the pod.</summary>
-    public void UpdatePod(int number, Action read) =>
+    public void UpdatePod(int number, Action read, Action<long> updated) =>
         Call(Pods, Range, new RangeRequest { Key = Key(Pods, number) }, response =>
         {
             read();
             ReadOnlySpan<byte> pod = LastField(response, RangeResponse.KvsFieldNumber);
-            Update(Pods, number, (long)ProtoReader.NumberIn(pod, KeyValue.ModRevisionFieldNumber), static _ => { });
+            Update(Pods, number, (long)ProtoReader.NumberIn(pod, KeyValue.ModRevisionFieldNumber), updated);
         });
 
-    /// <summary>Reads a page of pods, and passes on the request for the next page.</summary>
-    public void ListPods(RangeRequest page, Action<RangeRequest> listed) => Call(Pods, Range, page, response =>
+    /// <summary>Reads a page of pods, and passes on the request for the next page, if there is one.</summary>
+    public void ListPods(RangeRequest page, Action<RangeRequest?> listed) => Call(Pods, Range, page, response =>
     {
         ReadOnlySpan<byte> last = LastField(LastField(response, RangeResponse.KvsFieldNumber), KeyValue.KeyFieldNumber);
         long revision = page.Revision > 0 ? page.Revision : RevisionOf(response);
         listed(ProtoReader.NumberIn(response, RangeResponse.MoreFieldNumber) != 0
             ? new RangeRequest(page) { Key = ByteString.CopyFrom([.. last, 0]), Revision = revision }
-            : FirstPage(Pods));
+            : null);
     });
+
+    /// <summary>Reads a page of pods and all that follow it, without a pause.</summary>
+    public void ListAllPods(RangeRequest? page, Action listed)
+    {
+        if (page is null)
+        {
+            listed();
+            return;
+        }
+
+        ListPods(page, next => ListAllPods(next, listed));
+    }
+
+    /// <summary>Reads the same pods as <see cref="ListAllPods"/> with a single <c>RangeStream</c> call.</summary>
+    public void StreamPods(RangeRequest page, Action listed)
+    {
+        Interlocked.Increment(ref _inFlight);
+        _resources[Pods].Unsent.Enqueue(new Request(RangeStream, new RangeRequest(page) { Limit = 0 }, chunk =>
+        {
+            // Only the last chunk has a revision.
+            if (RevisionOf(LastField(chunk, RangeStreamResponse.RangeResponseFieldNumber)) > 0)
+            {
+                listed();
+                Interlocked.Decrement(ref _inFlight);
+            }
+        }));
+    }
 
     /// <summary>Sends the calls that were started, as far as flow control allows.</summary>
     /// <exception cref="InvalidOperationException">A call or a watch has failed.</exception>

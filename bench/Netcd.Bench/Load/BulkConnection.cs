@@ -33,6 +33,7 @@ internal sealed class BulkConnection : IDisposable
     private readonly RequestHeaders _headers;
     private readonly List<BulkStream> _uploads = [];
     private int _initialStreamWindow = DefaultWindow;
+    private int _received;
     private int _nextStream = 1;
     private int _sendWindow = DefaultWindow;
 
@@ -86,10 +87,10 @@ internal sealed class BulkConnection : IDisposable
         return stream;
     }
 
-    /// <summary>Queues a unary call until the next <see cref="Flush"/>. Check <see cref="HasRoom"/> first.</summary>
+    /// <summary>Queues a call until the next <see cref="Flush"/>. Check <see cref="HasRoom"/> first.</summary>
     /// <param name="path">Path of the method.</param>
     /// <param name="request">The request, which must fit into one frame.</param>
-    /// <param name="received">Receives the response on the reading thread.</param>
+    /// <param name="received">Receives each response message on the reading thread.</param>
     public void Call(string path, IMessage request, BulkStream.Receiver received)
     {
         int id = Add(received, isUnary: true).Id;
@@ -252,7 +253,10 @@ internal sealed class BulkConnection : IDisposable
         switch (kind)
         {
             case FrameKind.Data:
-                _streams[stream].Take(payload);
+                BulkStream receiver = _streams[stream];
+                receiver.Take(payload);
+                receiver.Received = RefillWindow(stream, receiver.Received + payload.Length);
+                _received = RefillWindow(0, _received + payload.Length);
                 break;
             case FrameKind.WindowUpdate when stream == 0:
                 Interlocked.Add(ref _sendWindow, BinaryPrimitives.ReadInt32BigEndian(payload));
@@ -275,6 +279,20 @@ internal sealed class BulkConnection : IDisposable
             case FrameKind.GoAway:
                 throw new InvalidDataException($"the server ended stream {stream} ({kind})");
         }
+    }
+
+    /// <summary>Refills a receive window once half of it is used, and returns the bytes that remain used.</summary>
+    private int RefillWindow(int stream, int used)
+    {
+        if (used < LargestWindow / 2)
+        {
+            return used;
+        }
+
+        Span<byte> increment = stackalloc byte[4];
+        BinaryPrimitives.WriteInt32BigEndian(increment, used);
+        SendFrame(FrameKind.WindowUpdate, 0, stream, increment);
+        return 0;
     }
 
     private void SendFrame(FrameKind kind, byte flags, int stream, ReadOnlySpan<byte> payload)

@@ -20,10 +20,10 @@ internal sealed class BulkStream(BulkConnection connection, int id, BulkStream.R
     /// <summary>Number of the stream.</summary>
     public int Id => id;
 
-    /// <summary>Whether the call has a single request and a single response.</summary>
+    /// <summary>Whether the call has a single request.</summary>
     public bool IsUnary { get; init; }
 
-    /// <summary>Whether the call is unary and has received its response, so the server may end it.</summary>
+    /// <summary>Whether the call has a single request and has received a response, so the server may end it.</summary>
     public bool IsAnswered { get; private set; }
 
     /// <summary>The part of an upload that is still to be sent.</summary>
@@ -31,6 +31,9 @@ internal sealed class BulkStream(BulkConnection connection, int id, BulkStream.R
 
     /// <summary>The send window relative to its initial size, which the server may change at any time.</summary>
     internal int SendCredit { get; set; }
+
+    /// <summary>The bytes received since the last window update.</summary>
+    internal int Received { get; set; }
 
     /// <summary>Sends a message.</summary>
     public void Send(ReadOnlySpan<byte> message) => connection.SendData(id, Frame(message));
@@ -69,7 +72,7 @@ internal sealed class BulkStream(BulkConnection connection, int id, BulkStream.R
         }
 
         Keep(data);
-        if (IsAnswered)
+        if (IsAnswered && _partialLength == 0)
         {
             ReplacePartial([]);
         }

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Netcd.Bench.Servers;
 using Netcd.Processes;
 using Netcd.Protocol.Rpc;
@@ -8,15 +9,19 @@ namespace Netcd.Bench.Load;
 /// <summary>The objects of a simulated Kubernetes cluster, which several loads can use one after another.</summary>
 internal sealed class KubernetesData
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
     private long _historyEnd;
 
-    private KubernetesData(KubernetesCluster cluster, Sizes sizes) => (Cluster, Sizes) = (cluster, sizes);
+    private KubernetesData(KubernetesCluster cluster, Sizes sizes) =>
+        (Cluster, Sizes, Pod) = (cluster, sizes, Filler.Value(sizes.PodBytes));
 
     public KubernetesCluster Cluster { get; }
 
     public Sizes Sizes { get; }
+
+    /// <summary>The value of every pod.</summary>
+    public ByteString Pod { get; }
 
     /// <summary>The current revision of each node's Lease object.</summary>
     public long[] Revisions { get; private set; } = [];
@@ -36,9 +41,10 @@ internal sealed class KubernetesData
         return data;
     }
 
-    /// <summary>Writes every Lease object again, so that the next compaction has history to remove.</summary>
-    public async Task AddHistoryAsync()
+    /// <summary>Writes every Lease object and some pods again, so that a compaction has history to remove.</summary>
+    public async Task AddHistoryAsync(int pods = 0)
     {
+        await FillAsync(Pods, pods);
         Revisions = await FillAsync(Leases, Sizes.Nodes);
         _historyEnd = Revisions.Max();
     }
@@ -54,5 +60,5 @@ internal sealed class KubernetesData
 
     /// <returns>The revision of each object.</returns>
     private async Task<long[]> FillAsync(string resource, int count) =>
-        await MemberFill.RunAsync(await Cluster.Processes.LeaderAsync(), count, number => Put(resource, number));
+        await MemberFill.RunAsync(await Cluster.Processes.LeaderAsync(), count, number => Put(resource, number, Pod));
 }

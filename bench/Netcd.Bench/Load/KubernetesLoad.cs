@@ -8,9 +8,9 @@ using static Netcd.Bench.Load.KubernetesObjects;
 namespace Netcd.Bench.Load;
 
 /// <summary>
-/// The load of three Kubernetes API servers. Nodes renew their Lease objects in turn at a fixed rate. With every
-/// twentieth renewal, a pod is read and written and an event is created. Everything is watched with previous values,
-/// and pods are listed in pages all the time.
+/// The load of three Kubernetes API servers. Nodes renew their Lease objects in turn at a fixed rate. With some or
+/// all renewals, a pod is read and written and an event is created. Everything is watched with previous values, and
+/// pods are listed.
 /// <para>
 /// An operation is a renewal, but the CPU time is that of all the work. Latency counts from the moment at which a
 /// renewal was due, so it includes any time for which a slow server has held back the generator.
@@ -19,9 +19,9 @@ namespace Netcd.Bench.Load;
 internal sealed class KubernetesLoad : IDisposable
 {
     private const int ApiServers = 3;
-    private const int RenewalsPerEvent = 20;
 
     private static readonly TimeSpan PageInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ListInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
@@ -30,16 +30,26 @@ internal sealed class KubernetesLoad : IDisposable
     private readonly int _rate;
     private readonly ConcurrentQueue<double> _renewals = new();
     private readonly ConcurrentQueue<double> _reads = new();
+    private readonly ConcurrentQueue<double> _podUpdates = new();
+    private readonly ConcurrentQueue<double> _lists = new();
+    private readonly PodListing _listing;
     private readonly Stopwatch _clock = new();
-    private RangeRequest? _nextPage = FirstPage(Pods);
+    private RangeRequest? _nextPage;
 
-    private KubernetesLoad(ApiServer[] servers, KubernetesData data, int rate) =>
-        (_servers, _data, _rate) = (servers, data, rate);
+    private KubernetesLoad(ApiServer[] servers, KubernetesData data, int rate, PodListing listing)
+    {
+        (_servers, _data, _rate, _listing) = (servers, data, rate, listing);
+        _nextPage = listing == PodListing.Background
+            ? FirstPage(Pods)
+            : FirstPodPage((double)data.Sizes.ListedPods / data.Sizes.Pods);
+    }
 
     /// <summary>Spreads the API servers over the members, and warms their connections up.</summary>
     /// <param name="data">The objects, which nothing else may write until the load is disposed.</param>
     /// <param name="rate">Renewals per second.</param>
-    public static async Task<KubernetesLoad> StartAsync(KubernetesData data, int rate)
+    /// <param name="listing">How pods are listed.</param>
+    public static async Task<KubernetesLoad> StartAsync(
+        KubernetesData data, int rate, PodListing listing = PodListing.Background)
     {
         IReadOnlyList<ClusterMember> members = data.Cluster.Processes.Members;
         foreach (ClusterMember member in members)
@@ -49,8 +59,8 @@ internal sealed class KubernetesLoad : IDisposable
         }
 
         ApiServer[] servers = [.. Enumerable.Range(0, ApiServers).Select(number => new ApiServer(
-            IPEndPoint.Parse(members[number % members.Count].Process.Endpoint), data.Cluster.ClientOptions))];
-        var load = new KubernetesLoad(servers, data, rate);
+            IPEndPoint.Parse(members[number % members.Count].Process.Endpoint), data.Cluster.ClientOptions, data.Pod))];
+        var load = new KubernetesLoad(servers, data, rate, listing);
         try
         {
             await Task.WhenAll(servers.Select(static server => server.WatchAsync()));
@@ -65,11 +75,12 @@ internal sealed class KubernetesLoad : IDisposable
     }
 
     /// <summary>Runs the load until a task ends, and waits until every watcher has received every event.</summary>
-    /// <returns>The latencies of the renewals, and those of the linearizable reads of single pods.</returns>
-    public async Task<(LoadResult Renewals, LoadResult Reads)> RunAsync(Task until)
+    public async Task<KubernetesResult> RunAsync(Task until)
     {
         _renewals.Clear();
         _reads.Clear();
+        _podUpdates.Clear();
+        _lists.Clear();
         await Task.Factory.StartNew(() => Renew(until), TaskCreationOptions.LongRunning);
         await until;
         await Task.WhenAll(_servers.SelectMany(server => (Task[])[
@@ -77,7 +88,9 @@ internal sealed class KubernetesLoad : IDisposable
             server.ReceiveAsync(Pods, _reads.Count),
             server.ReceiveAsync(Events, _reads.Count)])).WaitAsync(Timeout);
         double seconds = _clock.Elapsed.TotalSeconds;
-        return (LoadResult.Of(_renewals) with { Seconds = seconds }, LoadResult.Of(_reads) with { Seconds = seconds });
+        return new KubernetesResult(Result(_renewals), Result(_reads), Result(_podUpdates), Result(_lists));
+
+        LoadResult Result(ConcurrentQueue<double> latencies) => LoadResult.Of(latencies) with { Seconds = seconds };
     }
 
     public void Dispose() => Array.ForEach(_servers, static server => server.Dispose());
@@ -90,7 +103,7 @@ internal sealed class KubernetesLoad : IDisposable
         TimeSpan pageDue = TimeSpan.Zero;
 
         // Even a task that has ended already gets one read.
-        for (int sent = 0; !until.IsCompleted || sent < RenewalsPerEvent; now = _clock.Elapsed)
+        for (int sent = 0; !until.IsCompleted || sent < _data.Sizes.RenewalsPerPodUpdate; now = _clock.Elapsed)
         {
             while (sent < now.TotalSeconds * _rate && _servers[_data.Renewals % ApiServers].HasRoom)
             {
@@ -99,8 +112,8 @@ internal sealed class KubernetesLoad : IDisposable
 
             if (now >= pageDue && Interlocked.Exchange(ref _nextPage, null) is { } page)
             {
-                pageDue = now + PageInterval;
-                _servers[0].ListPods(page, next => Volatile.Write(ref _nextPage, next));
+                pageDue = now + (_listing == PodListing.Background ? PageInterval : ListInterval);
+                StartList(page, now);
             }
 
             FlushAndPause();
@@ -123,6 +136,29 @@ internal sealed class KubernetesLoad : IDisposable
         Thread.Sleep(1);
     }
 
+    private void StartList(RangeRequest page, TimeSpan started)
+    {
+        ApiServer server = _servers[_lists.Count % ApiServers];
+        switch (_listing)
+        {
+            case PodListing.Streamed:
+                server.StreamPods(page, Listed);
+                break;
+            case PodListing.Paged:
+                server.ListAllPods(page, Listed);
+                break;
+            default:
+                server.ListPods(page, next => Volatile.Write(ref _nextPage, next ?? FirstPage(Pods)));
+                break;
+        }
+
+        void Listed()
+        {
+            _lists.Enqueue((_clock.Elapsed - started).TotalMilliseconds);
+            Volatile.Write(ref _nextPage, page);
+        }
+    }
+
     private void StartRenewal(double due)
     {
         int number = _data.Renewals++;
@@ -133,10 +169,13 @@ internal sealed class KubernetesLoad : IDisposable
             _data.Revisions[node] = revision;
             _renewals.Enqueue(_clock.Elapsed.TotalMilliseconds - due);
         });
-        if (number % RenewalsPerEvent == 0)
+        if (number % _data.Sizes.RenewalsPerPodUpdate == 0)
         {
-            int pod = number / RenewalsPerEvent % _data.Sizes.Pods;
-            server.UpdatePod(pod, () => _reads.Enqueue(_clock.Elapsed.TotalMilliseconds - due));
+            int pod = number / _data.Sizes.RenewalsPerPodUpdate % _data.Sizes.Pods;
+            server.UpdatePod(
+                pod,
+                () => _reads.Enqueue(_clock.Elapsed.TotalMilliseconds - due),
+                _ => _podUpdates.Enqueue(_clock.Elapsed.TotalMilliseconds - due));
             server.Update(Events, number, revision: 0, static _ => { });
         }
     }

@@ -28,6 +28,7 @@ internal sealed record Metric(string Name, string Heading, string Format, bool I
     public static readonly Metric ThroughputWithAuth = new("throughput with auth", "Relative throughput (%)", "0.0", IsMoreBetter: true);
     public static readonly Metric CpuWithAuth = new("CPU with auth", "Relative CPU (%)", "0.0");
 
+    public static readonly Metric ListTime = new("list time", "Mean list time (ms)", "#,0");
     public static readonly Metric Written = new("disk writes", "Bytes written per byte of value", "0.0");
     public static readonly Metric Limit = new("limit", "Physical limit (puts/s)", "#,0") { IsNetcdOnly = true };
     public static readonly Metric Share =

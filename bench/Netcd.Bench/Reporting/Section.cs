@@ -9,7 +9,7 @@ internal sealed record Section(string Title, params IReadOnlyList<Metric> Column
     public static readonly Section Ordinary = new(
         "Ordinary conditions",
         Metric.PerSecond, Metric.Median, Metric.P99, Metric.Cpu, Metric.Limit, Metric.Share, Metric.Written);
-    public static readonly Section Kubernetes = Load with { Title = "Kubernetes" };
+    public static readonly Section Kubernetes = new("Kubernetes", [.. Load.Columns, Metric.ListTime]);
     public static readonly Section Auth = new("Authentication", Metric.ThroughputWithAuth, Metric.CpuWithAuth, Metric.PerSecond, Metric.P99, Metric.Cpu);
     public static readonly Section Memory = new("Memory", Metric.Resident) { RowHeading = "State" };
     public static readonly Section Maintenance = new(

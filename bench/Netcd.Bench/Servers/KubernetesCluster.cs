@@ -17,7 +17,7 @@ internal sealed class KubernetesCluster : IAsyncDisposable
     /// <summary>The CPU time and memory of all members.</summary>
     public ProcessCost Cost => new([.. Processes.Members.Select(static member => member.Process.ProcessId)]);
 
-    public static async Task<KubernetesCluster> StartAsync(string program, int members)
+    public static async Task<KubernetesCluster> StartAsync(string program, int members, params string[] flags)
     {
         var certificate = new TestCertificate();
         List<string> extraFlags = [];
@@ -29,7 +29,7 @@ internal sealed class KubernetesCluster : IAsyncDisposable
                 Host = TestCertificate.Host,
                 HasPeerTls = true,
                 ClientTls = certificate.ClientOptions,
-                Arguments = _ => ["--quota-backend-bytes=8589934592", .. certificate.Flags, .. extraFlags],
+                Arguments = _ => ["--quota-backend-bytes=8589934592", .. certificate.Flags, .. flags, .. extraFlags],
             });
             return new KubernetesCluster(processes, certificate, extraFlags);
         }
