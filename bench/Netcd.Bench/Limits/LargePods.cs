@@ -21,6 +21,9 @@ internal sealed class LargePods(KubernetesCluster cluster, LimitsTable table)
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>The load adds 0.5 GB per minute, so it could fill the disk during a long defragmentation.</summary>
+    private static readonly TimeSpan MaxLoadTime = TimeSpan.FromMinutes(1);
+
     private ClusterMember Member => cluster.Processes.Members[0];
 
     private double Gigabytes => new FileInfo(Path.Combine(Member.Process.DataDirectory, "member/snap/db")).Length / 1e9;
@@ -72,7 +75,9 @@ internal sealed class LargePods(KubernetesCluster cluster, LimitsTable table)
     {
         using KubernetesLoad load =
             await KubernetesLoad.StartAsync(data, data.Sizes.RenewalsPerSecond, PodListing.Streamed);
-        (_, _, LoadResult updates, LoadResult lists) = await load.RunAsync(ObserveAsync(phase, start()));
+        Task work = ObserveAsync(phase, start());
+        (_, _, LoadResult updates, LoadResult lists) = await load.RunAsync(Task.WhenAny(work, Task.Delay(MaxLoadTime)));
+        await work;
         table.Add($"{phase}: pod updates per second", updates.PerSecond);
         table.Add($"{phase}: p50 of a pod update, ms", updates.Percentile(0.5));
         table.Add($"{phase}: p99 of a pod update, ms", updates.Percentile(0.99));
