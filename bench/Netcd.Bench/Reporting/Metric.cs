@@ -25,7 +25,8 @@ internal sealed record Metric(string Name, string Heading, string Format, bool I
     public static readonly Metric Growth = new("growth of CPU", "CPU relative to the first row", "0.00");
 
     /// <summary>Throughput with authentication relative to that of the same server without it.</summary>
-    public static readonly Metric ThroughputWithAuth = new("throughput with auth", "Relative throughput (%)", "0.0", IsMoreBetter: true);
+    public static readonly Metric ThroughputWithAuth =
+        new("throughput with auth", "Relative throughput (%)", "0.0", IsMoreBetter: true);
     public static readonly Metric CpuWithAuth = new("CPU with auth", "Relative CPU (%)", "0.0");
 
     public static readonly Metric ListTime = new("list time", "Mean list time (ms)", "#,0");

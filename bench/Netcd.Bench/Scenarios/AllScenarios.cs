@@ -7,13 +7,13 @@ internal static class AllScenarios
 {
     public static IEnumerable<Scenario> Of(Sizes sizes) =>
     [
-        .. OrdinaryScenarios.Of(sizes),
         .. UnaryScenarios.Of(sizes),
         .. AuthScenarios.Of(sizes),
         ReadScenarios.Of(sizes),
         .. StreamScenarios.Of(sizes),
         .. KubernetesScenarios.Of(sizes),
         .. ClusterScenarios.Of(sizes),
+        .. OrdinaryScenarios.Of(sizes),
         .. V2Scenarios.Of(sizes),
         .. IdleScenarios.Of(sizes),
         CompactionScenario.Of(sizes),

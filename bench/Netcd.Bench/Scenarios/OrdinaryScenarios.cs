@@ -51,15 +51,17 @@ internal static class OrdinaryScenarios
             var cost = new ProcessCost([.. cluster.Members.Select(static m => m.Process.ProcessId)]);
 
             await PutAsync(FewClients, time / 15);
-            (TimeSpan cpu, double written) = (cost.Cpu, cost.WrittenBytes);
+            (TimeSpan cpu, double written) = (cost.Cpu, await WrittenAsync());
             LoadResult load = await PutAsync(clients, time);
             double limit = Math.Min(
                 1000 * clients / (SyncsPerPut * (trial.Disk.SyncMilliseconds + delay)),
                 trial.Disk.BytesPerSecond / (CopiesOnDisk * valueBytes));
             trial.Record(row, load with { Cpu = cost.Cpu - cpu }, cost);
-            trial.Record(row, Metric.Written, (cost.WrittenBytes - written) / (load.Operations * valueBytes));
+            trial.Record(row, Metric.Written, (await WrittenAsync() - written) / (load.Operations * valueBytes));
             trial.Record(row, Metric.Limit, limit);
             trial.Record(row, Metric.Share, 100 * load.PerSecond / limit);
+
+            async Task<double> WrittenAsync() => await DiskWrites.ReadAsync(directory.Path) ?? cost.WrittenBytes;
 
             // The cost of the puts is complete only when every member has applied them and committed its database.
             async Task<LoadResult> PutAsync(int inFlight, TimeSpan duration)

@@ -4,13 +4,21 @@ namespace Netcd.Bench.Servers;
 
 /// <summary>The speed of the disk that holds the data directories.</summary>
 /// <param name="SyncMilliseconds">The median time to append and sync 2 KB.</param>
-/// <param name="BytesPerSecond">The median bandwidth of large appends that are each followed by a sync.</param>
+/// <param name="BytesPerSecond">The bandwidth of large appends that are each followed by a sync.</param>
 internal sealed record DiskSpeed(double SyncMilliseconds, double BytesPerSecond)
 {
-    private const int LargeBlock = 32 * 1024 * 1024;
+    private const int LargeBlock = 16 * 1024 * 1024;
 
-    public static DiskSpeed Measure() =>
-        new(1000 * MedianSeconds(2048, count: 200), LargeBlock / MedianSeconds(LargeBlock, count: 32));
+    /// <summary>A single writer would leave the disk idle while it copies its next block.</summary>
+    private const int Writers = 3;
+
+    public static DiskSpeed Measure()
+    {
+        double syncSeconds = MedianSeconds(2048, count: 200);
+        Task<double>[] writers = [.. Enumerable.Range(0, Writers).Select(static _ => Task.Factory.StartNew(
+            static () => LargeBlock / MedianSeconds(LargeBlock, count: 24), TaskCreationOptions.LongRunning))];
+        return new DiskSpeed(1000 * syncSeconds, writers.Sum(static writer => writer.GetAwaiter().GetResult()));
+    }
 
     private static double MedianSeconds(int blockBytes, int count)
     {

@@ -16,7 +16,7 @@ internal sealed class ProcessCost(params IReadOnlyList<int> processes)
     /// <summary>Resident memory in megabytes without pages of files, which the kernel takes back when it needs them.</summary>
     public double OwnMegabytes => Sum(static p => 1024 * Field($"/proc/{p.Id}/status", "RssAnon:")) / 1e6;
 
-    /// <summary>Bytes that were written to disk or are due to be, without the file system's journal.</summary>
+    /// <summary>Bytes of the page cache that the processes have made dirty.</summary>
     public double WrittenBytes => Sum(static p => Field($"/proc/{p.Id}/io", "write_bytes:"));
 
     private static double Field(string file, string name)
