@@ -69,6 +69,7 @@ internal static class OrdinaryScenarios
                 LoadResult result = await RandomPuts.RunAsync(members, inFlight, valueBytes, duration);
                 await cluster.HealthyAsync();
                 await Task.Delay(CommitTime);
+                await Generator.RunAsync("sync", ["--file-system", directory.Path]);
                 return result;
             }
         })
