@@ -9,18 +9,36 @@
 #   seeds      simulates seeds that have never been tried; add one that fails to KnownSeedsTests
 #   planted    plants known bugs in a copy of the sources and checks that the simulator finds each (needs Python 3)
 #   threads    pauses real threads at seeded points, and checks that planted races are caught (needs Python 3)
-#   processes  kills, pauses and partitions real servers under load
+#   processes  kills, pauses and partitions real servers under load, and fills their disks (needs root)
 #   workloads  runs fresh generated workloads beside etcd (needs what scripts/test-extended.sh needs)
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
 #   tenants    checks for ten minutes that quotas protect one tenant from another
+#
+# Each stage's output is kept in artifacts/soak/STAGE.log. The summary has the sizes for docs/concepts/testing.md.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 source scripts/test-tools.sh
+export DOTNET_CLI_UI_LANGUAGE=en
+readonly logs=artifacts/soak
+
+# locked COMMAND ...: installs and builds take turns, so that several invocations can share a clone.
+locked() {
+  # Build servers outlive the command, so they must not inherit the lock.
+  { flock 9 && "$@" 9>&-; } 9>"$logs/build.lock"
+}
+
+prepare_programs() {
+  locked install_test_tools && locked publish_programs
+}
+
+prepare_interop_tests() {
+  locked dotnet build tests/Netcd.Interop.Tests -v quiet && prepare_programs && use_built_servers
+}
 
 simulate() {
-  dotnet run --project tools/Netcd.Simulation -- "$@"
+  locked dotnet build tools/Netcd.Simulation -v quiet && dotnet run --no-build --project tools/Netcd.Simulation -- "$@"
 }
 
 soak_seeds() {
@@ -40,23 +58,21 @@ soak_processes() {
 }
 
 soak_workloads() {
-  install_test_tools && publish_programs &&
-    tools/workloads/run.sh --minutes "${MINUTES:-5}" --keep artifacts/workload-logs
+  prepare_programs && tools/workloads/run.sh --minutes "${MINUTES:-5}" --keep artifacts/workload-logs
 }
 
 soak_clusters() {
   local -x NETCD_CLUSTER_ROUNDS=3 NETCD_KILL_ROUNDS=100
   local arguments=(tests/Netcd.Interop.Tests --filter 'FullyQualifiedName~.Cluster.|FullyQualifiedName~.Durability.')
-  install_test_tools && publish_programs && use_built_servers && dotnet test "${arguments[@]}" &&
-    run_extended_tests "${arguments[@]}"
+  prepare_interop_tests && dotnet test "${arguments[@]}" --no-build && run_extended_tests "${arguments[@]}"
 }
 
 soak_upgrade() {
-  scripts/test-upgrade.sh
+  locked install_debian_packages && locked publish_programs && CURRENT=artifacts/netcd scripts/test-upgrade.sh
 }
 
 soak_chart() {
-  install_test_tools && install_conda_package kubernetes-server 1.34.3 kube-apiserver && publish_programs &&
+  prepare_programs && install_conda_package kubernetes-server 1.34.3 kube-apiserver &&
     install_conda_package kubernetes-client 1.34.3 kubectl &&
     BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin UPSTREAM=$NETCD_REAL_ETCD/3.5.30 \
       KUBECTL=$test_tools/kubernetes-client-1.34.3/bin/kubectl tests/chart/lifecycle.py
@@ -64,28 +80,53 @@ soak_chart() {
 
 # This test takes longer than the usual settings allow.
 soak_tenants() {
-  publish_programs && use_built_servers &&
+  prepare_interop_tests &&
     sed 's/10min/20min/' tests/extended.runsettings >artifacts/soak.runsettings &&
-    NETCD_TENANT_SECONDS=600 dotnet test tests/Netcd.Interop.Tests --settings artifacts/soak.runsettings \
+    NETCD_TENANT_SECONDS=600 dotnet test tests/Netcd.Interop.Tests --no-build --settings artifacts/soak.runsettings \
       --filter SharedClusterTests.With_quotas
+}
+
+# size_of STAGE: prints how much the stage checked, according to its log. Fails if the log does not say.
+size_of() {
+  case $1 in
+    seeds) grep -E '^[0-9]+ seeds, ' ;;
+    planted) sed -nE 's/^([0-9]+ of [0-9]+) found$/\1 bugs found/p' ;;
+    threads) sed -n 's/^threads: //p' ;;
+    processes)
+      awk '/^(held|FAILED) .* operations, / { faults += $5; operations += $7 }
+        /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
+      ;;
+    workloads) sed -nE 's/^Workloads: ([0-9]+)/\1 workloads/p' ;;
+    clusters | tenants)
+      awk '/^(Passed|Failed|Skipped)! / { failed += $4; passed += $6; skipped += $8 }
+        END { if (passed + failed) printf "%d tests passed, %d failed, %d skipped\n", passed, failed, skipped }'
+      ;;
+    upgrade) awk '/^Restarting / { n++ } /^All [0-9]+ ack/ { print n " restarts; " $2 " writes, none lost" }' ;;
+    chart) awk -F';' '/^[a-z0-9_]+: [0-9]+ s(;|$)/ { n++; writes = $2 } END { if (n) print n " steps;" writes }' ;;
+  esac <"$logs/$1.log" | grep .
 }
 
 stages=("$@")
 (($# > 0)) || stages=(seeds planted threads processes workloads clusters upgrade chart tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
-    sed -n '2,17s/^# \?//p' scripts/soak.sh >&2
+    sed -n '2,19s/^# \?//p' scripts/soak.sh >&2
     exit 2
   fi
 done
 
-failed=()
+mkdir -p "$logs" || exit
+summary=("== summary of $(git describe --always --dirty)")
+status=0
 for stage in "${stages[@]}"; do
   echo "== $stage"
-  "soak_$stage" || failed+=("$stage")
+  start=$SECONDS result=passed
+  "soak_$stage" 2>&1 | tee "$logs/$stage.log" || result=FAILED
+  # A stage without a size has failed, because `dotnet test` succeeds when its filter matches no test.
+  size=$(size_of "$stage") || result=FAILED
+  [[ $result == passed ]] || status=1
+  summary+=("$(printf '%-9s  %s  %5d s  %s' "$stage" "$result" $((SECONDS - start)) "${size:-see $logs/$stage.log}")")
+  echo "${summary[-1]}" >>"$logs/$stage.log"
 done
-if ((${#failed[@]} > 0)); then
-  echo "These stages failed: ${failed[*]}" >&2
-  exit 1
-fi
-echo "These stages passed: ${stages[*]}"
+printf '%s\n' "${summary[@]}"
+((status == 0))
