@@ -25,6 +25,7 @@ internal sealed class MessageRelay(
 {
     // A busy member is late now and then, so only a route that lasts is worth a log line.
     private const int TicksUntilReport = 10;
+    private const int BusyLinkBytes = 256 << 10;
 
     private readonly Dictionary<ulong, Route> _routes = [];
     private ulong _term;
@@ -72,9 +73,22 @@ internal sealed class MessageRelay(
     /// <summary>Notes a message that came over a direct link.</summary>
     public void OnDirect(in Message message, TimeSpan now)
     {
-        // Only a heartbeat response proves to the leader that its own messages arrive.
-        if (IsHeartbeat(message) && message.Term == _term && _routes.TryGetValue(message.From, out Route? route))
+        if (message.Term != _term || !_routes.TryGetValue(message.From, out Route? route))
         {
+            return;
+        }
+
+        foreach (ref readonly Entry entry in message.Entries.Span)
+        {
+            route.Bytes += entry.Data.Length;
+        }
+
+        // Only a heartbeat response proves to the leader that its own messages arrive. However, heartbeats wait behind
+        // the entries on a busy link, and a detour would send all of those again. A follower that really does not hear
+        // the leader soon stops proposing, because none of its writes complete.
+        if (IsHeartbeat(message) || route.Bytes >= BusyLinkBytes)
+        {
+            route.Bytes = 0;
             route.RecoveredAt = IsDeaf(route, now) ? now : route.RecoveredAt;
             route.HeardAt = now;
         }
@@ -190,6 +204,9 @@ internal sealed class MessageRelay(
     private sealed class Route
     {
         public TimeSpan HeardAt { get; set; }
+
+        /// <summary>The size of the entries that have arrived directly since then.</summary>
+        public long Bytes { get; set; }
 
         /// <summary>When the member was last heard after a gap, or null if there has been none.</summary>
         public TimeSpan? RecoveredAt { get; set; }

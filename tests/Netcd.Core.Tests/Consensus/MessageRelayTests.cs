@@ -35,6 +35,26 @@ public sealed class MessageRelayTests
         Assert.Equal(relays, peers.Sent.Exists(static message => MessageHints.IsEnvelope(message)));
     }
 
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(500_000, false)]
+    public void A_link_that_is_full_of_proposals_is_not_taken_for_broken(int bytesPerTick, bool relays)
+    {
+        var peers = new RecordingTransport();
+        MessageRelay relay = NewRelay(peers);
+        Entry[] entries = [new() { Data = new byte[bytesPerTick] }];
+
+        for (int tick = 0; tick < 10; tick++)
+        {
+            relay.OnDirect(Heartbeat(MessageType.MsgHeartbeatResp, from: 2, to: 1), tick * Tick);
+            relay.OnDirect(new() { Type = MessageType.MsgProp, From = 3, Term = 1, Entries = entries }, tick * Tick);
+            relay.Send(Heartbeat(MessageType.MsgHeartbeat, from: 1, to: 2), term: 1, tick * Tick);
+            relay.Send(Heartbeat(MessageType.MsgHeartbeat, from: 1, to: 3), term: 1, tick * Tick);
+        }
+
+        Assert.Equal(relays, peers.Sent.Exists(static message => MessageHints.IsEnvelope(message)));
+    }
+
     private static Message Heartbeat(MessageType type, ulong from, ulong to) =>
         new() { Type = type, From = from, To = to, Term = 1 };
 
