@@ -19,6 +19,9 @@ public sealed class MemoryShareTests
         var cluster = new SimCluster(time, settings, new Trace(time, trace));
         cluster.StartAll();
         time.Run(cluster.AllHaveVotes, TimeSpan.FromMinutes(1));
+
+        // Entries are kept only for a member that lacks them.
+        cluster.Machines[2].Kill(losePower: false);
         SimMachine machine = cluster.Machines[0];
         machine.Process!.AvailableMemory = memory;
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(new byte[5000]) };
