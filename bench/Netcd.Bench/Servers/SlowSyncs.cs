@@ -16,10 +16,12 @@ internal static class SlowSyncs
 
         // With -D, the server keeps the ID of the process that was started, and strace exits when the server does.
         // Measurements and signals therefore reach the server itself.
+        // strace stops a new thread at every system call until the thread has made a traced one. The last two traced
+        // calls are made by each new thread of glibc or Go, so that threads which never sync are not slowed down.
         string script = directory["slow-syncs"];
         File.WriteAllText(script, $"""
             #!/bin/sh
-            exec strace -D -f -qq --seccomp-bpf -o/dev/null -etrace=fsync,fdatasync \
+            exec strace -D -f -qq --seccomp-bpf -o/dev/null -etrace=fsync,fdatasync,set_robust_list,sigaltstack \
               -einject=fsync,fdatasync:delay_exit={delayMilliseconds * 1000} \
               '{program.Replace("'", @"'\''", StringComparison.Ordinal)}' "$@"
 
