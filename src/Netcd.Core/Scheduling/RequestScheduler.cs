@@ -41,6 +41,7 @@ internal sealed class RequestScheduler
         Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));
         SlowUploads = new SlowUploads(ContextOf("slow-uploads"), Share(MemoryPlan.SlowUploads));
+        Turns = new TurnTimer(world.Clock);
         Responses = new ResourcePool(ContextOf("responses"), Share(MemoryPlan.Responses));
 
         // Nothing waits in this queue, but dashboards and scripts of earlier releases read its series.
@@ -103,6 +104,8 @@ internal sealed class RequestScheduler
 
     /// <inheritdoc cref="MemoryPlan.SlowUploads"/>
     public SlowUploads SlowUploads { get; }
+
+    public TurnTimer Turns { get; }
 
     /// <inheritdoc cref="MemoryPlan.Responses"/>
     public ResourcePool Responses { get; }

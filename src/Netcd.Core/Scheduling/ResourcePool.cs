@@ -20,6 +20,7 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
     // The number of reservations that each flow holds or waits for.
     private readonly Dictionary<Flow, int> _flows = [];
     private long _used;
+    private long _spareUsed;
 
     /// <summary>The amount that is reserved.</summary>
     public long Used => Volatile.Read(ref _used);
@@ -29,7 +30,9 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
     /// <summary>The amount that is kept for flows that hold nothing, or null for a quarter of the capacity.</summary>
     public long? Spare { get; init; }
 
-    protected override bool HasRoom => Capacity is var all && Used < all - (Spare ?? (all / 4));
+    protected override bool HasRoom => Used < Capacity - SpareSize;
+
+    private long SpareSize => Spare ?? (Capacity / 4);
 
     /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
     public async ValueTask<Reservation> ReserveAsync(
@@ -39,10 +42,14 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
         {
             int others = _flows.GetValueOrDefault(flow);
             _flows[flow] = others + 1;
-            if (IsOpen || (others == 0 && !HasRoom && Used + amount <= Capacity))
+
+            // The spare part has its own count, because the last ordinary reservation may have exceeded the rest.
+            bool isSpare = others == 0 && !HasRoom && Volatile.Read(ref _spareUsed) + amount <= SpareSize;
+            if (isSpare || IsOpen)
             {
+                Interlocked.Add(ref _spareUsed, isSpare ? amount : 0);
                 Interlocked.Add(ref _used, amount);
-                return new Reservation(this, flow, amount, EtcdError.None);
+                return new Reservation(this, flow, amount, EtcdError.None) { IsSpare = isSpare };
             }
         }
 
@@ -54,13 +61,14 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
         return new Reservation(this, flow, amount, error);
     }
 
-    private void Add(long amount)
+    private void Add(long amount, bool isSpare)
     {
+        Interlocked.Add(ref _spareUsed, isSpare ? amount : 0);
         Invariant.That(Interlocked.Add(ref _used, amount) >= 0, "more was released than was reserved");
         Wake();
     }
 
-    private void Release(in Flow flow, long amount)
+    private void Release(in Flow flow, long amount, bool isSpare)
     {
         lock (_lock)
         {
@@ -70,7 +78,7 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
             }
         }
 
-        Add(-amount);
+        Add(-amount, isSpare);
     }
 
     /// <summary>A part of the resource, which is held until it is disposed.</summary>
@@ -81,6 +89,9 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
         /// <summary>The reason why nothing was reserved, or <see cref="EtcdError.None"/>.</summary>
         public EtcdError Error => error;
 
+        /// <summary>Whether the reservation was taken from the spare part.</summary>
+        public bool IsSpare { get; init; }
+
         /// <summary>Whether other requests wait for the resource.</summary>
         public bool IsContended => pool.Waiting > 0;
 
@@ -88,7 +99,7 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
         public void Resize(long real)
         {
             Invariant.That(_isDisposed == 0, "a released reservation is resized");
-            pool.Add(real - amount);
+            pool.Add(real - amount, IsSpare);
             amount = real;
         }
 
@@ -96,7 +107,7 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
         {
             if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
             {
-                pool.Release(flow, amount);
+                pool.Release(flow, amount, IsSpare);
             }
         }
     }

@@ -18,8 +18,8 @@ internal sealed class SlowUploads(GateContext context, Func<long> capacity)
 
     public long Capacity => capacity();
 
-    /// <summary>Whether the slow uploads will need more than half of their memory when they are complete.</summary>
-    public bool IsCrowded => Volatile.Read(ref _expected) > Capacity / 2;
+    /// <summary>Whether the slow uploads will need over a quarter of their memory when they are complete.</summary>
+    public bool IsCrowded => Volatile.Read(ref _expected) > Capacity / 4;
 
     /// <summary>The bytes that have ever arrived for any upload, which show whether the member is receiving.</summary>
     public long AllArrived => Volatile.Read(ref _allArrived);
@@ -42,13 +42,12 @@ internal sealed class SlowUploads(GateContext context, Func<long> capacity)
         }
     }
 
-    /// <summary>Refuses a new upload, and counts that, if its connection holds most of the memory already.</summary>
+    /// <summary>Refuses a new upload, and counts that, if memory is short and its connection has slow ones.</summary>
     public bool Refuses(Flow flow)
     {
         lock (_lock)
         {
-            long most = Capacity / 4 * 3;
-            if (_used <= most || HeldBy(_uploads.Keys.Where(other => other.Flow.Connection == flow.Connection)) <= most)
+            if (_used <= Capacity / 4 * 3 || !_uploads.Keys.Any(other => other.Flow.Connection == flow.Connection))
             {
                 return false;
             }
@@ -79,6 +78,9 @@ internal sealed class SlowUploads(GateContext context, Func<long> capacity)
             }
 
             IEnumerable<Upload> client = Heaviest(_uploads.Keys, static upload => upload.Flow.Client);
+
+            // An upload that has its turn back is complete, and will soon free its memory anyway.
+            client = client.GroupBy(static upload => upload.HasTurn).MinBy(static group => group.Key)!;
             IEnumerable<Upload> connection = Heaviest(client, static upload => upload.Flow.Connection);
 
             // The upload that has sent the least loses the least work.

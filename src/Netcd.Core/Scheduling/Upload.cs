@@ -30,7 +30,6 @@ internal sealed class Upload(
     private readonly Lock _lock = new();
     private ResourcePool.Reservation? _turn;
     private ResourcePool.Reservation? _decoding;
-    private ITimer? _timer;
     private Stage _stage;
     private long _expected;
     private long _arrived;
@@ -49,6 +48,9 @@ internal sealed class Upload(
 
     public Flow Flow => flow;
 
+    /// <summary>Whether the request has a turn. Outside of this class, the value may be outdated.</summary>
+    public bool HasTurn { get; private set; }
+
     // Buffers grow by doubling.
     private long Held => _stage == Stage.Arriving ? (long)BitOperations.RoundUpToPowerOf2((ulong)_arrived) : _arrived;
 
@@ -63,10 +65,12 @@ internal sealed class Upload(
             return EtcdError.TooManyRequests;
         }
 
-        ResourcePool.Reservation turn = await pool.ReserveAsync(origin, flow, expected, int.MaxValue, buffered: buffered);
+        ResourcePool.Reservation turn =
+            await pool.ReserveAsync(origin, flow, expected, int.MaxValue, buffered: buffered);
         lock (_lock)
         {
             _expected = expected;
+            _stage = turn.Error == EtcdError.None && scheduler.SlowUploads.Refuses(flow) ? Stage.Over : _stage;
             return Keep(ref _turn, turn);
         }
     }
@@ -140,7 +144,7 @@ internal sealed class Upload(
         lock (_lock)
         {
             _stage = Stage.Over;
-            _timer?.Dispose();
+            scheduler.Turns.Stop(this);
             _turn?.Dispose();
             _decoding?.Dispose();
             scheduler.SlowUploads.Charge(this, 0, 0);
@@ -166,21 +170,22 @@ internal sealed class Upload(
     private void StartChecks()
     {
         (_checked, _excuses) = ((_arrived, scheduler.SlowUploads.AllArrived), 0);
-        _timer ??= scheduler.World.Clock.CreateTimer(
-            static own => ((Upload)own!).Check(), this, CheckInterval, CheckInterval);
+        HasTurn = true;
+        scheduler.Turns.Start(this);
     }
 
-    private void Check()
+    /// <summary>Ends the turn if the request is slow.</summary>
+    public void Check()
     {
         lock (_lock)
         {
-            if (_timer is null || _stage is Stage.Over or Stage.WaitingToDecode || KeepsTurn())
+            if (!HasTurn || _stage is Stage.Over or Stage.WaitingToDecode || KeepsTurn())
             {
                 return;
             }
 
-            _timer.Dispose();
-            (_timer, _isSlow) = (null, true);
+            (HasTurn, _isSlow) = (false, true);
+            scheduler.Turns.Stop(this);
             scheduler.SlowUploads.Charge(this, Held + _copies, _expected);
             _turn!.Resize(0);
             _decoding?.Resize(0);
@@ -193,17 +198,14 @@ internal sealed class Upload(
     {
         ((long own, long all), _checked) = (_checked, (_arrived, scheduler.SlowUploads.AllArrived));
         bool isRunning = _stage == Stage.Running;
-        if (isRunning && scheduler.Writes.Used >= WindowController.MinSize)
+        if (isRunning ? scheduler.Writes.Used >= WindowController.MinSize : _arrived - own >= MinProgress)
         {
-            // Frequent checks of all waiting writes would take a noticeable part of a busy member's CPU time.
-            _timer!.Change(MaxExcuses * CheckInterval, CheckInterval);
             return true;
         }
 
         // On a member that is short of CPU time or bandwidth, all requests look slow. Admitting more of them would
         // make each slower still, until they had to be ended for lack of memory.
         bool mayBeOverloaded = isRunning || _checked.All - all >= MinProgress;
-        return _arrived - own >= MinProgress
-            || (mayBeOverloaded && scheduler.SlowUploads.IsCrowded && _excuses++ < MaxExcuses);
+        return mayBeOverloaded && scheduler.SlowUploads.IsCrowded && _excuses++ < MaxExcuses;
     }
 }

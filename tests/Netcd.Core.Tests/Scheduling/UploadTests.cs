@@ -78,13 +78,27 @@ public sealed class UploadTests
     }
 
     [Fact]
-    public async Task Connection_that_holds_most_of_the_memory_is_refused_without_waiting()
+    public async Task Small_upload_of_another_client_does_not_wait_for_one_that_exceeds_the_pool()
+    {
+        using Upload large = await BeginAsync("greedy", 3 * Size);
+
+        Assert.True(BeginAsync("modest", Size / 2).IsCompletedSuccessfully);
+        Assert.False(BeginAsync("third", Size / 2).IsCompleted);
+    }
+
+    [Fact]
+    public async Task Connection_with_slow_uploads_is_refused_when_their_memory_is_short()
     {
         Upload slow = await BeginAsync("proxy");
         _world.ManualClock.Advance(Upload.CheckInterval);
+        Upload ahead = await BeginAsync("other", 2 * Size);
+        Task<EtcdError> waiting = Create("proxy").BeginAsync(Size).AsTask();
+
         slow.OnArrived(7 * Size);
 
         Assert.Equal(EtcdError.TooManyRequests, await Create("proxy").BeginAsync(Size));
+        ahead.Dispose();
+        Assert.Equal(EtcdError.TooManyRequests, await Soon.Async(waiting));
         Assert.Equal(EtcdError.None, await Create("proxy", "another").BeginAsync(Size));
         slow.Dispose();
         Assert.Equal(EtcdError.None, await Create("proxy").BeginAsync(Size));
@@ -137,6 +151,20 @@ public sealed class UploadTests
 
         Assert.Equal(Enumerable.Repeat(("greedy", areComplete), 4), _aborted);
         Assert.Equal(8 * Size, _scheduler.SlowUploads.Used);
+    }
+
+    [Fact]
+    public async Task Shortage_ends_an_unfinished_upload_before_one_that_runs()
+    {
+        Upload running = await BeginAsync("client", connection: "1");
+        Upload unfinished = await BeginAsync("client", connection: "2");
+        _world.ManualClock.Advance(Upload.CheckInterval);
+        running.OnArrived(8 * Size);
+        await running.CompleteAsync(0);
+
+        unfinished.OnArrived(Size);
+
+        Assert.Equal([("client", false)], _aborted);
     }
 
     private Upload Create(string client, string connection = "") => new(
