@@ -35,6 +35,7 @@ public sealed class LargeResponseTests : IAsyncLifetime
         ResourcePool pool = _server.Scheduler.Responses;
         Task<byte[]> keys, leases;
         using (await pool.ReserveAsync(default, new Flow("other", "", ""), long.MaxValue / 2))
+        using (await pool.ReserveAsync(default, new Flow("takes the spare part", "", ""), pool.Capacity / 4))
         {
             keys = CallAsync("Lease/LeaseTimeToLive", new LeaseTimeToLiveRequest { ID = 1, Keys = true });
             leases = CallAsync("Lease/LeaseLeases", new LeaseLeasesRequest());
