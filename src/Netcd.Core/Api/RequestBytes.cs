@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.ComponentModel;
+using Netcd.Primitives;
 
 namespace Netcd.Core.Api;
 
@@ -33,7 +34,7 @@ public readonly struct RequestBytes : IDisposable
         }
 
         int length = checked((int)message.Length);
-        byte[] rented = ArrayPool<byte>.Shared.Rent(length);
+        byte[] rented = BytePool.Rent(length);
         message.CopyTo(rented);
         return new(rented.AsMemory(0, length), rented);
     }
@@ -43,7 +44,7 @@ public readonly struct RequestBytes : IDisposable
     {
         if (_rented is not null)
         {
-            ArrayPool<byte>.Shared.Return(_rented);
+            BytePool.Return(_rented);
         }
     }
 }

@@ -1,5 +1,5 @@
-using System.Buffers;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
@@ -143,7 +143,7 @@ internal sealed class DatabaseFile : IDisposable
     /// <exception cref="ObjectDisposedException">The backend is stopped.</exception>
     public int Scrub(long offset, int length)
     {
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(length);
+        byte[] buffer = BytePool.Rent(length);
         try
         {
             lock (WriteLock)
@@ -155,7 +155,7 @@ internal sealed class DatabaseFile : IDisposable
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            BytePool.Return(buffer);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.ComponentModel;
+using Netcd.Primitives;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
@@ -12,7 +13,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 
     /// <summary>Rents the first array.</summary>
     /// <param name="capacity">Expected size in bytes.</param>
-    public PooledBuffer(int capacity = 256) => _array = ArrayPool<byte>.Shared.Rent(capacity);
+    public PooledBuffer(int capacity = 256) => _array = BytePool.Rent(capacity);
 
     /// <summary>Bytes written.</summary>
     public int Length { get; private set; }
@@ -71,7 +72,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
     {
         if (_array.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_array);
+            BytePool.Return(_array);
             _array = [];
             Length = 0;
         }
@@ -82,9 +83,9 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
         int needed = Length + Math.Max(size, 1);
         if (needed > _array.Length)
         {
-            byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(needed, _array.Length * 2));
+            byte[] larger = BytePool.Rent(Math.Max(needed, _array.Length * 2));
             Written.CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(_array);
+            BytePool.Return(_array);
             _array = larger;
         }
     }

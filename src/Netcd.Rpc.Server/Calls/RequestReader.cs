@@ -161,8 +161,8 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     public void Release()
     {
         _state.Memory?.Dispose();
-        _state.HoldsMessage = false;
-        ReturnInflated();
+        _state.Memory = null;
+        ForgetMessage();
     }
 
     /// <summary>Decompresses a message that has no reservation, unless it turns out to need one.</summary>
@@ -283,17 +283,19 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
             return;
         }
 
-        _state.HoldsMessage = false;
-        stream.Input.AdvanceTo(_state.MessageEnd);
-        ReturnInflated();
+        SequencePosition end = _state.MessageEnd;
+        ForgetMessage();
+        stream.Input.AdvanceTo(end);
     }
 
-    private void ReturnInflated()
+    // This object outlives the message, and a position would keep its buffer alive without being charged for it.
+    private void ForgetMessage()
     {
+        (_state.HoldsMessage, _state.Message, _state.MessageEnd) = (false, default, default);
         if (_state.Inflated is { } inflated)
         {
             _state.Inflated = null;
-            ArrayPool<byte>.Shared.Return(inflated);
+            BytePool.Return(inflated);
         }
     }
 

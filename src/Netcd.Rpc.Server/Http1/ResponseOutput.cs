@@ -3,6 +3,7 @@ using System.Buffers.Text;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Netcd.Primitives;
 
 namespace Netcd.Rpc.Http1;
 
@@ -141,7 +142,7 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
     {
         if (_bytes.Length > Kept && !_isSending)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BytePool.Return(_bytes);
         }
 
         _small = _isSending ? null : _small;
@@ -240,7 +241,7 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
         if (sent.Length > Kept)
         {
             _bytes = [];
-            ArrayPool<byte>.Shared.Return(sent);
+            BytePool.Return(sent);
         }
     }
 
@@ -254,7 +255,7 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
 
         byte[] larger = needed <= Kept
             ? _small ??= new byte[Kept]
-            : ArrayPool<byte>.Shared.Rent(Math.Max(needed, 2 * _bytes.Length));
+            : BytePool.Rent(Math.Max(needed, 2 * _bytes.Length));
         _bytes.AsSpan(0, _length).CopyTo(larger);
         Release(keeping: _length, larger);
     }

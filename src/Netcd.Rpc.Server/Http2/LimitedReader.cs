@@ -36,6 +36,9 @@ internal sealed class LimitedReader(PipeReader inner, Http2Stream stream) : Pipe
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
         _taken += _buffer.Slice(_start, consumed).Length;
+
+        // An idle stream keeps this object, which must not keep the body alive.
+        (_buffer, _start) = (default, default);
         inner.AdvanceTo(consumed, examined);
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Threading.Tasks.Sources;
+using Netcd.Primitives;
 
 namespace Netcd.Rpc.Http2;
 
@@ -146,7 +147,7 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
             if (_retired is { } retired)
             {
                 _retired = null;
-                ArrayPool<byte>.Shared.Return(retired);
+                BytePool.Return(retired);
             }
 
             if (_start == _end)
@@ -188,7 +189,7 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
             if (_retired is { } retired)
             {
                 _retired = null;
-                ArrayPool<byte>.Shared.Return(retired);
+                BytePool.Return(retired);
             }
 
             _isAborted = true;
@@ -254,7 +255,7 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
         }
 
         int length = _end - _start;
-        byte[] target = _isReading || _bytes.Length - length < more ? ArrayPool<byte>.Shared.Rent(Math.Max(length + more, Math.Min(2 * _bytes.Length, 1 << 20))) : _bytes;
+        byte[] target = _isReading || _bytes.Length - length < more ? BytePool.Rent(Math.Max(length + more, Math.Min(2 * _bytes.Length, 1 << 20))) : _bytes;
         _bytes.AsSpan(_start, length).CopyTo(target);
         if (target != _bytes)
         {
@@ -276,7 +277,7 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
         }
         else if (old.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(old);
+            BytePool.Return(old);
         }
     }
 
@@ -284,7 +285,7 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
     {
         if (_bytes.Length > KeptBytes)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BytePool.Return(_bytes);
             _bytes = [];
         }
 

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Threading.Tasks.Sources;
+using Netcd.Primitives;
 
 namespace Netcd.Rpc.Http2;
 
@@ -42,7 +42,7 @@ internal sealed class StreamOutput(Http2Stream stream) : PipeWriter, IValueTaskS
         int size = Math.Max(sizeHint, 256);
         if (_building.Length - _built < size)
         {
-            byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(_built + size, 2 * _built));
+            byte[] larger = BytePool.Rent(Math.Max(_built + size, 2 * _built));
             _building.AsSpan(0, _built).CopyTo(larger);
             Return(ref _building);
             _building = larger;
@@ -83,7 +83,7 @@ internal sealed class StreamOutput(Http2Stream stream) : PipeWriter, IValueTaskS
         if (_pending.Length - _pendingEnd < rest)
         {
             int length = _pendingEnd - _pendingStart;
-            byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(length + rest, 2 * length));
+            byte[] larger = BytePool.Rent(Math.Max(length + rest, 2 * length));
             Pending.CopyTo(larger);
             Return(ref _pending);
             _pending = larger;
@@ -185,7 +185,7 @@ internal sealed class StreamOutput(Http2Stream stream) : PipeWriter, IValueTaskS
     {
         if (bytes.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(bytes);
+            BytePool.Return(bytes);
             bytes = [];
         }
     }

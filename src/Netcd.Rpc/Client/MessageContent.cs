@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Net;
 using Google.Protobuf;
+using Netcd.Primitives;
 using Netcd.Rpc.Wire;
 
 namespace Netcd.Rpc.Client;
@@ -14,7 +14,7 @@ internal sealed class MessageContent : HttpContent
     private MessageContent(int size)
     {
         _length = size + MessageFrame.PrefixSize;
-        _frame = ArrayPool<byte>.Shared.Rent(_length);
+        _frame = BytePool.Rent(_length);
         MessageFrame.WritePrefix(_frame, size);
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Http.Headers;
+using Netcd.Primitives;
 using Netcd.Rpc.Wire;
 
 namespace Netcd.Rpc.Client;
@@ -153,7 +154,7 @@ public sealed partial class RpcClientStream
         if (_inflated is { } inflated)
         {
             _inflated = null;
-            ArrayPool<byte>.Shared.Return(inflated);
+            BytePool.Return(inflated);
         }
     }
 }

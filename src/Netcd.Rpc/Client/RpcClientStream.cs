@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Pipelines;
 using Google.Protobuf;
+using Netcd.Primitives;
 using Netcd.Rpc.Wire;
 
 namespace Netcd.Rpc.Client;
@@ -62,7 +63,7 @@ public sealed partial class RpcClientStream : IAsyncDisposable
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> message)
     {
         MessageContent.CheckSize(message.Length, _channel.Options.MaxSendMessageSize);
-        byte[] frame = ArrayPool<byte>.Shared.Rent(message.Length + MessageFrame.PrefixSize);
+        byte[] frame = BytePool.Rent(message.Length + MessageFrame.PrefixSize);
         MessageFrame.WritePrefix(frame, message.Length);
         message.CopyTo(frame.AsMemory(MessageFrame.PrefixSize));
         await SendFrameAsync(frame, message.Length + MessageFrame.PrefixSize).ConfigureAwait(false);
@@ -73,7 +74,7 @@ public sealed partial class RpcClientStream : IAsyncDisposable
     {
         int size = message.CalculateSize();
         MessageContent.CheckSize(size, _channel.Options.MaxSendMessageSize);
-        byte[] frame = ArrayPool<byte>.Shared.Rent(size + MessageFrame.PrefixSize);
+        byte[] frame = BytePool.Rent(size + MessageFrame.PrefixSize);
         MessageFrame.WritePrefix(frame, size);
         message.WriteTo(frame.AsSpan(MessageFrame.PrefixSize, size));
         await SendFrameAsync(frame, size + MessageFrame.PrefixSize).ConfigureAwait(false);
@@ -90,7 +91,7 @@ public sealed partial class RpcClientStream : IAsyncDisposable
             size = checked(size + message.Length + MessageFrame.PrefixSize);
         }
 
-        byte[] frames = ArrayPool<byte>.Shared.Rent(size);
+        byte[] frames = BytePool.Rent(size);
         int at = 0;
         foreach (ReadOnlyMemory<byte> message in messages)
         {
@@ -237,7 +238,7 @@ public sealed partial class RpcClientStream : IAsyncDisposable
             Stream stream = await _body.Stream.ConfigureAwait(false);
             await stream.WriteAsync(frame.AsMemory(0, length), _cancellation.Token).ConfigureAwait(false);
             await stream.FlushAsync(_cancellation.Token).ConfigureAwait(false);
-            ArrayPool<byte>.Shared.Return(frame);
+            BytePool.Return(frame);
         }
         catch (Exception e)
         {

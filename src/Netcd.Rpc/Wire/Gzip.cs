@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Compression;
+using Netcd.Primitives;
 
 namespace Netcd.Rpc.Wire;
 
@@ -11,14 +12,14 @@ internal static class Gzip
     /// <summary>Inflates a payload.</summary>
     /// <param name="payload">One or more gzip members.</param>
     /// <param name="limit">Largest result in bytes.</param>
-    /// <param name="inflated">A pooled array with the result; the caller returns it to <see cref="ArrayPool{T}.Shared"/>. Empty on failure.</param>
+    /// <param name="inflated">A pooled array with the result; the caller returns it to <see cref="BytePool"/>. Empty on failure.</param>
     /// <param name="length">Bytes of the result.</param>
     /// <returns>Null, or why the call fails, in the words of grpc-go.</returns>
     public static RpcStatus? Inflate(in ReadOnlySequence<byte> payload, int limit, out byte[] inflated, out int length)
     {
         using var source = new MemoryStream(payload.ToArray(), writable: false);
         using var gzip = new GZipStream(source, CompressionMode.Decompress);
-        inflated = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(payload.Length * 2, FirstGuess, Math.Max(limit, FirstGuess)));
+        inflated = BytePool.Rent((int)Math.Clamp(payload.Length * 2, FirstGuess, Math.Max(limit, FirstGuess)));
         length = 0;
         try
         {
@@ -51,15 +52,15 @@ internal static class Gzip
 
     private static void Grow(ref byte[] buffer, int length)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(checked(buffer.Length * 2));
+        byte[] larger = BytePool.Rent(checked(buffer.Length * 2));
         buffer.AsSpan(0, length).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(buffer);
+        BytePool.Return(buffer);
         buffer = larger;
     }
 
     private static RpcStatus Discard(ref byte[] buffer, RpcStatus status)
     {
-        ArrayPool<byte>.Shared.Return(buffer);
+        BytePool.Return(buffer);
         buffer = [];
         return status;
     }

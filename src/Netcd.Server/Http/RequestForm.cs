@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Text;
 using Microsoft.Extensions.Primitives;
 using Netcd.Core.V2;
+using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
 using Netcd.Server.Uploads;
@@ -134,26 +135,26 @@ internal sealed class RequestForm
             return;
         }
 
-        byte[] copy = ArrayPool<byte>.Shared.Rent((int)body.Length);
+        byte[] copy = BytePool.Rent((int)body.Length);
         body.CopyTo(copy);
         Add(copy.AsSpan(0, (int)body.Length));
-        ArrayPool<byte>.Shared.Return(copy);
+        BytePool.Return(copy);
     }
 
     private void Add(ReadOnlySpan<char> query)
     {
-        byte[]? rented = query.Length > 256 ? ArrayPool<byte>.Shared.Rent(query.Length) : null;
+        byte[]? rented = query.Length > 256 ? BytePool.Rent(query.Length) : null;
         Span<byte> bytes = rented ?? stackalloc byte[256];
         Add(bytes[..Encoding.Latin1.GetBytes(query, bytes)]);
         if (rented is not null)
         {
-            ArrayPool<byte>.Shared.Return(rented);
+            BytePool.Return(rented);
         }
     }
 
     private void Add(ReadOnlySpan<byte> text)
     {
-        byte[]? rented = text.Length > 1024 ? ArrayPool<byte>.Shared.Rent(text.Length) : null;
+        byte[]? rented = text.Length > 1024 ? BytePool.Rent(text.Length) : null;
         Span<byte> scratch = rented ?? stackalloc byte[1024];
         while (!text.IsEmpty)
         {
@@ -173,7 +174,7 @@ internal sealed class RequestForm
 
         if (rented is not null)
         {
-            ArrayPool<byte>.Shared.Return(rented);
+            BytePool.Return(rented);
         }
     }
 

@@ -1,4 +1,4 @@
-using System.Buffers;
+using Netcd.Primitives;
 
 namespace Netcd.Rpc.Http2.Frames;
 
@@ -54,18 +54,18 @@ internal sealed class FrameBuffer
         Length = 0;
         if (_bytes.Length > Kept)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BytePool.Return(_bytes);
             _bytes = [];
         }
     }
 
     private void Grow(int needed)
     {
-        byte[] larger = needed <= Kept ? new byte[Kept] : ArrayPool<byte>.Shared.Rent(Math.Max(needed, _bytes.Length * 2));
+        byte[] larger = needed <= Kept ? new byte[Kept] : BytePool.Rent(Math.Max(needed, _bytes.Length * 2));
         _bytes.AsSpan(0, Length).CopyTo(larger);
         if (_bytes.Length > Kept)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BytePool.Return(_bytes);
         }
 
         _bytes = larger;

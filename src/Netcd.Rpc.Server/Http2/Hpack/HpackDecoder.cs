@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Text;
+using Netcd.Primitives;
 using Netcd.Rpc.Http2.Frames;
 
 namespace Netcd.Rpc.Http2.Hpack;
@@ -111,7 +111,7 @@ internal sealed class HpackDecoder
     {
         const int onStack = 256;
         int most = (encoded.Length * 8 / 5) + 1;
-        byte[]? rented = most <= onStack ? null : ArrayPool<byte>.Shared.Rent(most);
+        byte[]? rented = most <= onStack ? null : BytePool.Rent(most);
         Span<byte> target = rented is null ? stackalloc byte[onStack] : rented;
         try
         {
@@ -122,7 +122,7 @@ internal sealed class HpackDecoder
         {
             if (rented is not null)
             {
-                ArrayPool<byte>.Shared.Return(rented);
+                BytePool.Return(rented);
             }
         }
     }
