@@ -8,8 +8,11 @@ namespace Netcd.Server.Gateway;
 /// <param name="call">Cancels the call. It must outlive this object.</param>
 /// <param name="closed">Signals that the client has closed its side.</param>
 /// <param name="isWrite">Returns whether the call changes keys. It is asked only if the client closes.</param>
-internal sealed class AbandonedCallTimer(CancellationTokenSource call, CancellationToken closed, Func<bool> isWrite)
-    : IDisposable
+/// <param name="queued">
+/// The time for which the body waited to be read. It counts, because a close cannot be seen behind an unread body.
+/// </param>
+internal sealed class AbandonedCallTimer(
+    CancellationTokenSource call, CancellationToken closed, Func<bool> isWrite, TimeSpan queued) : IDisposable
 {
     /// <summary>This is longer than the default timeout of a request, so ordinary reads end first.</summary>
     private static readonly TimeSpan ReadGrace = TimeSpan.FromSeconds(8);
@@ -18,7 +21,7 @@ internal sealed class AbandonedCallTimer(CancellationTokenSource call, Cancellat
     private static readonly TimeSpan WriteGrace = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenRegistration _onClosed =
-        closed.UnsafeRegister(_ => call.CancelAfter(isWrite() ? WriteGrace : ReadGrace), null);
+        closed.UnsafeRegister(_ => CancelAfter(call, (isWrite() ? WriteGrace : ReadGrace) - queued), null);
 
     /// <summary>Stops the timer. Call it when the response begins.</summary>
     public void Dispose()
@@ -27,6 +30,19 @@ internal sealed class AbandonedCallTimer(CancellationTokenSource call, Cancellat
         if (closed.IsCancellationRequested)
         {
             call.CancelAfter(Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private static void CancelAfter(CancellationTokenSource call, TimeSpan delay)
+    {
+        if (delay > TimeSpan.Zero)
+        {
+            call.CancelAfter(delay);
+        }
+        else
+        {
+            // Even a timer without a delay could fire after the request has been passed on.
+            call.Cancel();
         }
     }
 }

@@ -14,6 +14,9 @@ internal sealed class HttpPeer(HttpExchange exchange) : IGatewayPeer
     /// <inheritdoc/>
     public CancellationToken Aborted => exchange.Aborted;
 
+    /// <inheritdoc cref="BodyMemory.Queued"/>
+    public TimeSpan Queued => exchange.Features.Get<BodyMemory>()?.Queued ?? default;
+
     /// <inheritdoc/>
     public async ValueTask<byte[]?> ReadAsync(CancellationToken cancellation)
     {

@@ -127,7 +127,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
 
     private static AbandonedCallTimer WatchClient(
         GatewayRoute route, byte[] request, CancellationTokenSource call, IGatewayPeer peer) =>
-        new(call, peer.Aborted, () => route.IsWrite(request));
+        new(call, peer.Aborted, () => route.IsWrite(request), (peer as HttpPeer)?.Queued ?? default);
 
     private static async ValueTask SendOneAsync(RpcClientStream call, byte[] request)
     {
@@ -136,7 +136,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
             await call.WriteAsync(request);
             call.CompleteWrites();
         }
-        catch (RpcException)
+        catch (Exception e) when (e is RpcException or OperationCanceledException)
         {
             // The status of the call says why; whoever reads the answer gets it.
             call.CompleteWrites();

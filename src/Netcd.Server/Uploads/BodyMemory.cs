@@ -23,6 +23,9 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
     /// <summary>The metadata that marks a gRPC call which is made from a body. Clients cannot guess it.</summary>
     public static string Metadata { get; } = "netcd-body-" + RandomNumberGenerator.GetHexString(16, lowercase: true);
 
+    /// <summary>The time for which the body has waited for memory.</summary>
+    public TimeSpan Queued { get; private set; }
+
     /// <summary>Returns whether the memory of a gRPC request is counted with the body that it was made from.</summary>
     public static bool Covers(RpcCall call) => call.GetMetadata(Metadata) is not null;
 
@@ -77,7 +80,9 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
 
     private async ValueTask HoldAsync(Task<EtcdError> turn)
     {
+        long since = scheduler.World.Clock.GetTimestamp();
         await exchange.HoldBodyAsync(turn);
+        Queued += scheduler.World.Clock.GetElapsedTime(since);
         if (await turn is not EtcdError.None and var error)
         {
             throw new BadHttpRequestException(

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Netcd.Core.Membership;
+using Netcd.Server.Gateway;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;
 
@@ -22,6 +23,19 @@ public sealed class AbandonedCallTests
         server.Scheduler.Writes.Enter(int.MaxValue);
         Assert.Contains("context canceled", await Soon.Async(SendAndCloseAsync(server, call, body)));
         server.Scheduler.Writes.Leave(int.MaxValue);
+    }
+
+    [Fact]
+    public void Write_whose_body_waited_long_is_dropped_as_soon_as_the_close_is_seen()
+    {
+        using var call = new CancellationTokenSource();
+        using var closed = new CancellationTokenSource();
+        using var timer = new AbandonedCallTimer(call, closed.Token, static () => true, TimeSpan.FromSeconds(3));
+        Assert.False(call.IsCancellationRequested);
+
+        closed.Cancel();
+
+        Assert.True(call.IsCancellationRequested);
     }
 
     private static async Task<string> SendAndCloseAsync(RunningServer server, string call, string body)
