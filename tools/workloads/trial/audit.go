@@ -164,22 +164,36 @@ func (t *trial) gauges() (map[string]float64, error) {
 	return values, nil
 }
 
-// checkLeftovers waits until the gauges are back at the values that they had before the clients came.
+// checkLeftovers waits until the gauges are back at the values that they had before the clients came. A member cannot
+// see that an HTTP/1.1 client has left until it has read what that client sent, so it may take longer while its queue
+// of bodies shrinks.
 func (t *trial) checkLeftovers(idle map[string]float64) {
-	err := t.retry(leftoverTime, func(context.Context) error {
-		values, err := t.gauges()
-		var leftovers []string
-		for name, value := range values {
-			if value > idle[name] {
-				leftovers = append(leftovers, fmt.Sprintf("%s is %.0f", name, value))
-			}
+	const bodies = `netcd_queued_requests{queue="bodies"} of member 0`
+	began := time.Now()
+	for {
+		before, _ := t.gauges()
+		err := t.retry(leftoverTime, func(context.Context) error { return t.findLeftovers(idle) })
+		if err == nil || t.ctx.Err() != nil {
+			return
 		}
-		if sort.Strings(leftovers); len(leftovers) > 0 {
-			return fmt.Errorf("%s", strings.Join(leftovers, ", "))
+		after, _ := t.gauges()
+		if waited := time.Since(began); after[bodies] >= before[bodies] || waited > 4*leftoverTime {
+			t.outcome.Add(verdict.Leftover, "", "%v after the clients had left, %v", waited.Round(time.Second), err)
+			return
 		}
-		return err
-	})
-	if err != nil && t.ctx.Err() == nil {
-		t.outcome.Add(verdict.Leftover, "", "%v after the clients had left, %v", leftoverTime, err)
 	}
+}
+
+func (t *trial) findLeftovers(idle map[string]float64) error {
+	values, err := t.gauges()
+	var leftovers []string
+	for name, value := range values {
+		if value > idle[name] {
+			leftovers = append(leftovers, fmt.Sprintf("%s is %.0f", name, value))
+		}
+	}
+	if sort.Strings(leftovers); len(leftovers) > 0 {
+		return fmt.Errorf("%s", strings.Join(leftovers, ", "))
+	}
+	return err
 }
