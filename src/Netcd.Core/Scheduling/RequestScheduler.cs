@@ -37,6 +37,7 @@ internal sealed class RequestScheduler
         Handshakes = new HandshakeQueue(Work, world.Clock, isFair);
         int spareLogins = isFair ? SpareLoginThreads : 0;
         Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads + spareLogins) { Spare = spareLogins };
+        Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { Spare = 0 };
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
         Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));
@@ -50,7 +51,7 @@ internal sealed class RequestScheduler
         [
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
-            new(["decoding"], Decoding.Waiting), new(["reconnects"], 0),
+            new(["decoding"], Decoding.Waiting), new(["hashes"], Hashes.Waiting), new(["reconnects"], 0),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
@@ -92,6 +93,9 @@ internal sealed class RequestScheduler
 
     /// <summary>The threads that check passwords.</summary>
     public ResourcePool Logins { get; }
+
+    /// <summary>The threads that hash the database for clients.</summary>
+    public ResourcePool Hashes { get; }
 
     /// <inheritdoc cref="MemoryPlan.Uploads"/>
     public ResourcePool Uploads { get; }

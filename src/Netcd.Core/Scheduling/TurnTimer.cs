@@ -18,7 +18,7 @@ internal sealed class TurnTimer(TimeProvider clock)
         }
     }
 
-    /// <summary>Ends the checks of an upload. One may still be on its way.</summary>
+    /// <summary>Ends the checks of an upload. A check that has begun may still run.</summary>
     public void Stop(Upload upload)
     {
         lock (_lock)

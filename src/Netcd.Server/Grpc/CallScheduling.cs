@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Primitives;
@@ -19,6 +20,15 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     public HeavyWork Work => scheduler.Work;
 
     public RequestOrigin OriginOf(RpcCall call) => new(this, call);
+
+    /// <summary>Runs a hash of the database when it is the call's turn.</summary>
+    /// <param name="call">The call, which is dropped from the queue if its caller leaves.</param>
+    /// <param name="hash">Starts the hash. It gets the world, so that it can run on a thread of its own.</param>
+    public async ValueTask<ApplyResult> HashInTurnAsync(RpcCall call, Func<IWorld, Task<ApplyResult>> hash)
+    {
+        using ResourcePool.Reservation turn = await scheduler.Hashes.ReserveAsync(OriginOf(call), FlowOf(call), 1);
+        return turn.Error == EtcdError.None ? await hash(scheduler.World) : ApplyResult.Failed(turn.Error);
+    }
 
     /// <inheritdoc/>
     public Flow FlowOf(object call)

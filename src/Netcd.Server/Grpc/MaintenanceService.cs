@@ -2,6 +2,7 @@ using System.Buffers;
 using Netcd.Core.Api;
 using Netcd.Core.Backend;
 using Netcd.Core.Requests;
+using Netcd.Core.World;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
@@ -14,9 +15,12 @@ namespace Netcd.Server.Grpc;
 /// <param name="maintenance">Answers the requests.</param>
 /// <param name="callers">Finds the credentials of calls.</param>
 /// <param name="responses">Writes responses.</param>
+/// <param name="scheduling">Limits the hashes that run at the same time.</param>
 /// <param name="lastBackup">Told when a client has a whole snapshot.</param>
 /// <param name="log">Takes the progress of snapshots.</param>
-internal sealed class MaintenanceService(MaintenanceApi maintenance, CallerAuthenticator callers, ResponseWriter responses, Gauge lastBackup, ILog log)
+internal sealed class MaintenanceService(
+    MaintenanceApi maintenance, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling,
+    Gauge lastBackup, ILog log)
 {
     public void Register(RpcServiceTable table)
     {
@@ -36,17 +40,18 @@ internal sealed class MaintenanceService(MaintenanceApi maintenance, CallerAuthe
     private ValueTask<StatusResponse?> Status(RpcCall call, StatusRequest request) =>
         responses.CompleteAsync<StatusResponse>(call, new(maintenance.Status(callers.CredentialsOf(call))), static (response, header) => response.Header = header);
 
-    private ValueTask<HashResponse?> Hash(RpcCall call, HashRequest request) =>
-        responses.CompleteAsync<HashResponse>(call, maintenance.HashAsync(callers.CredentialsOf(call)), static (response, header) => response.Header = header);
+    private ValueTask<HashResponse?> Hash(RpcCall call, HashRequest request) => responses.CompleteAsync<HashResponse>(
+        call,
+        scheduling.HashInTurnAsync(call, _ => maintenance.HashAsync(callers.CredentialsOf(call)).AsTask()),
+        static (response, header) => response.Header = header);
 
-    private async ValueTask<HashKVResponse?> HashKv(RpcCall call, HashKVRequest request)
-    {
-        // This reads the whole history, and the connection's thread also serves other connections.
-        await Task.Yield();
-        ApplyResult result = maintenance.HashKv(callers.CredentialsOf(call), request);
-        return await responses.CompleteAsync<HashKVResponse>(
-            call, new(result), static (response, header) => response.Header = header);
-    }
+    // This reads the whole history, so it must not occupy one of the threads that serve connections.
+    private ValueTask<HashKVResponse?> HashKv(RpcCall call, HashKVRequest request) =>
+        responses.CompleteAsync<HashKVResponse>(
+            call,
+            scheduling.HashInTurnAsync(
+                call, world => world.RunAsync("hash", () => maintenance.HashKv(callers.CredentialsOf(call), request))),
+            static (response, header) => response.Header = header);
 
     private ValueTask<DowngradeResponse?> Downgrade(RpcCall call, DowngradeRequest request) =>
         responses.CompleteAsync<DowngradeResponse>(call, maintenance.DowngradeAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);
