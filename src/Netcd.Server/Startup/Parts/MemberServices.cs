@@ -36,8 +36,8 @@ internal static class MemberServices
         var lists = new LeaseListSender(member.Scheduler, scheduling, responses);
         new LeaseService(member.Leases, callers, responses, scheduling, lists).Register(table);
         new ClusterService(member.Members, callers, responses).Register(table);
-        new MaintenanceService(member.Maintenance, callers, responses, scheduling, BackupStatus.LastBackupIn(metrics), log)
-            .Register(table);
+        new MaintenanceService(
+            member.Maintenance, callers, responses, scheduling, BackupStatus.LastBackupIn(metrics), log).Register(table);
         new AuthService(member.Auth, callers, responses, scheduling).Register(table);
         var coordination =
             new CoordinationApis(member.Kv, member.Leases, member.Watches, callers, responses, scheduling);
