@@ -34,6 +34,21 @@ public sealed class PageTests
         Assert.Empty(blocks[3].Steps);
     }
 
+    /// <summary>A job that keeps running would print between the outputs of later commands, at unpredictable times.</summary>
+    [Fact]
+    public void A_background_job_logs_to_a_file_or_is_stopped_in_the_same_block()
+    {
+        IEnumerable<string> unstopped =
+            from page in Directory.EnumerateFiles(Path.Join(RepositoryPaths.Root, "docs/guides"), "*.md")
+                .Append(Path.Join(RepositoryPaths.Root, "README.md"))
+            from block in GuidePage.Read(File.ReadAllText(page))
+            from step in block.Steps
+            where step.LeavesJobs && !step.Command.Contains("2>", StringComparison.Ordinal)
+            where !block.Steps[^1].Command.StartsWith("kill ", StringComparison.Ordinal)
+            select $"{Path.GetFileName(page)}: {step.Command}";
+        Assert.Empty(unstopped);
+    }
+
     [Fact]
     public void Every_guide_is_in_the_list()
     {
