@@ -136,7 +136,7 @@ class Lifecycle:
         self._settle(3)
 
     def run_the_kubectl_commands_of_doctor(self):
-        source = pathlib.Path(__file__).resolve().parents[2] / "src/etcdctl/Commands/KubernetesChecks.cs"
+        (source,) = pathlib.Path(__file__).resolve().parents[2].glob("src/**/KubernetesChecks.cs")
         commands = re.findall(r'"(kubectl .*)"', source.read_text())
         assert commands, f"{source} suggests no command"
         for command in commands:
