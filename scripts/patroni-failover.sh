@@ -2,7 +2,7 @@
 # Proves that Patroni's v2 backend ("etcd") works: two PostgreSQL nodes over three members, the death of the leading node and of the
 # leading member. Usage, as root: scripts/patroni-failover.sh [ETCD-BINARY]. Needs Debian's patroni and postgresql.
 set -euo pipefail
-etcd=$(realpath "${1:-src/etcd/bin/Debug/net10.0/etcd}")
+etcd=$(realpath "${1:-src/etcd/bin/Release/net10.0/etcd}")
 postgres=$(echo /usr/lib/postgresql/*/bin | awk '{ print $NF }')
 dir=$(mktemp -d "${TMPDIR:-/tmp}/patroni.XXXXXX")
 chmod 755 "$dir"
