@@ -14,6 +14,18 @@ public sealed class SimpleTokensTests
     public SimpleTokensTests() => _tokens = new SimpleTokens(_world, TimeSpan.FromSeconds(300));
 
     [Fact]
+    public void A_wall_clock_change_neither_shortens_nor_extends_a_token()
+    {
+        string token = _tokens.Assign("alice", _tokens.NewSeed(), 1);
+        _world.ManualClock.WallClockShift = TimeSpan.FromDays(1);
+        Assert.True(_tokens.TryFind(token, 1, out _));
+
+        _world.ManualClock.WallClockShift = TimeSpan.FromDays(-1);
+        _world.ManualClock.Advance(TimeSpan.FromSeconds(301));
+        Assert.False(_tokens.TryFind(token, 1, out _));
+    }
+
+    [Fact]
     public void A_held_token_expires_only_after_its_release()
     {
         string token = _tokens.Assign("alice", _tokens.NewSeed(), 1);

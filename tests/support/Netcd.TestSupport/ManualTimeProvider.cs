@@ -9,13 +9,16 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
     private long _ticks;
     private long _order;
 
+    /// <summary>Moves only the wall clock, as setting the system time does. Timestamps and timers ignore it.</summary>
+    public TimeSpan WallClockShift { get; set; }
+
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override long GetTimestamp() => Interlocked.Read(ref _ticks);
 
-    public override DateTimeOffset GetUtcNow() => _start.AddTicks(GetTimestamp());
+    public override DateTimeOffset GetUtcNow() => _start.AddTicks(GetTimestamp()) + WallClockShift;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
