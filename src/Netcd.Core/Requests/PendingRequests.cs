@@ -47,7 +47,8 @@ public sealed class PendingRequests(IWorld world)
         request.Tag = (int)kind;
         request.TimeoutSince = terms.Since ?? request.StartedAt;
         request.Cost = WriteWindow.CostOf(bytes + terms.Weight);
-        Window?.Enter(request.Cost);
+        request.IsExempt = terms.Origin.IsLocal;
+        Window?.Enter(request.Cost, request.IsExempt);
         ValueTask<ApplyResult> task = request.Task;
         _waiting.Add(id, request);
         if (_stopped)
@@ -106,19 +107,23 @@ public sealed class PendingRequests(IWorld world)
         if (_waiting.Remove(id) is { } request)
         {
             Durations?.OnProposal((InternalRequestKind)request.Tag, request.StartedAt, isApplied);
-            if (bytes is not null)
+            if (bytes is not null && request.IsExempt)
+            {
+                Window?.OnOtherApplied(request.Cost);
+            }
+            else if (bytes is not null)
             {
                 Window?.OnApplied(request.Cost, request.StartedAt);
             }
 
-            Window?.Leave(request.Cost);
+            Window?.Leave(request.Cost, request.IsExempt);
             request.Complete(result);
         }
         else
         {
             if (bytes is not null)
             {
-                Window?.OnRemoteApplied(WriteWindow.CostOf(bytes.Value));
+                Window?.OnOtherApplied(WriteWindow.CostOf(bytes.Value));
             }
 
             result.Discard();

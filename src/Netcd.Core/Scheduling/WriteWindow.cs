@@ -5,8 +5,8 @@ namespace Netcd.Core.Scheduling;
 /// before it. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Every proposal counts, but only the writes of clients wait. This class measures the rounds from which
-/// <see cref="WindowController"/> chooses the size.
+/// A proposal that is exempt from the queue takes no room either, because a flood of those would otherwise keep the
+/// window closed. This class measures the rounds from which <see cref="WindowController"/> chooses the size.
 /// </remarks>
 /// <param name="context">The settings of the gate.</param>
 /// <param name="maxSize">Returns the largest size that the memory allows.</param>
@@ -25,14 +25,15 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
 
     private long _size = context.IsFair ? Math.Min(WindowController.UsualSize, maxSize()) : maxSize();
     private long _used;
+    private long _exempt;
 
     // Only the apply loop uses the fields below.
     private long _resizedAt = context.Clock.GetTimestamp();
     private WindowRound _previous;
     private Tally _round;
 
-    /// <summary>The cost of the proposals in flight.</summary>
-    public long Used => Volatile.Read(ref _used);
+    /// <summary>The cost of the proposals in flight, including the exempt ones.</summary>
+    public long Used => Volatile.Read(ref _used) + Volatile.Read(ref _exempt);
 
     /// <summary>The cost at which further writes wait.</summary>
     public long Size => Volatile.Read(ref _size);
@@ -40,17 +41,17 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
     /// <summary>Returns the number of members that can propose writes.</summary>
     public Func<int> Voters { get; set; } = static () => 1;
 
-    protected override bool HasRoom => Used < Size;
+    protected override bool HasRoom => Volatile.Read(ref _used) < Size;
 
     /// <summary>Returns the cost of a write of some size.</summary>
     public static int CostOf(int bytes) => Math.Max(EntryCost, bytes);
 
     /// <summary>Counts a proposal until <see cref="Leave"/>.</summary>
-    public void Enter(int cost) => Interlocked.Add(ref _used, cost);
+    public void Enter(int cost, bool isExempt = false) => Interlocked.Add(ref isExempt ? ref _exempt : ref _used, cost);
 
-    public void Leave(int cost)
+    public void Leave(int cost, bool isExempt = false)
     {
-        Interlocked.Add(ref _used, -cost);
+        Enter(-cost, isExempt);
         Wake();
     }
 
@@ -58,8 +59,8 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
     public void OnTimedOut() =>
         Volatile.Write(ref _size, Context.IsFair ? Math.Min(Size, WindowController.UsualSize) : Size);
 
-    /// <summary>Measures a write of another member. Apply loop.</summary>
-    public void OnRemoteApplied(int cost) => _round.Cost += cost;
+    /// <summary>Measures a write of another member, or an exempt one. Apply loop.</summary>
+    public void OnOtherApplied(int cost) => _round.Cost += cost;
 
     /// <summary>Measures a write of this member, before it leaves the window. Apply loop.</summary>
     public void OnApplied(int cost, long proposedAt)

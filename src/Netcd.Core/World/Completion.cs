@@ -23,6 +23,9 @@ internal sealed class Completion<T>(CompletionPool<T> pool) : IValueTaskSource<T
     /// <summary>The part of a limit that the caller occupies.</summary>
     public int Cost { get; set; }
 
+    /// <summary>Whether the caller never waits for that limit.</summary>
+    public bool IsExempt { get; set; }
+
     /// <summary>What the caller awaits.</summary>
     public ValueTask<T> Task => new(this, _core.Version);
 

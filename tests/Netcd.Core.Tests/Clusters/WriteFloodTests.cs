@@ -1,5 +1,7 @@
 using Google.Protobuf;
 using Netcd.Core.Scheduling;
+using Netcd.Core.V2;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Tests.Clusters;
@@ -33,6 +35,40 @@ public sealed class WriteFloodTests
 
             return allocated;
         }
+    }
+
+    [Theory]
+    [InlineData("v2")]
+    [InlineData("revocations")]
+    [InlineData("embedded")]
+    public void Flood_that_skips_the_queue_does_not_close_the_window_for_other_writes(string kind)
+    {
+        TestCluster cluster = new TestCluster(1, 1).Start();
+        var member = cluster.Leader!.Member!;
+        WriteWindow window = member.Scheduler.Writes;
+        byte[] put = new PutRequest { Key = ByteString.CopyFromUtf8("k") }.ToByteArray();
+        var v2 = new V2Request { Method = V2Request.Put, Path = V2Path.KeysPrefix + "/k", Value = "v" };
+
+        EtcdError error = cluster.Do(async () =>
+        {
+            Task[] flood = [.. Enumerable.Range(0, (int)(window.Size / WriteWindow.EntryCost) + 1).Select(StartOne)];
+            Assert.True(window.Used > window.Size);
+
+            var modest = member.Kv.PutAsync(default, new(put), new RequestOrigin(new NamedCalls(put), "client"));
+
+            Assert.Equal(0, window.Waiting);
+            await Task.WhenAll(flood);
+            return (await modest).Error;
+        });
+
+        Assert.Equal((EtcdError.None, 0), (error, window.Used));
+
+        Task StartOne(int number) => kind switch
+        {
+            "v2" => member.V2.ProposeAsync(v2).InStep(),
+            "revocations" => member.Leases.RevokeAsync(new LeaseRevokeRequest { ID = number + 1 }).InStep(),
+            _ => member.Kv.PutAsync(default, new(put), default(RequestOrigin)).InStep(),
+        };
     }
 
     private sealed class NamedCalls(byte[] request) : ICallInspector
