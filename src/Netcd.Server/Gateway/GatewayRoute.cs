@@ -20,7 +20,10 @@ internal sealed record GatewayRoute(
     private const string Txn = "/etcdserverpb.KV/Txn";
 
     /// <summary>Whether the call may wait in a queue or scan many keys, and so should end with its caller.</summary>
-    public bool MayQueue => Method is "/etcdserverpb.KV/Range" or Put or DeleteRange or Txn;
+    public bool MayQueue => Method is "/etcdserverpb.KV/Range" or Put or DeleteRange or Txn
+        or "/etcdserverpb.Lease/LeaseTimeToLive" or "/etcdserverpb.Lease/LeaseLeases"
+        or "/etcdserverpb.Maintenance/Hash" or "/etcdserverpb.Maintenance/HashKV"
+        or "/etcdserverpb.Auth/Authenticate" or "/v3electionpb.Election/Leader";
 
     /// <summary>Returns whether an encoded request of this route can change keys.</summary>
     public bool IsWrite(byte[] request) => Method is Put or DeleteRange

@@ -6,6 +6,7 @@ using Netcd.Core.Membership;
 using Netcd.Network.Http;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Http;
+using Netcd.Server.Gateway;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;
 
@@ -37,6 +38,19 @@ public sealed class DeclaredBoundsTests
         Assert.All(rows, row => Assert.Equal(3, row.Count(cell => cell.Trim().Length > 0)));
         Assert.True(served.IsSubsetOf(declared), $"Add to {Page}: {string.Join(' ', served.Except(declared))}");
         Assert.Empty(declared.Except(served));
+    }
+
+    /// <summary>A read has no timeout in these queues, so only its caller's departure can end it early.</summary>
+    [Fact]
+    public void Every_json_call_that_waits_for_a_processor_or_memory_ends_when_its_client_leaves()
+    {
+        string queued = string.Concat(File.ReadLines(Path.Combine(ReferencePage.Root, Page))
+            .Where(line => Regex.IsMatch(line, "`(cpu|responses|logins|hashes)`|As a range")));
+        GatewayRoute[] routes = [.. GatewayRoutes.All.Values
+            .Where(route => queued.Contains($"`{route.Method.Split('.')[1].Replace('/', '.')}`"))];
+
+        Assert.NotEmpty(routes);
+        Assert.All(routes, route => Assert.True(route.MayQueue || route.Waits, route.Method));
     }
 
     /// <summary>Finds the routing tables among the objects of a server, so that a new table is found too.</summary>
