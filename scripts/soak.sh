@@ -29,8 +29,17 @@ locked() {
   { flock 9 && "$@" 9>&-; } 9>"$logs/build.lock"
 }
 
+# The builds between the stages touch the libraries, which would start the native compiler again for the same sources.
+publish_if_outdated() {
+  # scripts/publish.sh writes these files first and last.
+  local first=artifacts/netcd/etcd last=artifacts/netcd/LICENSE
+  [[ $last -nt $first && $("$first" --version) == *"$(git rev-parse HEAD)"* &&
+    -z $(find src protos Directory.* \( -name bin -o -name obj \) -prune -o -newer "$first" -print -quit) ]] ||
+    publish_programs
+}
+
 prepare_programs() {
-  locked install_test_tools && locked publish_programs
+  locked install_test_tools && locked publish_if_outdated
 }
 
 prepare_interop_tests() {
@@ -68,7 +77,7 @@ soak_clusters() {
 }
 
 soak_upgrade() {
-  locked install_debian_packages && locked publish_programs && CURRENT=artifacts/netcd scripts/test-upgrade.sh
+  locked install_debian_packages && locked publish_if_outdated && CURRENT=artifacts/netcd scripts/test-upgrade.sh
 }
 
 soak_chart() {
