@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Tests.Clusters;
 using Netcd.Protocol.Errors;
+using Netcd.TestSupport;
 
 namespace Netcd.Core.Tests.Bootstrap;
 
@@ -15,7 +16,7 @@ public sealed class LostFilesInClusterTests
 
     private TestMember Victim => _cluster.Members[1];
 
-    [Fact]
+    [ExtendedFact]
     public void Every_combination_is_refused_or_catches_up()
     {
         _cluster.Start();

@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Tests.WholeMember;
 using Netcd.Protocol.Errors;
+using Netcd.TestSupport;
 
 namespace Netcd.Core.Tests.Bootstrap;
 
@@ -13,7 +14,7 @@ public sealed class LostFilesTests
     private const int Early = 60;
     private const int Late = 150;
 
-    [Theory]
+    [ExtendedTheory]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]

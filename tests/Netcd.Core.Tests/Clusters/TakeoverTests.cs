@@ -2,6 +2,7 @@ using Netcd.Core.Bootstrap;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.TestSupport;
 using static Netcd.Core.Tests.Watch.WatchFixture;
 
 namespace Netcd.Core.Tests.Clusters;
@@ -105,7 +106,7 @@ public sealed class TakeoverTests
         Assert.Contains(reason, member.StartError!.Message);
     }
 
-    [Theory]
+    [ExtendedTheory]
     [InlineData(3, 1)]
     [InlineData(5, 2)]
     public void Accepted_loss_skips_revisions_on_all_survivors_despite_a_crash_at_any_point(int members, int survivors)

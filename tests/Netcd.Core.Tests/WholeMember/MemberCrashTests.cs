@@ -1,6 +1,7 @@
 using System.Globalization;
 using Netcd.Core.Requests;
 using Netcd.Protocol.Errors;
+using Netcd.TestSupport;
 
 namespace Netcd.Core.Tests.WholeMember;
 
@@ -9,7 +10,9 @@ public sealed class MemberCrashTests
 {
     private const int Writers = 4;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 100)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 20)];
+
+    public static TheoryData<int> FurtherSeeds => [.. Enumerable.Range(21, 80)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -19,6 +22,14 @@ public sealed class MemberCrashTests
     [Theory]
     [MemberData(nameof(Seeds))]
     public void They_survive_a_forced_new_cluster_too(int seed) => CrashAgainAndAgain(seed, forceNewCluster: true);
+
+    [ExtendedTheory]
+    [MemberData(nameof(FurtherSeeds))]
+    public void Acknowledged_transactions_survive_with_further_seeds(int seed)
+    {
+        CrashAgainAndAgain(seed, forceNewCluster: false);
+        CrashAgainAndAgain(seed, forceNewCluster: true);
+    }
 
     private static void CrashAgainAndAgain(int seed, bool forceNewCluster)
     {

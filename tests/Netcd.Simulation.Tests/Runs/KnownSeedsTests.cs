@@ -1,11 +1,12 @@
 using Netcd.Simulation.Runs;
+using Netcd.TestSupport;
 
 namespace Netcd.Simulation.Tests.Runs;
 
 /// <summary>Seeds that once found something. What they meet shifts as the code changes, so each bug has a test of its own as well.</summary>
 public sealed class KnownSeedsTests
 {
-    [Theory]
+    [ExtendedTheory]
     [InlineData("lease", 14, "a deposed leader went on ending leases")]
     [InlineData("network", 24, "a physical compaction failed when a snapshot replaced the database")]
     [InlineData("clock", 521860504, "a call to the leader waited for less than a millisecond again and again")]
