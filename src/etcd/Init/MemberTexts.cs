@@ -13,7 +13,7 @@ internal static class MemberTexts
         $"""
         # Configuration of the etcd member {member.Name}: etcd --config-file {place.ConfigDir}/{Installation.ConfigFile}
         # You can change any setting unless a comment says otherwise. Restart the member afterward.
-        # Each flag in `etcd --help` can be a key here. With this file, flags and ETCD_ variables are ignored.
+        # Most flags in `etcd --help` can be keys here. With this file, flags and ETCD_ variables are ignored.
 
         name: {Yaml(member.Name)}
 
