@@ -33,8 +33,10 @@ locked() {
 publish_if_outdated() {
   # scripts/publish.sh writes these files first and last.
   local first=artifacts/netcd/etcd last=artifacts/netcd/LICENSE
+  local inputs=(src protos Directory.* global.json scripts/publish.sh scripts/test-tools.sh)
   [[ $last -nt $first && $("$first" --version) == *"$(git rev-parse HEAD)"* &&
-    -z $(find src protos Directory.* \( -name bin -o -name obj \) -prune -o -newer "$first" -print -quit) ]] ||
+    -z $(git status --porcelain "${inputs[@]}") &&
+    -z $(find "${inputs[@]}" \( -name bin -o -name obj \) -prune -o -newer "$first" -print -quit) ]] ||
     publish_programs
 }
 
