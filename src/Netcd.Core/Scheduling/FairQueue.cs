@@ -29,7 +29,7 @@ internal sealed class FairQueue<T>
     public int Enqueue(in Flow flow, T item, long cost, bool atFront = false)
     {
         Node node = _root;
-        node.Count++;
+        node.Add(1, cost);
         for (int level = 0; level < Levels; level++)
         {
             string key = KeyOf(flow, level);
@@ -40,7 +40,7 @@ internal sealed class FairQueue<T>
             }
 
             node = child;
-            node.Count++;
+            node.Add(1, cost);
         }
 
         node.Items.Add((item, cost), atFront);
@@ -55,24 +55,7 @@ internal sealed class FairQueue<T>
     }
 
     /// <summary>Takes the newest item of the flow that has the most. The queue must not be empty.</summary>
-    public T DropFromLongest()
-    {
-        Node node = _root;
-        node.Count--;
-        for (int level = 0; level < Levels; level++)
-        {
-            Node child = node.Children.Values.MaxBy(static other => (other.Count, other.Arrival))!;
-            if (--child.Count == 0)
-            {
-                node.Children.Remove(child.Key);
-                node.Order.Remove(child, out _, out _);
-            }
-
-            node = child;
-        }
-
-        return node.Items.TakeLast().Item;
-    }
+    public T DropFromLongest() => DropFromLongest(_root, 0).Item;
 
     /// <summary>Takes the items that match, without charging their flows.</summary>
     public List<T> RemoveAll(Func<T, bool> matches)
@@ -102,15 +85,29 @@ internal sealed class FairQueue<T>
     private static string KeyOf(in Flow flow, int level) =>
         level == 0 ? flow.Client : level == 1 ? flow.Connection : flow.Prefix;
 
+    private static (T Item, long Cost) DropFromLongest(Node node, int level)
+    {
+        Node? child = level == Levels ? null : node.Children.Values.MaxBy(static other => (other.Count, other.Arrival));
+        (T item, long cost) = child is null ? node.Items.TakeLast() : DropFromLongest(child, level + 1);
+        node.Add(-1, -cost);
+        if (child is { Count: 0 })
+        {
+            node.Children.Remove(child.Key);
+            node.Order.Remove(child, out _, out _);
+        }
+
+        return (item, cost);
+    }
+
     private static void RemoveAll(Node node, int level, Func<T, bool> matches, List<T> removed)
     {
-        int before = removed.Count;
         for (int left = level == Levels ? node.Count : 0; left > 0; left--)
         {
             (T Item, long Cost) entry = node.Items.TakeFirst();
             if (matches(entry.Item))
             {
                 removed.Add(entry.Item);
+                node.Add(-1, -entry.Cost);
             }
             else
             {
@@ -123,7 +120,9 @@ internal sealed class FairQueue<T>
             node.Order.Clear();
             foreach (Node child in node.Children.Values)
             {
+                node.Add(-child.Count, -child.Cost);
                 RemoveAll(child, level + 1, matches, removed);
+                node.Add(child.Count, child.Cost);
                 if (child.Count == 0)
                 {
                     node.Children.Remove(child.Key);
@@ -134,15 +133,13 @@ internal sealed class FairQueue<T>
                 }
             }
         }
-
-        node.Count -= removed.Count - before;
     }
 
     private static (T Item, long Cost) Dequeue(Node node, int level)
     {
-        node.Count--;
         if (level == Levels)
         {
+            node.Add(-1, -node.Items.First.Cost);
             return node.Items.TakeFirst();
         }
 
@@ -154,8 +151,10 @@ internal sealed class FairQueue<T>
         }
 
         node.Time = Math.Max(node.Time, child!.Tag);
+        long maxCharge = node.MaxChargeOf(child);
         (T item, long cost) = Dequeue(child, level + 1);
-        child.Tag += cost;
+        node.Add(-1, -cost);
+        child.Tag += Math.Min(cost, maxCharge);
         child.WasServed = true;
         if (child.Count == 0)
         {
@@ -171,7 +170,9 @@ internal sealed class FairQueue<T>
     {
         public string Key => key;
 
-        public int Count { get; set; }
+        public int Count { get; private set; }
+
+        public long Cost { get; private set; }
 
         public long Tag { get; set; }
 
@@ -190,6 +191,15 @@ internal sealed class FairQueue<T>
         public PriorityQueue<Node, (long, bool, long)> Order => field ??= new();
 
         public Deque<(T Item, long Cost)> Items => field ??= new();
+
+        public void Add(int count, long cost) => (Count, Cost) = (Count + count, Cost + cost);
+
+        /// <summary>
+        /// After one large item among many small ones, a child would wait until every other child has been served as
+        /// much, which can take far longer than the whole queue. This limit lets its items through in about the time
+        /// of the whole queue. It is never below the mean cost, so a flood gains nothing from being long.
+        /// </summary>
+        public long MaxChargeOf(Node child) => Cost / Math.Min(Count, (long)Children.Count * child.Count);
 
         /// <summary>Advances the time, because a stream of new children would otherwise starve the old ones.</summary>
         public void ChargeDeparted(long cost) => Time += 1 + (cost / (Children.Count + 1));

@@ -48,6 +48,32 @@ public sealed class FairQueueTests
         Assert.Equal("new", _queue.Dequeue());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void One_large_item_does_not_put_its_flow_behind_many_others_for_long(bool shareAnAddress)
+    {
+        Add(FlowOf("modest"), "large", 1, cost: 1_000_000);
+        Add(FlowOf("modest"), "small", 1);
+        for (int i = 0; i < 250; i++)
+        {
+            Add(FlowOf($"{i}"), "other", 8, cost: 20_000);
+        }
+
+        Assert.Contains("small", Take(1500));
+
+        Flow FlowOf(string name) => new(shareAnAddress ? "" : name, name, "");
+    }
+
+    [Fact]
+    public void Flood_of_large_items_gets_about_the_same_bytes_as_a_flow_of_small_ones()
+    {
+        Add(new("greedy", "", ""), "large", 1000, cost: 10_000);
+        Add(new("modest", "", ""), "small", 1000);
+
+        Assert.InRange(Take(505).Count(item => item == "large"), 5, 10);
+    }
+
     [Fact]
     public void Flows_share_by_measured_cost()
     {
