@@ -10,6 +10,8 @@ import (
 const (
 	largestValue  = 1_570_000 // This fits into the default request limit of 1.5 MiB.
 	maxBulkBytes  = 20_000_000
+	largeV2Value  = 200_000
+	maxV2Bytes    = 100_000_000
 	maxGroupBytes = 1_000_000_000 // The most that the calls of one group may have in flight.
 )
 
@@ -153,6 +155,14 @@ func (w *Workload) add(g Group) {
 	// The manual says that each connection needs memory, and that their number is not limited.
 	if w.Cluster.MemoryMiB > 0 && g.Connections == 0 {
 		g.Clients = least(g.Clients, 4*w.Cluster.MemoryMiB)
+	}
+	// The manual also says that v2 keys and their latest events are always in memory, as in etcd. A crowd writes about
+	// 80 MB after its first calls, which is too much for a small member.
+	if g.Protocol == V2 && g.Clients > 1 && g.Size >= largeV2Value {
+		g.Clients = least(g.Clients, maxV2Bytes/g.Size)
+		if w.Cluster.MemoryMiB > 0 {
+			w.Cluster.MemoryMiB = 1024
+		}
 	}
 	w.Groups = append(w.Groups, g)
 }
