@@ -4,6 +4,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Core.V2;
 using Netcd.Protocol.Errors;
 
@@ -45,15 +46,14 @@ public sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clust
     /// <inheritdoc/>
     public override ulong V1Index => Store.V1.IndexAt(membership.View.Joined);
 
-    /// <inheritdoc/>
-    public override async ValueTask<V2Result> ProposeAsync(V2Request request) => ResultOf(await StartAsync(request));
+    /// <summary>Gives the writes of clients their turns, or is null if they never wait.</summary>
+    internal WriteAdmission? Writes { get; init; }
 
     /// <inheritdoc/>
-    public override ValueTask<ApplyResult> StartAsync(V2Request request)
-    {
-        ValueTask known = releases.WhenAskedAsync();
-        return known.IsCompletedSuccessfully ? StartNow(request) : StartLaterAsync(request, known);
-    }
+    public override ValueTask<V2Result> ProposeAsync(V2Request request) => ProposeAsync(request, default);
+
+    /// <inheritdoc/>
+    public override ValueTask<ApplyResult> StartAsync(V2Request request) => StartAsync(request, default);
 
     /// <inheritdoc/>
     public override V2Result Get(string path, bool recursive) => Store.Get(path, recursive, Now);
@@ -65,14 +65,47 @@ public sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clust
         return error == EtcdError.None ? Get(path, recursive) : NotApplied(error);
     }
 
-    private async ValueTask<ApplyResult> StartLaterAsync(V2Request request, ValueTask known)
+    /// <summary>Proposes the write of a client in its turn, and waits until this member has applied it.</summary>
+    internal async ValueTask<V2Result> ProposeAsync(V2Request request, RequestOrigin origin) =>
+        ResultOf(await StartAsync(request, origin));
+
+    /// <inheritdoc cref="ProposeAsync(V2Request, RequestOrigin)"/>
+    internal ValueTask<ApplyResult> StartAsync(V2Request request, in RequestOrigin origin)
     {
-        await known;
-        return await StartNow(request);
+        ValueTask known = releases.WhenAskedAsync();
+        return known.IsCompletedSuccessfully ? AdmitAsync(request, origin) : StartLaterAsync(request, origin, known);
     }
 
-    private ValueTask<ApplyResult> StartNow(V2Request request) =>
-        MayWrite ? proposer.ProposeAsync(Marked(request)) : new(ApplyResult.Failed(EtcdError.V2WriteRefused));
+    private async ValueTask<ApplyResult> StartLaterAsync(V2Request request, RequestOrigin origin, ValueTask known)
+    {
+        await known;
+        return await AdmitAsync(request, origin);
+    }
+
+    private ValueTask<ApplyResult> AdmitAsync(V2Request request, in RequestOrigin origin)
+    {
+        // A write waits as its entry, which needs half as much memory as its strings.
+        (ulong Id, byte[] Entry) write = proposer.Encode(Marked(request));
+        return Writes?.TurnOf(origin, write.Entry.Length) is { } turn
+            ? StartInTurnAsync(write, turn)
+            : StartNow(write, new ProposalTerms(0, origin));
+    }
+
+    private async ValueTask<ApplyResult> StartInTurnAsync((ulong Id, byte[] Entry) write, Ticket turn)
+    {
+        EtcdError error = await turn;
+        if (error != EtcdError.None)
+        {
+            return ApplyResult.Failed(error);
+        }
+
+        // A member of etcd 3.6 may have joined during the wait.
+        await releases.WhenAskedAsync();
+        return await StartNow(write, new ProposalTerms(0, turn.Origin, turn.WriteSince));
+    }
+
+    private ValueTask<ApplyResult> StartNow((ulong Id, byte[] Entry) write, in ProposalTerms terms) =>
+        MayWrite ? proposer.ProposeV2Async(write, terms) : new(ApplyResult.Failed(EtcdError.V2WriteRefused));
 
     /// <summary>
     /// Records in the entry whether it may update a directory, so that all members and every replay apply it the same

@@ -55,6 +55,19 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
             ? GrantWithinQuotaAsync(user, lease, request, caller, origin)
             : ScheduleAsync(InternalRequestKind.LeaseGrant, request, caller, default, origin);
 
+    /// <summary>Returns the turn that a v1 or v2 write must await, or null if it may be proposed now.</summary>
+    public Ticket? TurnOf(in RequestOrigin origin, int bytes)
+    {
+        if (scheduler is null || origin.IsLocal || scheduler.Writes.IsOpen)
+        {
+            return null;
+        }
+
+        Ticket turn = scheduler.Writes.WaitAsync(origin, origin.FlowOf(), WriteWindow.CostOf(bytes), bytes);
+        turn.WriteSince = scheduler.World.Clock.GetTimestamp();
+        return turn;
+    }
+
     // These two are separate methods so that a write without a quota does not allocate a closure.
     private ValueTask<ApplyResult> ScheduleWithinQuotasAsync(
         QuotaDemand? demand, InternalRequestKind kind, byte[] request, AuthCaller caller, RequestCost cost,

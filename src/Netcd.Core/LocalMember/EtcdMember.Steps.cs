@@ -115,7 +115,7 @@ public sealed partial class EtcdMember
         Maintenance = new MaintenanceApi(
             Auth, Proposer, Raft, AppliedIndex, Membership, Alarms, Store, Backend, Storage, Quota, Transfer,
             Faulted, log);
-        V2 = new V2Api(Proposer, Raft, files.V2, Membership, Releases, world.ExpiryClock);
+        V2 = new V2Api(Proposer, Raft, files.V2, Membership, Releases, world.ExpiryClock) { Writes = Kv.Writes };
     }
 
     /// <summary>Builds the apply loop and the snapshots that it takes and sends.</summary>

@@ -75,12 +75,21 @@ public sealed class Proposer
         CheckAndPropose(kind, body, caller, isCaughtUp: false, terms);
 
     /// <summary>Proposes a v2 request of a client, within the limits of every client's request.</summary>
-    public ValueTask<ApplyResult> ProposeAsync(V2Request request)
+    public ValueTask<ApplyResult> ProposeAsync(V2Request request) => ProposeV2Async(Encode(request), default);
+
+    /// <summary>Gives a v2 request its ID and encodes it.</summary>
+    internal (ulong Id, byte[] Entry) Encode(V2Request request)
     {
         ulong id = _ids.Next();
-        byte[] entry = V2RequestCodec.Encode(request, id);
+        return (id, V2RequestCodec.Encode(request, id));
+    }
+
+    /// <inheritdoc cref="ProposeAsync(V2Request)"/>
+    internal ValueTask<ApplyResult> ProposeV2Async((ulong Id, byte[] Entry) write, in ProposalTerms terms)
+    {
+        (ulong id, byte[] entry) = write;
         EtcdError error = Check(new ProposalRequest(InternalRequestKind.None, entry, default), entry, out _);
-        return error == EtcdError.None ? Propose(id, entry) : new(ApplyResult.Failed(error));
+        return error == EtcdError.None ? Propose(id, entry, terms: terms) : new(ApplyResult.Failed(error));
     }
 
     /// <summary>Proposes a message.</summary>

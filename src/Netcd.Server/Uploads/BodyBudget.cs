@@ -7,10 +7,6 @@ namespace Netcd.Server.Uploads;
 /// <summary>Gives a <see cref="BodyMemory"/> to each request whose body may be large. Thread-safe.</summary>
 internal sealed class BodyBudget(IHttpHandler inner, RequestScheduler scheduler) : IHttpHandler
 {
-    /// <summary>Returns the flow of an HTTP request, whose user is not known.</summary>
-    public static Flow FlowOf(HttpExchange exchange) =>
-        new(exchange.RemoteAddress?.ToString() ?? "@", exchange.Peer, "");
-
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange) =>
         HttpMethods.IsGet(exchange.Method) || exchange.RequestHeaders.ContentLength <= HttpExchange.SmallBody

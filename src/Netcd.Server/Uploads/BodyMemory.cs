@@ -74,7 +74,7 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
 
     private ValueTask BeginAsync(long expected, long buffered)
     {
-        _upload = new Upload(scheduler, scheduler.Bodies, default, BodyBudget.FlowOf(exchange), _ => exchange.Abort());
+        _upload = new Upload(scheduler, scheduler.Bodies, default, HttpCalls.FlowOf(exchange), _ => exchange.Abort());
         return HoldAsync(_upload.BeginAsync(expected, (int)buffered).AsTask());
     }
 

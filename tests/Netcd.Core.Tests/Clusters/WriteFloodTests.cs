@@ -38,7 +38,7 @@ public sealed class WriteFloodTests
     }
 
     [Theory]
-    [InlineData("v2")]
+    [InlineData("embedded v2")]
     [InlineData("revocations")]
     [InlineData("embedded")]
     public void Flood_that_skips_the_queue_does_not_close_the_window_for_other_writes(string kind)
@@ -65,10 +65,52 @@ public sealed class WriteFloodTests
 
         Task StartOne(int number) => kind switch
         {
-            "v2" => member.V2.ProposeAsync(v2).InStep(),
+            "embedded v2" => member.V2.ProposeAsync(v2).InStep(),
             "revocations" => member.Leases.RevokeAsync(new LeaseRevokeRequest { ID = number + 1 }).InStep(),
             _ => member.Kv.PutAsync(default, new(put), default(RequestOrigin)).InStep(),
         };
+    }
+
+    [Fact]
+    public void Flood_of_v2_writes_stays_within_the_window_and_is_overtaken_by_another_client()
+    {
+        TestCluster cluster = new TestCluster(1, 1).Start();
+        var member = cluster.Leader!.Member!;
+        WriteWindow window = member.Scheduler.Writes;
+        var put = new V2Request { Method = V2Request.Put, Path = "/1/k", Value = new string('v', 100_000) };
+
+        V2Result[] results = cluster.Do(() =>
+        {
+            Task<V2Result>[] calls = [.. Enumerable.Repeat("greedy", 200).Append("modest").Select(Start)];
+            Assert.InRange(window.Used, window.Size, window.Size + (2 * put.Value.Length));
+            return Task.WhenAll(calls);
+        });
+
+        Assert.DoesNotContain(results, result => result.Failed);
+        Assert.True(results[^1].Event.EtcdIndex < results[100].Event.EtcdIndex);
+
+        Task<V2Result> Start(string client) =>
+            member.V2.ProposeAsync(put, new RequestOrigin(new NamedCalls([]), client)).InStep();
+    }
+
+    [Fact]
+    public void Queued_v2_write_times_out_and_is_never_applied()
+    {
+        TestCluster cluster = new TestCluster(1, 1).Start();
+        var member = cluster.Leader!.Member!;
+        var put = new V2Request { Method = V2Request.Put, Path = "/1/k", Value = "v", PrevExist = false };
+        var origin = new RequestOrigin(new NamedCalls([]), "client");
+
+        (V2Result first, V2Result second) = cluster.Do(async () =>
+        {
+            member.Scheduler.Writes.Enter(int.MaxValue);
+            V2Result queued = await member.V2.ProposeAsync(put, origin);
+            member.Scheduler.Writes.Leave(int.MaxValue);
+            return (queued, await member.V2.ProposeAsync(put, origin));
+        });
+
+        Assert.Equal(EtcdError.Timeout.Message(), first.Error.Cause);
+        Assert.False(second.Failed);
     }
 
     private sealed class NamedCalls(byte[] request) : ICallInspector

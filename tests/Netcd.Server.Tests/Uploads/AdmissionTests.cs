@@ -70,6 +70,31 @@ public sealed class AdmissionTests
         Assert.Equal("0", Assert.Single(response.TrailingHeaders.GetValues("grpc-status")));
     }
 
+    [Theory]
+    [InlineData("PUT", "/v2/keys/k?value=new")]
+    [InlineData("POST", "/v2/keys/d?value=new")]
+    [InlineData("DELETE", "/v2/keys/k")]
+    [InlineData("POST", "/v1/keys/k?value=new")]
+    [InlineData("POST", "/v1/testAndSet/k?value=new&prevValue=old")]
+    [InlineData("DELETE", "/v1/keys/k")]
+    public async Task V1_and_v2_writes_wait_for_the_write_window(string method, string target)
+    {
+        await using RunningServer server = await RunningServer.StartAsync(
+            EtcdRelease.Parse("3.5")!, options => options with { V2 = options.V2 with { Enable = true } });
+        (await server.Http.PutAsync("/v2/keys/k?value=old", null)).EnsureSuccessStatusCode();
+        WriteWindow window = server.Scheduler.Writes;
+        window.Enter(int.MaxValue);
+        using var request = new HttpRequestMessage(new HttpMethod(method), target);
+
+        Task<HttpResponseMessage> sent = server.Http.SendAsync(request);
+
+        await Soon.TrueAsync(() => sent.IsCompleted || window.Waiting > 0);
+        Assert.Equal(1, window.Waiting);
+        window.Leave(int.MaxValue);
+        using HttpResponseMessage response = await Soon.Async(sent);
+        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+    }
+
     [Fact]
     public async Task Locks_and_lease_grants_wait_for_the_write_window_and_report_that_as_admission()
     {

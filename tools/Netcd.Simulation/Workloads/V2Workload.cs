@@ -102,7 +102,7 @@ internal sealed class V2Workload(SimStage stage, SimClient client, int number)
         {
             result = request.Method == V2Request.Get
                 ? await member.V2.GetLinearizableAsync(request.Path, request.Recursive)
-                : await member.V2.ProposeAsync(request);
+                : await member.V2.ProposeAsync(request, new SimCall(client.Name).Origin);
             return default;
         });
         result = status == CallStatus.Answered ? result : null;

@@ -80,7 +80,7 @@ internal sealed class V1KeysHandler(V2Api v2, ClusterApi cluster, V2Access acces
             return;
         }
 
-        V2Result result = await V1Write.SetAsync(v2, key, value, expiration, prevValue);
+        V2Result result = await V1Write.SetAsync(v2, exchange, key, value, expiration, prevValue);
         if (!result.Failed)
         {
             await V1Responses.One(exchange, V1Response.Of(result.Event));
@@ -103,7 +103,7 @@ internal sealed class V1KeysHandler(V2Api v2, ClusterApi cluster, V2Access acces
             return;
         }
 
-        V2Result result = await V1Write.DeleteAsync(v2, key);
+        V2Result result = await V1Write.DeleteAsync(v2, exchange, key);
         if (!result.Failed)
         {
             await V1Responses.One(exchange, V1Response.Of(result.Event));

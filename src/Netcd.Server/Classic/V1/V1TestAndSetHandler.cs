@@ -42,7 +42,8 @@ internal sealed class V1TestAndSetHandler(V2Api v2, V2Access access) : IPathHand
         }
         else
         {
-            await Answer(exchange, key, prevValue, await V1Write.SetAsync(v2, key, value, expiration, prevValue));
+            V2Result result = await V1Write.SetAsync(v2, exchange, key, value, expiration, prevValue);
+            await Answer(exchange, key, prevValue, result);
         }
     }
 

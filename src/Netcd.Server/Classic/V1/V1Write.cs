@@ -2,6 +2,8 @@ using System.Globalization;
 using Netcd.Core.Api;
 using Netcd.Core.V2;
 using Netcd.Network.Http;
+using Netcd.Rpc.Http;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Classic.V1;
 
@@ -33,11 +35,13 @@ internal static class V1Write
 
     /// <summary>Sets a key; a key that is to expire at once is deleted.</summary>
     /// <param name="requests">The way to the log.</param>
+    /// <param name="exchange">The request, whose client is charged for the write.</param>
     /// <param name="key">Key with a leading slash.</param>
     /// <param name="value">New value.</param>
     /// <param name="expiration">As <see cref="TryReadTtl"/> gives it.</param>
     /// <param name="prevValue">Value the key must have; empty when it must not exist; null for either.</param>
-    public static ValueTask<V2Result> SetAsync(V2Api requests, string key, string value, long expiration, string? prevValue) =>
+    public static ValueTask<V2Result> SetAsync(
+        V2Api requests, HttpExchange exchange, string key, string value, long expiration, string? prevValue) =>
         requests.ProposeAsync(new V2Request
         {
             Method = expiration < 0 ? V2Request.Delete : V2Request.Put,
@@ -47,11 +51,12 @@ internal static class V1Write
             PrevValue = prevValue ?? "",
             PrevExist = prevValue is "" ? false : null,
             IsV1 = true,
-        });
+        }, HttpCalls.OriginOf(exchange));
 
     /// <summary>Deletes a file.</summary>
-    public static ValueTask<V2Result> DeleteAsync(V2Api requests, string key) =>
-        requests.ProposeAsync(new V2Request { Method = V2Request.Delete, Path = PathOf(key), IsV1 = true });
+    public static ValueTask<V2Result> DeleteAsync(V2Api requests, HttpExchange exchange, string key) =>
+        requests.ProposeAsync(
+            new V2Request { Method = V2Request.Delete, Path = PathOf(key), IsV1 = true }, HttpCalls.OriginOf(exchange));
 
     /// <summary>The current value where a create found the key; it is not part of the error.</summary>
     public static string CurrentValue(V2Api requests, string key) => requests.Store.View.ValueOf(PathOf(key)) ?? "";

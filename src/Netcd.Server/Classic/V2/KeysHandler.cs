@@ -6,6 +6,7 @@ using Netcd.Core.Requests;
 using Netcd.Core.V2;
 using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Classic.V2;
 
@@ -61,8 +62,9 @@ internal sealed class KeysHandler(
             "GET" when request.Quorum => FinishAsync(exchange, v2.GetLinearizableAsync(request.Path, request.Recursive), request.NoValueOnSuccess),
             "GET" when request.Wait => KeyWatch.ServeAsync(exchange, v2, request, large),
             "GET" or "HEAD" => Read(exchange, request),
-            _ when timers is not null => FinishAsync(exchange, TimeAsync(timers, request.ToLog(exchange.Method)), request.NoValueOnSuccess),
-            _ => FinishAsync(exchange, v2.StartAsync(request.ToLog(exchange.Method)), request.NoValueOnSuccess),
+            _ when timers is not null =>
+                FinishAsync(exchange, TimeAsync(timers, exchange, request), request.NoValueOnSuccess),
+            _ => FinishAsync(exchange, WriteAsync(exchange, request), request.NoValueOnSuccess),
         };
     }
 
@@ -79,10 +81,13 @@ internal sealed class KeysHandler(
         return answer.Line().SendAsync(exchange, 200);
     }
 
-    private async ValueTask<V2Result> TimeAsync(ClassicTimers timers, V2Request request)
+    private ValueTask<ApplyResult> WriteAsync(HttpExchange exchange, in KeyRequest request) =>
+        v2.StartAsync(request.ToLog(exchange.Method), HttpCalls.OriginOf(exchange));
+
+    private async ValueTask<V2Result> TimeAsync(ClassicTimers timers, HttpExchange exchange, KeyRequest request)
     {
         long start = timers.Now;
-        V2Result result = await v2.ProposeAsync(request);
+        V2Result result = V2Requests.ResultOf(await WriteAsync(exchange, request));
         if (!result.Failed)
         {
             timers.Command(result.Event.Action, start);

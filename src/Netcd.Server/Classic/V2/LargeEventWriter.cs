@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Core.Scheduling;
 using Netcd.Core.V2;
+using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
 using Netcd.Server.Uploads;
@@ -20,10 +21,11 @@ internal sealed class LargeEventWriter(HeavyWork work)
     /// <exception cref="OperationCanceledException">The client is gone.</exception>
     public async ValueTask WriteAsync(HttpExchange exchange, V2Event change)
     {
-        var piece = new ArrayBufferWriter<byte>();
+        using var piece = new PooledBuffer(2 * PieceBytes);
+        long sent = 0;
         foreach (bool _ in change.WriteInSteps(new GoJsonWriter(piece), V2Path.KeysPrefix))
         {
-            if (piece.WrittenCount < PieceBytes)
+            if (piece.Length < PieceBytes)
             {
                 continue;
             }
@@ -33,10 +35,12 @@ internal sealed class LargeEventWriter(HeavyWork work)
                 return;
             }
 
+            sent += piece.Length;
             await SendAsync(exchange, piece);
 
             // A socket accepts megabytes, so even slow clients would otherwise occupy all threads.
-            if (await work.WaitAsync(default, BodyBudget.FlowOf(exchange)) != EtcdError.None)
+            if (sent > HttpExchange.SmallBody
+                && await work.WaitAsync(default, HttpCalls.FlowOf(exchange)) != EtcdError.None)
             {
                 exchange.Abort();
                 return;
@@ -49,11 +53,11 @@ internal sealed class LargeEventWriter(HeavyWork work)
             : exchange.WriteAsync(exchange.StatusCode, exchange.ResponseHeaders.ContentType!, piece.WrittenMemory));
     }
 
-    private static async ValueTask SendAsync(HttpExchange exchange, ArrayBufferWriter<byte> piece)
+    private static async ValueTask SendAsync(HttpExchange exchange, PooledBuffer piece)
     {
         await (exchange.HasStarted ? Task.CompletedTask : exchange.StartAsync());
-        exchange.ResponseBody.Write(piece.WrittenSpan);
-        piece.ResetWrittenCount();
+        exchange.ResponseBody.Write(piece.Written);
+        piece.Truncate(0);
         await exchange.FlushAsync();
     }
 }
