@@ -221,7 +221,9 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
     {
         foreach (FlagSetting setting in settings.All)
         {
-            if (setting.Spec.Kind == FlagKind.Ignored && !(settings.IsClassic && ClassicTranslation.Uses(setting.Spec.Target)))
+            bool hasEffect = setting.Spec.Target == "max-result-buffer"
+                || (settings.IsClassic && ClassicTranslation.Uses(setting.Spec.Target));
+            if (setting.Spec.Kind == FlagKind.Ignored && !hasEffect)
             {
                 _defaultLog.Warn("flag is no longer supported - ignoring", [("flag-name", setting.Spec.Name)]);
             }

@@ -16,7 +16,8 @@ internal static class ValueAdvice
     /// <returns>What to write; empty when nothing can be said.</returns>
     public static string ForFlag(FlagSpec spec, string text) => spec.Kind switch
     {
-        FlagKind.Urls or FlagKind.Origins => Urls(spec, text),
+        FlagKind.Urls => Urls(spec, text),
+        FlagKind.Origins => "write * or the origins of the web pages with their ports, such as http://localhost:8080",
         FlagKind.Duration when text.Length > 0 && text.All(char.IsAsciiDigit) =>
             $"add a unit, such as {text}s for seconds",
         FlagKind.Duration when text is [.. var days, 'd' or 'D'] && ushort.TryParse(days, out ushort count) => $"write days as hours: {24 * count}h",

@@ -49,6 +49,9 @@ public sealed class CommandLineTests
     [InlineData("--listen-client-urls=127.0.0.1:2379,http://10.0.0.1:1", "write http://127.0.0.1:2379,http://10.0.0.1:1")]
     [InlineData("--listen-peer-urls=0.0.0.0", "write http://0.0.0.0:2380")]
     [InlineData("--advertise-client-urls=https://a.example:2379/", "write https://a.example:2379")]
+    [InlineData(
+        "--cors=https://a.example",
+        "write * or the origins of the web pages with their ports, such as http://localhost:8080")]
     [InlineData("--listen-client-url=http://a:1", "did you mean --listen-client-urls?")]
     [InlineData("--datadir=x", "did you mean --data-dir?")]
     public void What_was_meant_is_said_in_the_second_line(string argument, string advice) =>

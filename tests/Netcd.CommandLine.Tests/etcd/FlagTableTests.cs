@@ -83,6 +83,17 @@ public sealed class FlagTableTests
         Assert.Equal(2, start.Log.Count(l => l is { Level: "warn", Message: "flag is no longer supported - ignoring" }));
     }
 
+    [Theory]
+    [InlineData("--max-result-buffer=17")]
+    [InlineData("-m=17")]
+    public void Old_flag_that_takes_effect_is_not_logged_as_ignored(string argument)
+    {
+        var start = Start.With(argument);
+
+        Assert.NotNull(start.Loaded);
+        Assert.DoesNotContain(start.Log, line => line.Message == "flag is no longer supported - ignoring");
+    }
+
     private static IEnumerable<string> Repeated(IEnumerable<string> names) =>
         names.GroupBy(n => n, StringComparer.OrdinalIgnoreCase).Where(g => g.Count() > 1).Select(g => g.Key);
 }
