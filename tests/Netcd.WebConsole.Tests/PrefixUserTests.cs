@@ -34,6 +34,8 @@ public sealed class PrefixUserTests
             (await http.PostAsJsonAsync("session", new { name = "ann", password = "pass" })).EnsureSuccessStatusCode();
 
             await GetAsync("overview");
+            await GetAsync("load");
+            await GetAsync("largest");
             Assert.Equal(["app/", "web/"], Keys(await GetAsync("keys"), "entries"));
             Assert.Equal(["app/1", "web/1"], Keys(await GetAsync("search?q=1"), "matches"));
             Assert.Equal(["web/1"], Keys(await GetAsync("search?q=1&after=YXBwLzE"), "matches"));

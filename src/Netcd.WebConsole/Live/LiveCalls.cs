@@ -56,7 +56,10 @@ internal sealed class LiveCalls(TimeProvider clock)
     public static async Task<IAnswer> LoadAsync(ConsoleExchange exchange, Viewer viewer)
     {
         (string by, string order) = (Choose("by", LoadRanking.Groupings), Choose("sort", LoadRanking.Orders));
-        return await viewer.Client.LoadAsync(cancellation: exchange.Aborted).IfOfferedAsync() is { } report
+
+        // The page polls, so asking for any other user would fill the audit log with denials.
+        return (await viewer.Access.ReadAsync(exchange.Aborted)).IsRoot
+            && await viewer.Client.LoadAsync(cancellation: exchange.Aborted).IfOfferedAsync() is { } report
             ? LoadRanking.Of(report, by, order, MaxLoadRows)
             : new LoadAnswer(null, []);
 
