@@ -87,7 +87,7 @@ public sealed class WriteFloodTests
         });
 
         Assert.DoesNotContain(results, result => result.Failed);
-        Assert.True(results[^1].Event.EtcdIndex < results[100].Event.EtcdIndex);
+        Assert.True(results[^1].Event!.EtcdIndex < results[100].Event!.EtcdIndex);
 
         Task<V2Result> Start(string client) =>
             member.V2.ProposeAsync(put, new RequestOrigin(new NamedCalls([]), client)).InStep();
