@@ -17,6 +17,6 @@ public sealed record CompactionOptions
     /// <summary>The number of revisions that a compaction processes in one batch. Zero or less means 1,000.</summary>
     public int BatchLimit { get; init; } = MemberDefaults.Values.CompactionBatchLimit;
 
-    /// <summary>The pause between batches. Null pauses for as long as the previous batch took.</summary>
+    /// <summary>The pause between batches. Null adapts the pause to the load.</summary>
     public TimeSpan? SleepInterval { get; init; }
 }

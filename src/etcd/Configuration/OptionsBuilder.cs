@@ -99,7 +99,7 @@ internal static class OptionsBuilder
             AutoMode = mode ?? AutoCompactionMode.None,
             AutoRetention = mode == AutoCompactionMode.Periodic ? GoDuration.FromNanoseconds(nanoseconds) : TimeSpan.Zero,
             AutoRevisions = mode == AutoCompactionMode.Revision ? nanoseconds : 0,
-            SleepInterval = settings.IsSet("compaction-sleep-interval") ? settings["compaction-sleep-interval"].Duration : null,
+            SleepInterval = settings.Find("compaction-sleep-interval")?.Value.Duration,
         };
     }
 }

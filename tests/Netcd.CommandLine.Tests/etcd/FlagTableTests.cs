@@ -37,6 +37,19 @@ public sealed class FlagTableTests
     }
 
     [Fact]
+    public void Every_experimental_name_has_the_effect_of_its_successor()
+    {
+        Assert.All(FlagTable.All.Where(flag => flag.Name == "experimental-" + flag.AliasOf), alias =>
+        {
+            string value = alias.IsBool ? "true" : alias.Kind == FlagKind.Duration ? "7s" : "7";
+            var expected = Start.With($"--{alias.AliasOf}={value}").Options;
+
+            Assert.NotEqual(Start.With().Options, expected);
+            Assert.Equal(expected, Start.With($"--{alias.Name}={value}").Options);
+        });
+    }
+
+    [Fact]
     public void Both_names_of_a_setting_work_and_must_agree()
     {
         Assert.Equal(TimeSpan.FromSeconds(2), Start.With("--experimental-warning-apply-duration=2s").Options.Limits.WarningApplyDuration);
