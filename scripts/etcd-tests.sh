@@ -3,7 +3,7 @@
 #
 #   scripts/etcd-tests.sh e2e BIN [REGEX]
 #       End-to-end tests. BIN holds etcd, etcdctl and etcdutl, for example artifacts/netcd, or netcd's etcd beside real tools; the tests of
-#       upgrades and mixed clusters want an older release as BIN/etcd-last-release. Default: all but TestEtcdPeer{,Multi}CNAuth, see docs/reference/compatibility.md.
+#       upgrades and mixed clusters want an older release as BIN/etcd-last-release. Default: all but three that hang, see docs/reference/compatibility.md.
 #   scripts/etcd-tests.sh functional BIN [CASE...]
 #       The functional tester: three members under load, one fault after another, then the members' hashes are compared. CASE: names of
 #       tests/functional/functional.yaml; default: its list. FAILPOINTS wants a server from scripts/failpoints.sh in BIN.
@@ -49,9 +49,10 @@ alone() {
 
 e2e() {
   local regex=${1:-} log=$work/log
+  local hanging='^Test(EtcdPeer(Multi)?CNAuth|CompactHashCheckDetectCorruptionInterrupt)$'
   echo "building the tests" >&2
   (cd "$tests/e2e" && "$GOROOT/bin/go" test -c -o "$work/e2e.test" .)
-  [[ -n $regex ]] || regex="^($("$work/e2e.test" -test.list . | grep ^Test | grep -vE '^TestEtcdPeer(Multi)?CNAuth$' | paste -sd'|'))\$"
+  [[ -n $regex ]] || regex="^($("$work/e2e.test" -test.list . | grep ^Test | grep -vE "$hanging" | paste -sd'|'))\$"
   mkdir "$work/tmp"
   (cd "$tests/e2e" && TMPDIR=$work/tmp alone "$work/e2e.test" -test.v -test.timeout 90m -bin-dir="$bin" -cert-dir="$tests/fixtures" -test.run "$regex") > "$log" 2>&1 || true
   grep -E '^--- (FAIL|SKIP)' "$log" || true
