@@ -48,13 +48,22 @@ alone() {
 }
 
 e2e() {
-  local regex=${1:-} log=$work/log
+  local regex=${1:-} log=$work/log name
   local hanging='^Test(EtcdPeer(Multi)?CNAuth|CompactHashCheckDetectCorruptionInterrupt)$'
+  # The tests expect the output of 3.5, and a new cluster would emulate the newest release.
+  export ETCD_EMULATED_VERSION=${ETCD_EMULATED_VERSION:-3.5}
   echo "building the tests" >&2
   (cd "$tests/e2e" && "$GOROOT/bin/go" test -c -o "$work/e2e.test" .)
   [[ -n $regex ]] || regex="^($("$work/e2e.test" -test.list . | grep ^Test | grep -vE "$hanging" | paste -sd'|'))\$"
   mkdir "$work/tmp"
-  (cd "$tests/e2e" && TMPDIR=$work/tmp alone "$work/e2e.test" -test.v -test.timeout 90m -bin-dir="$bin" -cert-dir="$tests/fixtures" -test.run "$regex") > "$log" 2>&1 || true
+  : >"$log"
+  # After a failure that leaves a goroutine behind, etcd's tests skip all that follow in the same process.
+  for name in $("$work/e2e.test" -test.list "${regex%%/*}" | grep ^Test); do
+    echo "$name" >&2
+    (cd "$tests/e2e" && TMPDIR=$work/tmp alone "$work/e2e.test" -test.v -test.timeout 15m -bin-dir="$bin" \
+      -cert-dir="$tests/fixtures" -test.run "^$name\$${regex#"${regex%%/*}"}") >>"$log" 2>&1 ||
+      grep -q "^--- FAIL: $name " "$log" || echo "--- FAIL: $name (crashed or timed out)" >>"$log"
+  done
   grep -E '^--- (FAIL|SKIP)' "$log" || true
   local passed failed skipped
   passed=$(grep -c '^--- PASS' "$log" || true) failed=$(grep -c '^--- FAIL' "$log" || true) skipped=$(grep -c '^--- SKIP' "$log" || true)
