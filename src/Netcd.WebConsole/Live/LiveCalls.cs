@@ -57,10 +57,10 @@ internal sealed class LiveCalls(TimeProvider clock)
     {
         (string by, string order) = (Choose("by", LoadRanking.Groupings), Choose("sort", LoadRanking.Orders));
 
-        // The page polls, so asking for a user who is not root would fill the audit log with denials. Without a
-        // quorum, the roles may be unknown, and then the server decides.
+        // The page polls, so asking for a user who is not root would fill the audit log with denials. The server
+        // decides if there is no user, or if the roles are unknown for lack of a quorum.
         KeyAccess access = await viewer.Access.ReadAsync(exchange.Aborted);
-        return (access.IsRoot || access == KeyAccess.Unknown)
+        return (access.IsRoot || access.NeedsLogin || access == KeyAccess.Unknown)
             && await viewer.Client.LoadAsync(cancellation: exchange.Aborted).IfOfferedAsync() is { } report
             ? LoadRanking.Of(report, by, order, MaxLoadRows)
             : new LoadAnswer(null, []);
