@@ -55,9 +55,13 @@ public sealed class RetryTests
         }
 
         int before = _dials;
-        _ = calls.CallAsync(FakeMember.Put, default, Repeat.IfUnsent, default);
+        Task call = calls.CallAsync(FakeMember.Put, default, Repeat.IfUnsent, default);
         clock.Advance(TimeSpan.FromSeconds(0.5));
         await Soon.TrueAsync(() => _dials > before);
+
+        // A failure that nobody observes would be reported to another test of this process.
+        calls.Dispose();
+        Assert.True(await Record.ExceptionAsync(() => Soon.Async(call)) is ObjectDisposedException or RpcException);
 
         ValueTask<Stream> DialAsync(EndPoint target, CancellationToken cancellation)
         {
