@@ -129,7 +129,9 @@ internal sealed partial class KeyIndex
             return;
         }
 
+        // A neighbor takes over the leaf's range, as in a merge. A scan that has just counted it can meet it again.
         MarkFrom(keeper, leaf, begin: true);
+        Volatile.Write(ref _merges, _merges + 1);
         _path[keeper].Branch.Remove(_path[keeper].Position);
         CollapseRoot();
         MarkFrom(keeper, leaf, begin: false);

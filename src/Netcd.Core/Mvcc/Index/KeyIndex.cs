@@ -18,7 +18,7 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
     /// <summary>The number of keys that exist in the newest state. Thread-safe.</summary>
     public long LiveKeys => Volatile.Read(ref _liveKeys);
 
-    /// <summary>The number of times that leaves were merged. Thread-safe.</summary>
+    /// <summary>The number of times that a leaf took over the range of another. Thread-safe.</summary>
     public int Merges => Volatile.Read(ref _merges);
 
     /// <summary>Writer: the number of changes recorded since the index was created or unpacked.</summary>
