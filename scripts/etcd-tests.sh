@@ -57,6 +57,8 @@ e2e() {
   [[ -n $regex ]] || regex="^($("$work/e2e.test" -test.list . | grep ^Test | grep -vE "$hanging" | paste -sd'|'))\$"
   mkdir "$work/tmp"
   : >"$log"
+  # Some tests leave their data in the default directory, where the next run would find it.
+  rm -rf "$tests"/e2e/*.etcd
   # After a failure that leaves a goroutine behind, etcd's tests skip all that follow in the same process.
   for name in $("$work/e2e.test" -test.list "${regex%%/*}" | grep ^Test); do
     echo "$name" >&2
