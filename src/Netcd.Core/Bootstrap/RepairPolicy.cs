@@ -34,6 +34,9 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     /// <summary>Whether the previous start decided that this one does not open the database.</summary>
     public bool SkipsDatabase => _found?.Step is RepairStep.Fetch or RepairStep.FetchOrWait;
 
+    /// <summary>Whether the database still served when the previous start gave it up.</summary>
+    public bool CanTakeBack => _found?.Step is RepairStep.Fetch;
+
     private string SnapshotPath => options.DataDirectory + "/member/snap";
 
     /// <summary>Reads the record, and installs a database that was accepted. Call it before any file is read.</summary>
@@ -127,12 +130,12 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     public RepairRestartException? TryTakeBack(RepairObstacle obstacle)
     {
         // A reader from before the restart in this process may still hold the file.
-        if (_found is not { Step: RepairStep.Fetch } || DirectoryLockWait.IsLocked(disk, SnapshotPath + "/db"))
+        if (!CanTakeBack || DirectoryLockWait.IsLocked(disk, SnapshotPath + "/db"))
         {
             return null;
         }
 
-        Record(_found.Cause, RepairStep.Check);
+        Record(_found!.Cause, RepairStep.Check);
         return new($"the member returns to its damaged database while it waits for {obstacle.Text}");
     }
 

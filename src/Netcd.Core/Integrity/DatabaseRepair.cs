@@ -177,6 +177,7 @@ internal sealed class DatabaseRepair(
             return e.Message;
         }
 
+        int roundsWithoutSource = 0;
         while (true)
         {
             // Asked for exactly its compaction revision, a member answers with the hash from before that compaction.
@@ -205,6 +206,13 @@ internal sealed class DatabaseRepair(
                 || (asksForNewest && peer.Answer.Value?.CurrentRevision > own.HashRevision)))
             {
                 return "a compaction ran before another member could confirm it";
+            }
+
+            // A confirmation may now never come. The next start returns to the damaged database, which can serve.
+            roundsWithoutSource = raft.HasIntactLeader ? 0 : roundsWithoutSource + 1;
+            if (roundsWithoutSource > ObstacleLimit && Context.Policy.CanTakeBack)
+            {
+                return "no member with an intact database could confirm it";
             }
 
             log.Warn("waiting for another member to confirm the received database", [("revision", own.HashRevision)]);
