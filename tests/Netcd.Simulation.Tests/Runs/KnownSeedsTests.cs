@@ -48,6 +48,8 @@ public sealed class KnownSeedsTests
     [InlineData("damage", 4082, "verify rejected a directory without a .snap file, from which the member starts")]
     [InlineData("windows", 1851366954, "a checker did not find a database that was being replaced")]
     [InlineData("sites", 1039632182, "a member that joined automatically exited if no peer reported its version")]
+    [InlineData("wide-damage", 482931055, "two followers waited forever for a damaged leader to confirm their repair")]
+    [InlineData("releases", 482931069, "a checker overlooked an upgrade in a snapshot that was not applied yet")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

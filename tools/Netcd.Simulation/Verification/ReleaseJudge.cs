@@ -6,6 +6,7 @@ using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.World;
 using Netcd.Storage.Disk.Memory;
+using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
@@ -244,6 +245,14 @@ public sealed class ReleaseJudge(SimCluster cluster)
         if (member.Membership.View.ClusterVersion > stored || IsAhead(files, stored))
         {
             return; // The cluster rises.
+        }
+
+        // The upgrade can also be part of a snapshot that the member has received but not yet applied.
+        string received = SnapshotDirectory.DatabasePath("/data/member/snap", log.SnapshotIndex);
+        if (log.SnapshotIndex > applied && files.FileExists(received)
+            && StoredVersion.Read(files, received).Cluster > stored)
+        {
+            return;
         }
 
         if (log.Versions.Any(version => version > stored))

@@ -17,6 +17,9 @@ internal sealed record StoredLog(IReadOnlyList<EtcdVersion> Versions, ulong OldF
 {
     private const string Folder = "/data/member/wal";
 
+    /// <summary>The index of the newest snapshot.</summary>
+    public ulong SnapshotIndex { get; private init; }
+
     /// <summary>Reads the log and changes nothing.</summary>
     /// <param name="disk">A disk that nobody uses.</param>
     /// <param name="end">Index of the last entry that counts.</param>
@@ -43,7 +46,7 @@ internal sealed record StoredLog(IReadOnlyList<EtcdVersion> Versions, ulong OldF
             }
         }
 
-        return new StoredLog(versions, oldForm);
+        return new StoredLog(versions, oldForm) { SnapshotIndex = mark.Index };
     }
 
     /// <summary>Whether an entry is an announcement in the form of 3.5 and later (requests 1300 to 1302), at which 3.4 stops.</summary>

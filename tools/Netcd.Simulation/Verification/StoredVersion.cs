@@ -14,12 +14,13 @@ internal readonly record struct StoredVersion(EtcdVersion? Cluster, EtcdVersion?
 {
     /// <summary>Reads a database and changes nothing.</summary>
     /// <param name="disk">A disk that nobody uses.</param>
-    public static StoredVersion Read(MemoryDisk disk)
+    /// <param name="path">The database.</param>
+    public static StoredVersion Read(MemoryDisk disk, string path = "/data/member/snap/db")
     {
         // After a crash on Windows, the database may still have the name under which it was being replaced.
         IDisk files = disk.HasWindowsRules ? new WindowsDisk(disk) : disk;
         using BoltDatabase database =
-            BoltDatabase.Open(files, "/data/member/snap/db", new BoltOptions { ReadOnly = true }, NullLog.Instance);
+            BoltDatabase.Open(files, path, new BoltOptions { ReadOnly = true }, NullLog.Instance);
         using ReadTransaction read = database.BeginRead();
         return new StoredVersion(Get(read, "cluster"u8, "clusterVersion"u8), Get(read, "meta"u8, "storageVersion"u8));
     }
