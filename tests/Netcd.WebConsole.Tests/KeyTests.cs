@@ -27,6 +27,14 @@ public sealed class KeyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_value_above_the_message_limit_is_not_reported_as_an_outage()
+    {
+        TestExchange refused = await _console.SendAsync("PUT", "key", Write("k", new string('v', 3 << 20), null));
+
+        Assert.Equal(413, refused.Status);
+    }
+
+    [Fact]
     public async Task A_level_shows_folders_with_the_number_of_their_keys()
     {
         foreach (string key in (string[])["a", "a/1", "a/2/x", "a/2/y", "b/1", "c"])

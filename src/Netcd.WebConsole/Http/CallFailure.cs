@@ -18,7 +18,9 @@ internal static class CallFailure
         RpcStatusCode.OutOfRange when e.Message.Contains("compacted", StringComparison.Ordinal) => new(410, "compacted", "This revision has been compacted.", "Choose a newer revision."),
         RpcStatusCode.ResourceExhausted when e.Message.Contains("space exceeded", StringComparison.Ordinal) =>
             new(503, "unavailable", "The database is out of space.", "The overview shows how to free space."),
-        RpcStatusCode.ResourceExhausted when !e.Message.Contains("larger than max", StringComparison.Ordinal) =>
+        RpcStatusCode.ResourceExhausted when e.Message.Contains("larger than max", StringComparison.Ordinal) =>
+            new(413, "invalid", "The data is too large: " + TextOf(e), "Use a smaller value or fewer keys."),
+        RpcStatusCode.ResourceExhausted =>
             new(429, "refused", "The request was refused: " + TextOf(e), "Try again later, or ask an administrator."),
         RpcStatusCode.NotFound => ConsoleException.NotFound(TextOf(e)),
         RpcStatusCode.InvalidArgument or RpcStatusCode.OutOfRange or RpcStatusCode.FailedPrecondition or RpcStatusCode.AlreadyExists => new(400, "invalid", TextOf(e)),
