@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Discovery;
 
 namespace Netcd.Server.Http;
 
@@ -40,7 +41,8 @@ public sealed class ProfileEndpoints(TimeProvider clock) : IHttpHandler
         string name = exchange.Path[Path.Length..];
         if (name.Length == 0 || name == "cmdline")
         {
-            await exchange.WriteAsync(200, PlainResponses.Text, name.Length == 0 ? Index() : string.Join('\0', Environment.GetCommandLineArgs()));
+            string[] words = DiscoveryPassword.HideIn(Environment.GetCommandLineArgs());
+            await exchange.WriteAsync(200, PlainResponses.Text, name.Length == 0 ? Index() : string.Join('\0', words));
             return;
         }
 

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Discovery;
 using Netcd.Server.Metrics;
 using Netcd.Primitives.GoText;
 
@@ -18,7 +19,8 @@ public sealed class VarsEndpoint(Func<string> raftStatus) : IHttpHandler
 
     private string Text()
     {
-        string commandLine = string.Join(',', Environment.GetCommandLineArgs().Select(argument => GoJson.Quote(argument)));
+        string[] words = DiscoveryPassword.HideIn(Environment.GetCommandLineArgs());
+        string commandLine = string.Join(',', words.Select(argument => GoJson.Quote(argument)));
         return string.Create(CultureInfo.InvariantCulture, $"{{\n\"cmdline\": [{commandLine}],\n\"file_descriptor_limit\": {ProcFiles.FileLimit():F0},\n\"memstats\": {Memory()},\n\"raft.status\": {raftStatus()}\n}}\n");
     }
 

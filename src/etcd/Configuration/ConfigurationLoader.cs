@@ -3,6 +3,7 @@ using Netcd.Etcd.Flags.Classic;
 using Netcd.Etcd.Terminal;
 using Netcd.Network.Settings;
 using Netcd.Primitives.GoText;
+using Netcd.Server.Discovery;
 using Netcd.Server.Hosting;
 using Netcd.Server.Logging;
 using Netcd.Telemetry.Logging;
@@ -43,7 +44,7 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
             return null;
         }
 
-        string[] words = [program, .. arguments];
+        string[] words = DiscoveryPassword.HideIn([program, .. arguments]);
         _isWatched = streams.IsWatched && !AsksForLog(settings) && !FlagTable.All.Any(f => f.Group == FlagGroup.Logging && environment.ContainsKey(f.EnvironmentName));
         _defaultLog = _isWatched ? new TerminalLog(streams, new LogLevelSwitch(LogLevel.Warn)) : _defaultLog;
         if (line.StrayWord is { } word)

@@ -1,4 +1,5 @@
 using Netcd.Primitives.GoText;
+using Netcd.Server.Discovery;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcd.Flags;
@@ -80,7 +81,9 @@ internal static class EnvironmentVariables
     }
 
     private static string Loggable(string key, string text) =>
-        key.Split('_').Any(static word => word is "PASSWORD" or "PASSPHRASE" or "SECRET") ? "***" : text;
+        key.Split('_').Any(static word => word is "PASSWORD" or "PASSPHRASE" or "SECRET") ? "***"
+        : key == Prefix + "DISCOVERY_USER" ? DiscoveryPassword.HideInUser(text)
+        : text;
 
     private static Dictionary<string, string> WithOldNames(IReadOnlyDictionary<string, string> environment)
     {

@@ -14,7 +14,10 @@ public sealed class SecretsTests
     public async Task Logs_and_pages_show_no_password_and_no_token()
     {
         // Every request counts as slow, so that its text is in the log.
-        await using AuthServer server = await AuthServer.StartAsync(NetcdServer.Path, "--log-level=debug", "--metrics=extensive", "--enable-pprof", "--experimental-warning-unary-request-duration=1ns", "--experimental-warning-apply-duration=1ns");
+        await using AuthServer server = await AuthServer.StartAsync(
+            NetcdServer.Path, "--log-level=debug", "--metrics=extensive", "--enable-pprof",
+            "--experimental-warning-unary-request-duration=1ns", "--experimental-warning-apply-duration=1ns",
+            "--discovery-password=" + Password);
         await server.DoAsync("root", "Auth/UserAdd", new AuthUserAddRequest { Name = Forged, Password = Password });
         await server.DoAsync("root", "Auth/UserChangePassword", new AuthUserChangePasswordRequest { Name = "bob", Password = Password });
         await server.CallAsync("nobody", "Auth/Authenticate", new AuthenticateRequest { Name = "bob", Password = Password });
