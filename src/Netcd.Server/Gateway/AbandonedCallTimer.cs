@@ -7,12 +7,12 @@ namespace Netcd.Server.Gateway;
 /// </remarks>
 /// <param name="call">Cancels the call. It must outlive this object.</param>
 /// <param name="closed">Signals that the client has closed its side.</param>
-/// <param name="isWrite">Returns whether the call changes keys. It is asked only if the client closes.</param>
+/// <param name="isWrite">Whether the call changes keys.</param>
 /// <param name="queued">
 /// The time for which the body waited to be read. It counts, because a close cannot be seen behind an unread body.
 /// </param>
 internal sealed class AbandonedCallTimer(
-    CancellationTokenSource call, CancellationToken closed, Func<bool> isWrite, TimeSpan queued) : IDisposable
+    CancellationTokenSource call, CancellationToken closed, bool isWrite, TimeSpan queued) : IDisposable
 {
     /// <summary>This is longer than the default timeout of a request, so ordinary reads end first.</summary>
     private static readonly TimeSpan ReadGrace = TimeSpan.FromSeconds(8);
@@ -21,7 +21,7 @@ internal sealed class AbandonedCallTimer(
     private static readonly TimeSpan WriteGrace = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenRegistration _onClosed =
-        closed.UnsafeRegister(_ => CancelAfter(call, (isWrite() ? WriteGrace : ReadGrace) - queued), null);
+        closed.UnsafeRegister(_ => CancelAfter(call, (isWrite ? WriteGrace : ReadGrace) - queued), null);
 
     /// <summary>Stops the timer. Call it when the response begins.</summary>
     public void Dispose()

@@ -25,6 +25,8 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
 
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(1);
 
+    private readonly CallOpener _opener = new(channel);
+
     /// <summary>The pages of a gateway that calls over a channel.</summary>
     public static IEnumerable<KeyValuePair<string, IHttpHandler>> EndpointsOf(RpcChannel channel)
     {
@@ -91,7 +93,8 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
     {
         // A client that has closed its side gets the answer all the same, unless that may take for ever.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(route.Waits ? peer.Aborted : CancellationToken.None);
-        await using RpcClientStream call = channel.OpenStream(route.Method, new RpcCallOptions { Metadata = metadata, Cancellation = cancellation.Token, Timeout = timeout });
+        var options = new RpcCallOptions { Metadata = metadata, Cancellation = cancellation.Token, Timeout = timeout };
+        await using RpcClientStream call = await _opener.OpenAsync(route.Method, options);
         AbandonedCallTimer? timer = null;
         Task sending = Task.CompletedTask;
         try
@@ -127,7 +130,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
 
     private static AbandonedCallTimer WatchClient(
         GatewayRoute route, byte[] request, CancellationTokenSource call, IGatewayPeer peer) =>
-        new(call, peer.Aborted, () => route.IsWrite(request), (peer as HttpPeer)?.Queued ?? default);
+        new(call, peer.Aborted, route.IsWrite(request), (peer as HttpPeer)?.Queued ?? default);
 
     private static async ValueTask SendOneAsync(RpcClientStream call, byte[] request)
     {

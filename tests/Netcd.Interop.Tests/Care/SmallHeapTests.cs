@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Netcd.Protocol.Rpc;
@@ -163,6 +165,44 @@ public sealed class SmallHeapTests : IAsyncLifetime
 
         Assert.Equal(100, (await RangeAsync(new RangeRequest { Key = put.Key })).Kvs[0].Version);
         await MetricAsync("netcd_reserved_bytes{queue=\"bodies\"} 0", isPresent: true);
+    }
+
+    [ExtendedFact]
+    public async Task Burst_of_small_JSON_puts_is_served()
+    {
+        await DisposeAsync();
+        await StartAsync(Heap);
+        byte[] put = Encoding.ASCII.GetBytes(
+            "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 14\r\n\r\n{\"key\":\"aw==\"}");
+        var clients = new List<Socket>();
+        try
+        {
+            for (int i = 0; i < 1500; i++)
+            {
+                clients.Add(new Socket(SocketType.Stream, ProtocolType.Tcp));
+                await clients[i].ConnectAsync(_channel.EndPoint);
+                await clients[i].SendAsync(put);
+                await ExpectSuccessAsync(clients[i]);
+            }
+
+            // The member finds all requests at once when it resumes.
+            _server.Pause();
+            clients.ForEach(client => client.Send(put));
+            _server.Resume();
+
+            await Task.WhenAll(clients.Select(ExpectSuccessAsync));
+        }
+        finally
+        {
+            clients.ForEach(client => client.Dispose());
+        }
+
+        static async Task ExpectSuccessAsync(Socket client)
+        {
+            byte[] response = new byte[1024];
+            int length = await client.ReceiveAsync(response).WaitAsync(ProcessCluster.Patience);
+            Assert.StartsWith("HTTP/1.1 200", Encoding.ASCII.GetString(response, 0, length));
+        }
     }
 
     [ExtendedFact]

@@ -30,7 +30,7 @@ public sealed class AbandonedCallTests
     {
         using var call = new CancellationTokenSource();
         using var closed = new CancellationTokenSource();
-        using var timer = new AbandonedCallTimer(call, closed.Token, static () => true, TimeSpan.FromSeconds(3));
+        using var timer = new AbandonedCallTimer(call, closed.Token, isWrite: true, TimeSpan.FromSeconds(3));
         Assert.False(call.IsCancellationRequested);
 
         closed.Cancel();
