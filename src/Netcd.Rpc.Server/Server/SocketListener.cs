@@ -29,9 +29,9 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
 
     private readonly KestrelListener?[] _listeners = new KestrelListener?[3];
     private readonly CancellationTokenSource _stop = new();
-    // By default, Kestrel would receive 1 MB of each request that waits for memory.
+    // By default, Kestrel would receive 1 MB of each request that waits for memory. TLS has buffers of its own.
     private readonly SocketConnectionContextFactory _kestrelSockets =
-        new(new SocketConnectionFactoryOptions { MaxReadBufferSize = 64 << 10 }, NullLogger.Instance);
+        new(new() { MaxReadBufferSize = listener.Tls is null ? 64 << 10 : 16 << 10 }, NullLogger.Instance);
     private readonly RpcServerOptions _options = server.Options;
     private readonly TlsHandshake _handshake = new(listener, server.Options);
     private Socket? _socket;

@@ -19,8 +19,10 @@ internal sealed class TlsMiddleware(ConnectionDelegate next)
         connection.Features.Set<ITlsConnectionFeature>(features);
         connection.Features.Set<ITlsApplicationProtocolFeature>(features);
         connection.Features.Set<ITlsHandshakeFeature>(null);
+
+        // With zero-byte reads, a connection holds no buffers while it waits for its client.
         var decrypted = new DuplexPipe(
-            PipeReader.Create(ssl, new StreamPipeReaderOptions(leaveOpen: true)),
+            PipeReader.Create(ssl, new StreamPipeReaderOptions(leaveOpen: true, useZeroByteReads: true)),
             PipeWriter.Create(ssl, new StreamPipeWriterOptions(leaveOpen: true)));
         try
         {
