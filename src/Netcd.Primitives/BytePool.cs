@@ -11,7 +11,9 @@ namespace Netcd.Primitives;
 /// </remarks>
 internal static class BytePool
 {
-    private const int MaxSharedSize = 64 << 10;
+    /// <summary>The largest buffer that comes from the shared pool.</summary>
+    public const int MaxSharedSize = 64 << 10;
+
     private const int MaxExponent = 30;
 
     private static readonly Bucket?[] Buckets = new Bucket?[MaxExponent + 1];

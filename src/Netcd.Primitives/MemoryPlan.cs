@@ -67,6 +67,9 @@ internal static class MemoryPlan
     /// <summary>The list of a single transaction, which may exceed <see cref="Responses"/> while it is alone.</summary>
     public static readonly MemoryShare LargestResponse = new(Parts / 4);
 
+    /// <summary>Idle arrays in the runtime's pool. It takes no parts, because other shares reuse them.</summary>
+    public static readonly MemoryShare PooledArrays = new(Parts / 8);
+
     /// <summary>The parts that the shares occupy together.</summary>
     public static int TakenParts { get; private set; }
 

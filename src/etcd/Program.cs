@@ -3,9 +3,11 @@ using System.Globalization;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
 using Netcd.Etcd;
+using Netcd.Etcd.Heap;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
+using Netcd.Server.World;
 
 ProcessSignals.StopIgnoringInterrupts();
 ProcessSignals.IgnoreUnused();
@@ -22,13 +24,12 @@ if (Environment.GetEnvironmentVariable(InlineSockets) is null && Environment.Get
     Environment.SetEnvironmentVariable(SocketThreads, Math.Max(1, Environment.ProcessorCount / 2).ToString(CultureInfo.InvariantCulture));
 }
 
-// A thousand concurrent requests need a thousand buffers of a few sizes. By default, the shared pool keeps only 32 of
-// each size per processor and allocates the rest. It trims unused buffers by itself. The runtime reads this variable
-// when a pool is first used.
+// The runtime reads this variable when a pool is first used.
 const string PooledArrays = "DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXARRAYSPERPARTITION";
 if (Environment.GetEnvironmentVariable(PooledArrays) is null)
 {
-    Environment.SetEnvironmentVariable(PooledArrays, "512");
+    long arrays = SharedPoolSize.For(ProcessHeap.Limit, Environment.ProcessorCount);
+    Environment.SetEnvironmentVariable(PooledArrays, arrays.ToString(CultureInfo.InvariantCulture));
 }
 
 var environment = new Dictionary<string, string>(StringComparer.Ordinal);
