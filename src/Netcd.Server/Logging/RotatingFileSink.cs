@@ -161,11 +161,12 @@ internal sealed class RotatingFileSink : ILogSink, IDisposable
         return backups;
     }
 
-    private static void Compress(string path)
+    private void Compress(string path)
     {
         string target = path + ".gz";
+        File.Delete(target);
         using (FileStream source = File.OpenRead(path))
-        using (var gzip = new GZipStream(File.Create(target), CompressionLevel.Optimal))
+        using (var gzip = new GZipStream(FileSink.Open(target, _isPrivate), CompressionLevel.Optimal))
         {
             source.CopyTo(gzip);
         }

@@ -77,7 +77,8 @@ public sealed class LogSetupTests : IDisposable
     [Fact]
     public async Task A_full_file_is_renamed_compressed_and_in_time_removed()
     {
-        var sink = new RotatingFileSink(_folder["etcd.log"], new LogRotation(MaxSizeMegabytes: 1) { MaxBackups = 1, Compress = true }, TimeProvider.System);
+        var rotation = new LogRotation(MaxSizeMegabytes: 1) { MaxBackups = 1, Compress = true };
+        var sink = new RotatingFileSink(_folder["etcd.log"], rotation, TimeProvider.System, isPrivate: true);
         byte[] line = Encoding.ASCII.GetBytes(new string('x', 700_000) + "\n");
         for (int i = 0; i < 3; i++)
         {
@@ -92,6 +93,10 @@ public sealed class LogSetupTests : IDisposable
         using var content = new MemoryStream();
         await gzip.CopyToAsync(content);
         Assert.Equal(line, content.ToArray());
+        if (!OperatingSystem.IsWindows())
+        {
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(backup));
+        }
     }
 
     public void Dispose() => _folder.Dispose();
