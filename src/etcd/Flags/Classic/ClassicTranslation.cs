@@ -70,11 +70,6 @@ internal static class ClassicTranslation
             }
         }
 
-        if (settings.IsSet(advertise) || settings.IsSet(listen))
-        {
-            return "";
-        }
-
         string text = settings.Find(address) is { } given ? given.Value.Text : defaultAddress;
         if (!ClassicAddress.TryParse(text, out string host, out string port))
         {
@@ -83,7 +78,12 @@ internal static class ClassicTranslation
 
         string scheme = isSecure ? "https://" : "http://";
         string bound = ClassicAddress.Listen(settings.Find(bind)?.Value.Text ?? "", port);
-        return FirstOf(Default(settings, advertise, $"{scheme}{host}:{port}"), Default(settings, listen, scheme + bound));
+
+        // The defaults of 0.x do not apply beside a current flag, but an old flag that was given does.
+        bool isMixed = settings.IsSet(advertise) || settings.IsSet(listen);
+        return FirstOf(
+            isMixed && settings.Find(address) is null ? "" : Default(settings, advertise, $"{scheme}{host}:{port}"),
+            isMixed && settings.Find(bind) is null ? "" : Default(settings, listen, scheme + bound));
     }
 
     private static string Tls(FlagSettings settings)
@@ -159,7 +159,7 @@ internal static class ClassicTranslation
             Default(settings, "snapshot-count", long.MaxValue.ToString(System.Globalization.CultureInfo.InvariantCulture));
         }
 
-        if (settings.IsSet("v") || settings.IsSet("vv") || settings.IsSet("vvv"))
+        if (((string[])["v", "vv", "vvv"]).Any(name => settings.Find(name) is { Value.Text: not ("false" or "0") }))
         {
             Default(settings, "log-level", "debug");
         }
