@@ -17,8 +17,8 @@ namespace Netcd.Client;
 /// <remarks>
 /// Its methods implement <see cref="IEtcdClient"/>. Properties such as <see cref="Kv"/> and <see cref="Watch"/> expose
 /// etcd's gRPC API with its own messages, and throw <see cref="Netcd.Rpc.RpcException"/> with the server's code and
-/// text. A read is retried on another member while one is unavailable. A write is retried only if it is certain to have
-/// had no effect.
+/// text. A read is retried on another member while one is unavailable. A put, deletion or transaction is retried only
+/// if it is certain to have had no effect.
 /// </remarks>
 /// <example>
 /// <code>
