@@ -10,6 +10,9 @@ internal sealed class RequestScheduler
     /// <summary>A password check cannot be interrupted, so a connection's only login may use a spare thread.</summary>
     public const int SpareLoginThreads = 1;
 
+    /// <summary>A follower needs a connection to the leader for each list of a lease's keys that it asks for.</summary>
+    public const int MaxLeaseLists = 64;
+
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
     /// <param name="isFair">False to keep only the bounds on memory.</param>
@@ -38,6 +41,7 @@ internal sealed class RequestScheduler
         int spareLogins = isFair ? SpareLoginThreads : 0;
         Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads + spareLogins) { Spare = spareLogins };
         Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { Spare = 0 };
+        LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxLeaseLists) { Spare = 0 };
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
         Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));
@@ -52,6 +56,7 @@ internal sealed class RequestScheduler
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
             new(["decoding"], Decoding.Waiting), new(["hashes"], Hashes.Waiting), new(["reconnects"], 0),
+            new(["leases"], LeaseLists.Waiting),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
@@ -97,6 +102,9 @@ internal sealed class RequestScheduler
     /// <summary>The threads that hash the database for clients.</summary>
     public ResourcePool Hashes { get; }
 
+    /// <summary>The long lists of a lease's keys that are being built or fetched from the leader.</summary>
+    public ResourcePool LeaseLists { get; }
+
     /// <inheritdoc cref="MemoryPlan.Uploads"/>
     public ResourcePool Uploads { get; }
 
@@ -128,6 +136,7 @@ internal sealed class RequestScheduler
             Uploads.Expire(limit, onlyWrites: false);
             Bodies.Expire(limit, onlyWrites: false);
             Decoding.Expire(limit, onlyWrites: false);
+            LeaseLists.Expire(limit, onlyWrites: false);
         }
     }
 }

@@ -19,8 +19,10 @@ internal sealed class LeaseListSender(RequestScheduler scheduler, CallScheduling
     /// <param name="call">The call.</param>
     /// <param name="items">The expected number of items, and their total size.</param>
     /// <param name="build">Returns the response, or null if it has failed the call.</param>
+    /// <param name="asksLeader">Whether a follower gets the response from its leader.</param>
     /// <returns>A small response, which the caller must send, or else null.</returns>
-    public async ValueTask<T?> SendAsync<T>(RpcCall call, (int Count, long Bytes) items, Func<ValueTask<T?>> build)
+    public async ValueTask<T?> SendAsync<T>(
+        RpcCall call, (int Count, long Bytes) items, Func<ValueTask<T?>> build, bool asksLeader = false)
         where T : class, IMessage
     {
         await (call.WaitForConnection() ?? Task.CompletedTask);
@@ -36,6 +38,9 @@ internal sealed class LeaseListSender(RequestScheduler scheduler, CallScheduling
         using ResourcePool.Reservation? memory =
             cost.Memory > 0 ? await scheduler.Responses.ReserveAsync(origin, flow, cost.Memory) : null;
         EtcdError error = memory?.Error ?? EtcdError.None;
+        using ResourcePool.Reservation? turn =
+            asksLeader && error == EtcdError.None ? await scheduler.LeaseLists.ReserveAsync(origin, flow, 1) : null;
+        error = turn?.Error ?? error;
         error = error == EtcdError.None ? await scheduler.Work.WaitAsync(origin, flow) : error;
         if (error != EtcdError.None)
         {
@@ -44,6 +49,7 @@ internal sealed class LeaseListSender(RequestScheduler scheduler, CallScheduling
         }
 
         using EncodedBody? body = await EncodeAsync(build, memory);
+        turn?.Dispose();
         if (body is not null)
         {
             memory?.Resize(body.Size);

@@ -34,7 +34,7 @@ internal sealed class LeaseService(
         responses.CompleteAsync<LeaseRevokeResponse>(call, leases.RevokeAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);
 
     private ValueTask<LeaseTimeToLiveResponse?> TimeToLive(RpcCall call, LeaseTimeToLiveRequest request) => request.Keys
-        ? lists.SendAsync(call, leases.Lessor.KeySize(request.ID), () => LookUp(call, request))
+        ? lists.SendAsync(call, leases.Lessor.KeySize(request.ID), () => LookUp(call, request), asksLeader: true)
         : LookUp(call, request);
 
     private ValueTask<LeaseTimeToLiveResponse?> LookUp(RpcCall call, LeaseTimeToLiveRequest request) =>

@@ -25,6 +25,7 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
     /// <summary>Path that asks for the replacement of a member that has lost its data, without its id.</summary>
     internal const string RejoinPrefix = "/members/rejoin/";
 
+    private const int MaxInlineBytes = 4 << 10;
     private const int MaxAnswerBytes = 100 << 20;
     private static readonly MediaTypeHeaderValue Json = new("application/json");
     private static readonly MediaTypeHeaderValue Protobuf = new("application/protobuf");
@@ -147,6 +148,12 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
             using HttpResponseMessage response = await http.SendAsync(request, limit.Token);
             await response.Content.LoadIntoBufferAsync(MaxAnswerBytes, limit.Token);
             byte[] body = await response.Content.ReadAsByteArrayAsync(limit.Token);
+            if (body.Length > MaxInlineBytes)
+            {
+                // This may be the thread that polls all sockets, including those that carry the leader's heartbeats.
+                await Task.Yield();
+            }
+
             string cluster = PeerResponse.Header(response, PeerHeaders.ClusterId);
             return read(new PeerCallResponse(response.StatusCode, cluster, body)
             {
