@@ -22,8 +22,6 @@ namespace Netcd.Rpc.Server;
 /// </summary>
 internal sealed class SocketListener(RpcListener listener, RpcServer server) : IAsyncDisposable
 {
-    private const int Backlog = 512;
-
     // How long accepting pauses when the process is out of file descriptors.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -98,7 +96,8 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
     {
         try
         {
-            _socket?.Listen(Backlog);
+            // As in Go, the backlog is the system's maximum. A connection that overflows it waits for a second or more.
+            _socket?.Listen();
         }
         catch (SocketException e)
         {
