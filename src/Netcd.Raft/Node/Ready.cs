@@ -37,6 +37,7 @@ public readonly struct Ready
 
     /// <summary>
     /// Whether the save must be synced to disk. It is true if there are new entries or the term or vote changed.
+    /// A snapshot must be synced even if this is false.
     /// </summary>
     public bool MustSync { get; init; }
 }
