@@ -34,7 +34,11 @@ internal static class Greeting
         }
 
         TlsEndpointOptions tls = options.Tls.Client;
-        string authority = tls.TrustedCaFile.Length > 0 ? $"--cacert={tls.TrustedCaFile} " : "--insecure-skip-tls-verify ";
+
+        // As in etcd 3.5, etcdctl ignores --insecure-skip-tls-verify unless another flag asks for TLS.
+        string authority = tls.TrustedCaFile.Length > 0
+            ? $"--cacert={tls.TrustedCaFile} "
+            : "--insecure-transport=false --insecure-skip-tls-verify ";
         string identity = tls.ClientCertAuth ? "--cert=CERTIFICATE --key=KEY " : "";
         return $"--endpoints=https://{(isEverywhere ? $"{host}:{url.PortText}" : url.Host)} {authority}{identity}";
     }

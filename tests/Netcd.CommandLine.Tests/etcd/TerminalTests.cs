@@ -36,6 +36,15 @@ public sealed class TerminalTests
     [InlineData("word", "warning: failed to verify flags: 'word' is not a valid flag\n")]
     public void Mistakes_are_told_in_words(string arguments, string text) => Assert.Equal(text, Start.ByHand(Nothing, arguments.Split(' ')).Error);
 
+    [Fact]
+    public void The_greeting_names_both_flags_that_a_self_signed_certificate_needs()
+    {
+        const string Url = "https://127.0.0.1:2379";
+        var start = Start.With("--auto-tls", "--listen-client-urls=" + Url, "--advertise-client-urls=" + Url);
+
+        Assert.Contains("--insecure-transport=false --insecure-skip-tls-verify put", Greeting.Of(start.Options));
+    }
+
     [Theory]
     [InlineData("http://localhost:2379", "etcdctl put greeting hello")]
     [InlineData("http://0.0.0.0:2379", "etcdctl put greeting hello")]
