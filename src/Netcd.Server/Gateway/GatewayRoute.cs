@@ -26,6 +26,16 @@ internal sealed record GatewayRoute(
         or "/etcdserverpb.Auth/Authenticate" or "/v3electionpb.Election/Leader";
 
     /// <summary>Returns whether an encoded request of this route can change keys.</summary>
-    public bool IsWrite(byte[] request) => Method is Put or DeleteRange
-        || (Method == Txn && TxnRequestView.TryParse(request, out TxnRequestView txn) && !TxnFacts.IsReadOnly(txn));
+    public bool IsWrite(byte[] request)
+    {
+        if (Method != Txn || !TxnRequestView.TryParse(request, out TxnRequestView txn))
+        {
+            return Method is Put or DeleteRange;
+        }
+
+        using (txn)
+        {
+            return !TxnFacts.IsReadOnly(txn);
+        }
+    }
 }
