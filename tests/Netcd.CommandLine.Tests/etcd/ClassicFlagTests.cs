@@ -38,21 +38,8 @@ public sealed class ClassicFlagTests
         Assert.Equal("https://127.0.0.1:7001", Assert.Single(options.Urls.AdvertisePeer).Text);
     }
 
-    [Fact]
-    public void An_old_address_flag_applies_beside_the_other_current_one()
-    {
-        EtcdOptions options = Start.With(
-            "-n=a", "-peer-addr=127.0.0.2:7002", "--listen-peer-urls=http://0.0.0.0:7003",
-            "-bind-addr=127.0.0.3:4002", "--advertise-client-urls=http://127.0.0.4:4003").Options;
-
-        Assert.Equal("http://127.0.0.2:7002", Assert.Single(options.Urls.AdvertisePeer).Text);
-        Assert.Equal("http://0.0.0.0:7003", Assert.Single(options.Urls.ListenPeer).Text);
-        Assert.Equal("http://127.0.0.3:4002", Assert.Single(options.Urls.ListenClient).Text);
-        Assert.Equal("http://127.0.0.4:4003", Assert.Single(options.Urls.AdvertiseClient).Text);
-    }
-
     [Theory]
-    [InlineData("-v=false")]
+    [InlineData("-v=False")]
     [InlineData("-vv=0")]
     [InlineData("-vvv=false")]
     public void A_verbose_flag_that_is_false_keeps_the_log_level(string flag) =>

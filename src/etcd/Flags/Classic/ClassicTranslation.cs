@@ -70,6 +70,11 @@ internal static class ClassicTranslation
             }
         }
 
+        if (settings.IsSet(advertise) || settings.IsSet(listen))
+        {
+            return "";
+        }
+
         string text = settings.Find(address) is { } given ? given.Value.Text : defaultAddress;
         if (!ClassicAddress.TryParse(text, out string host, out string port))
         {
@@ -78,12 +83,7 @@ internal static class ClassicTranslation
 
         string scheme = isSecure ? "https://" : "http://";
         string bound = ClassicAddress.Listen(settings.Find(bind)?.Value.Text ?? "", port);
-
-        // The defaults of 0.x do not apply beside a current flag, but an old flag that was given does.
-        bool isMixed = settings.IsSet(advertise) || settings.IsSet(listen);
-        return FirstOf(
-            isMixed && settings.Find(address) is null ? "" : Default(settings, advertise, $"{scheme}{host}:{port}"),
-            isMixed && settings.Find(bind) is null ? "" : Default(settings, listen, scheme + bound));
+        return FirstOf(Default(settings, advertise, $"{scheme}{host}:{port}"), Default(settings, listen, scheme + bound));
     }
 
     private static string Tls(FlagSettings settings)
@@ -154,16 +154,20 @@ internal static class ClassicTranslation
 
     private static void Rest(FlagSettings settings)
     {
-        if (settings.Find("snapshot") is { Value.Text: "false" or "0" })
+        if (IsOff(settings, "snapshot"))
         {
             Default(settings, "snapshot-count", long.MaxValue.ToString(System.Globalization.CultureInfo.InvariantCulture));
         }
 
-        if (((string[])["v", "vv", "vvv"]).Any(name => settings.Find(name) is { Value.Text: not ("false" or "0") }))
+        if (((string[])["v", "vv", "vvv"]).Any(name => settings.IsSet(name) && !IsOff(settings, name)))
         {
             Default(settings, "log-level", "debug");
         }
     }
+
+    // Current etcd ignores most of these switches, so their values have not been parsed.
+    private static bool IsOff(FlagSettings settings, string name) =>
+        settings.Find(name)?.Value.Text.ToUpperInvariant() is "FALSE" or "F" or "0";
 
     private static string FirstOf(string one, string other) => one.Length > 0 ? one : other;
 
