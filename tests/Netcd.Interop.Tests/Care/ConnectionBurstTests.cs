@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using Netcd.Client;
 using Netcd.Interop.Tests.Cluster;
-using Netcd.Interop.Tests.Support;
 using Netcd.TestSupport;
 
 namespace Netcd.Interop.Tests.Care;
