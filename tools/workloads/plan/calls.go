@@ -82,6 +82,18 @@ func (g Group) responseBytes(d Data) int {
 	return 0
 }
 
+// RacesWithPurge reports whether the group's first calls may correctly return either all bulk keys or none.
+func (w Workload) RacesWithPurge(g Group) bool {
+	purged := w.Data
+	purged.Keys = 0
+	for _, event := range w.Events {
+		if event.Kind == Purge && event.At == 0 {
+			return g.responseBytes(purged) != g.responseBytes(w.Data)
+		}
+	}
+	return false
+}
+
 // CallsPerSecond bounds the load that a group offers after the first call of each of its clients. The bound keeps the
 // database small and leaves processor time for the members.
 func (g Group) CallsPerSecond(d Data) float64 {

@@ -144,6 +144,9 @@ func (o *Outcome) measureWork(r Report, e Evidence) {
 	if g.Clients == 1 || len(e.Outages) > 0 || e.Workload.Cluster.QuotaMiB > 0 && g.Kind().Writes {
 		return
 	}
+	if e.Workload.RacesWithPurge(g) {
+		return
+	}
 	length := e.Length.Truncate(time.Second)
 	offered := g.Clients + int(g.CallsPerSecond(e.Workload.Data)*length.Seconds())
 	whole, late := r.completedIn(Span{0, length}), r.completedIn(Span{length - 4*time.Second, length})

@@ -130,3 +130,21 @@ func TestAPutWithoutAResponseIsOverdue(t *testing.T) {
 	report.Finish(13*time.Second, false)
 	expect(t, Evidence{Reports: []Report{report}}, "overdue-write/g")
 }
+
+func TestWorkIsNotComparedIfItRacesWithTheDeletionOfItsKeys(t *testing.T) {
+	for _, c := range []struct {
+		call       string
+		deletedAt  time.Duration
+		isCompared bool
+	}{{"list", 0, false}, {"list", time.Second, true}, {"put", 0, true}} {
+		workload := plan.Workload{Data: plan.Data{Keys: 100}, Events: []plan.Event{{Kind: plan.Purge, At: c.deletedAt}}}
+		report := Report{Group: plan.Group{Call: c.call, Clients: 30}}
+		var outcome Outcome
+
+		outcome.measureWork(report, Evidence{Workload: workload, Length: 8 * time.Second})
+
+		if isCompared := len(outcome.Work) > 0; isCompared != c.isCompared {
+			t.Errorf("%+v: the work is %v", c, outcome.Work)
+		}
+	}
+}
