@@ -187,10 +187,15 @@ public sealed partial class WatchStream
         return !_isFull;
     }
 
+    // One large revision, such as a mass deletion, must not park a watcher that has kept up, because a compaction often
+    // follows and would cancel it. All streams share those events.
+    private int WeightOf(in WatchMessage message) =>
+        message.Slice is null ? Math.Min(message.EventBytes, _options.MaxQueuedBytes / 2) : message.EventBytes;
+
     private void QueueEvents(in WatchMessage message)
     {
         _responses++;
-        _bytes += message.EventBytes;
+        _bytes += WeightOf(message);
         if (message.Slice is { } slice)
         {
             _hub.Memory.Hold(this, slice);
@@ -239,7 +244,7 @@ public sealed partial class WatchStream
             {
                 _responses--;
                 PendingEvents -= message.EventCount * message.Responses;
-                _bytes -= message.EventBytes;
+                _bytes -= WeightOf(message);
                 hasDrained = _isFull && _responses <= _options.MaxQueuedResponses / 2 && _bytes <= _options.MaxQueuedBytes / 2;
                 _isFull &= !hasDrained;
             }

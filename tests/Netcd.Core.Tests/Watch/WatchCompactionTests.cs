@@ -57,6 +57,23 @@ public sealed class WatchCompactionTests : IDisposable
         Assert.Empty(_fixture.Read(stream));
     }
 
+    [Theory]
+    [InlineData(1, 4, false)]
+    [InlineData(3, 2, true)]
+    public void One_large_revision_does_not_expose_a_watcher_to_a_compaction(int large, int events, bool isCanceled)
+    {
+        WatchStream stream = _fixture.Open(WatchFixture.Request("a"));
+        for (int i = 0; i < 4; i++)
+        {
+            _fixture.Put("a", new string('x', i < large ? 2 << 20 : 1));
+        }
+
+        _fixture.History.Compact(_fixture.History.CurrentRevision);
+
+        List<WatchResponse> responses = _fixture.Read(stream);
+        Assert.Equal((events, isCanceled), (WatchFixture.Texts(responses).Length, responses[^1].Canceled));
+    }
+
     [Fact]
     public void A_compaction_in_the_middle_of_a_scan_drops_what_was_read()
     {
