@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
+using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
@@ -21,6 +22,9 @@ public sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, Tim
     /// <summary>Timers count whole milliseconds: a wait for less ends at once, and would be repeated until the time is up.</summary>
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
+    /// <inheritdoc cref="RequestScheduler.Forwards"/>
+    internal ResourcePool? Turns { get; init; }
+
     /// <summary>The leader, and the member that relays to it if the direct link is broken.</summary>
     private (ulong Leader, ulong Relay) Path => (raft.View.Leader, raft.LeaderRelay);
 
@@ -35,7 +39,8 @@ public sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, Tim
         Func<ValueTask<PeerResult<T>>> local,
         Func<string, TimeSpan, Task<PeerResult<T>>> remote,
         Func<EtcdError, bool> isFinal,
-        CancellationToken cancellation) => AskAsync(local, remote, isFinal, isIdempotent: false, cancellation);
+        CancellationToken cancellation) =>
+        AskAsync(local, remote, isFinal, isIdempotent: false, clock.GetTimestamp(), cancellation);
 
     /// <summary>
     /// Waits for an attempt, but reports no response once the leader has changed. A deposed leader with a hung disk may
@@ -44,15 +49,35 @@ public sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, Tim
     internal ValueTask<PeerResult<T>> UntilLeaderChangesAsync<T>(ValueTask<PeerResult<T>> attempt) =>
         attempt.IsCompleted ? attempt : WaitAsync(attempt.AsTask(), Path);
 
+    /// <summary>Asks the leader about a lease when it is the caller's turn. The time limit includes the wait.</summary>
+    internal async ValueTask<PeerResult<T>> AskAboutLeaseAsync<T>(
+        Func<ValueTask<PeerResult<T>>> local,
+        Func<string, TimeSpan, Task<PeerResult<T>>> remote,
+        RequestOrigin origin,
+        CancellationToken cancellation)
+    {
+        long started = clock.GetTimestamp();
+        using ResourcePool.Reservation? turn =
+            Turns is null ? null : await Turns.ReserveAsync(origin, origin.FlowOf(), 1);
+        return turn?.Error switch
+        {
+            null or EtcdError.None => await AskAsync(local, remote, IsFinal, isIdempotent: true, started, cancellation),
+            EtcdError.Timeout when raft.View.Leader == RaftId.None => PeerResult<T>.Failed(EtcdError.NoLeader),
+            EtcdError error => PeerResult<T>.Failed(error),
+        };
+
+        static bool IsFinal(EtcdError error) => error == EtcdError.LeaseNotFound;
+    }
+
     /// <summary>Asks the leader. An idempotent request moves on as soon as the leader changes.</summary>
-    internal async ValueTask<PeerResult<T>> AskAsync<T>(
+    private async ValueTask<PeerResult<T>> AskAsync<T>(
         Func<ValueTask<PeerResult<T>>> local,
         Func<string, TimeSpan, Task<PeerResult<T>>> remote,
         Func<EtcdError, bool> isFinal,
         bool isIdempotent,
+        long started,
         CancellationToken cancellation)
     {
-        long started = clock.GetTimestamp();
         while (true)
         {
             RaftView view = raft.View;

@@ -123,25 +123,34 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     /// </summary>
     /// <returns>The granted TTL in seconds, or 0 if the lease does not exist.</returns>
     /// <exception cref="OperationCanceledException">The request was canceled.</exception>
-    public async ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(Credentials credentials, long leaseId, CancellationToken cancellation)
+    public ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
+        Credentials credentials, long leaseId, CancellationToken cancellation) =>
+        KeepAliveAsync(credentials, leaseId, origin: default, cancellation);
+
+    /// <summary>Renews a lease for a client connection.</summary>
+    internal async ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
+        Credentials credentials, long leaseId, RequestOrigin origin, CancellationToken cancellation)
     {
         await _auth.WaitForTokenAsync(credentials);
         EtcdError error = _auth.RequireUser(credentials, out AuthCaller caller);
         error = error == EtcdError.None ? RequestPermissions.LeaseWrites(_auth.PermitOf(caller), leaseId, Lessor) : error;
-        return error == EtcdError.None ? await KeepAliveAsync(leaseId, cancellation) : (error, 0);
+        return error == EtcdError.None ? await RenewAsync(leaseId, origin, cancellation) : (error, 0);
     }
 
     /// <inheritdoc/>
-    public override async ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(long leaseId, CancellationToken cancellation)
+    public override ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
+        long leaseId, CancellationToken cancellation) => RenewAsync(leaseId, origin: default, cancellation);
+
+    private async ValueTask<(EtcdError Error, long Ttl)> RenewAsync(
+        long leaseId, RequestOrigin origin, CancellationToken cancellation)
     {
         PeerResult<long> result = await _leader.UntilLeaderChangesAsync(RenewHereAsync(leaseId, cancellation));
         if (!result.IsAnswered)
         {
-            result = await _leader.AskAsync(
+            result = await _leader.AskAboutLeaseAsync(
                 () => RenewHereAsync(leaseId, cancellation),
                 (url, timeout) => _peers.RenewLeaseAsync(url, leaseId, timeout, cancellation),
-                static error => error == EtcdError.LeaseNotFound,
-                isIdempotent: true,
+                origin,
                 cancellation);
         }
 
@@ -153,7 +162,13 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     /// A result whose response is a <see cref="LeaseTimeToLiveResponse"/>. Its TTL is -1 if the lease does not exist.
     /// </returns>
     /// <exception cref="OperationCanceledException">The request was canceled.</exception>
-    public async ValueTask<ApplyResult> TimeToLiveAsync(Credentials credentials, LeaseTimeToLiveRequest request, CancellationToken cancellation)
+    public ValueTask<ApplyResult> TimeToLiveAsync(
+        Credentials credentials, LeaseTimeToLiveRequest request, CancellationToken cancellation) =>
+        TimeToLiveAsync(credentials, request, origin: default, cancellation);
+
+    /// <summary>Returns the remaining TTL of a lease to a client connection.</summary>
+    internal async ValueTask<ApplyResult> TimeToLiveAsync(
+        Credentials credentials, LeaseTimeToLiveRequest request, RequestOrigin origin, CancellationToken cancellation)
     {
         EtcdError error = _auth.RequireUser(credentials, out AuthCaller caller);
         error = error == EtcdError.None && request.Keys ? MayRead(caller, request.ID) : error;
@@ -162,7 +177,7 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
             return ApplyResult.Failed(error);
         }
 
-        (error, LeaseTimeToLiveResponse? response) = await TimeToLiveAsync(request, cancellation);
+        (error, LeaseTimeToLiveResponse? response) = await LookUpAsync(request, origin, cancellation);
         if (error is not (EtcdError.None or EtcdError.LeaseNotFound))
         {
             return ApplyResult.Failed(error);
@@ -173,17 +188,21 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     }
 
     /// <inheritdoc/>
-    public override async ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellation)
+    public override ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> TimeToLiveAsync(
+        LeaseTimeToLiveRequest request, CancellationToken cancellation) =>
+        LookUpAsync(request, origin: default, cancellation);
+
+    private async ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> LookUpAsync(
+        LeaseTimeToLiveRequest request, RequestOrigin origin, CancellationToken cancellation)
     {
         Failpoint.Reach("beforeLookupWhenLeaseTimeToLive");
         PeerResult<LeaseTimeToLiveResponse> result = await LookUpHereAsync(request);
         if (!result.IsAnswered)
         {
-            result = await _leader.AskAsync(
+            result = await _leader.AskAboutLeaseAsync(
                 () => LookUpHereAsync(request),
                 (url, timeout) => _peers.GetLeaseAsync(url, request, timeout, cancellation),
-                static error => error == EtcdError.LeaseNotFound,
-                isIdempotent: true,
+                origin,
                 cancellation);
         }
 

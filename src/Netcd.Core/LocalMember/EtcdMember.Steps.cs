@@ -86,7 +86,7 @@ public sealed partial class EtcdMember
     {
         var (options, world, files, _, calls, metrics, log) = _environment;
         TimeProvider clock = world.Clock;
-        var leader = new LeaderCalls(Raft, Membership, clock, shared.Timing);
+        var leader = new LeaderCalls(Raft, Membership, clock, shared.Timing) { Turns = Scheduler.Forwards };
         Releases = new PeerReleases(Membership, calls);
         Header = new HeaderSource(ClusterId, MemberId, Raft, Store);
         _watchHub = NewWatchHub();

@@ -10,8 +10,8 @@ internal sealed class RequestScheduler
     /// <summary>A password check cannot be interrupted, so a connection's only login may use a spare thread.</summary>
     public const int SpareLoginThreads = 1;
 
-    /// <summary>A follower needs a connection to the leader for each list of a lease's keys that it asks for.</summary>
-    public const int MaxLeaseLists = 64;
+    /// <summary>A follower needs a connection to the leader for each lease call that it forwards.</summary>
+    public const int MaxForwards = 256;
 
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
@@ -41,7 +41,8 @@ internal sealed class RequestScheduler
         int spareLogins = isFair ? SpareLoginThreads : 0;
         Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads + spareLogins) { Spare = spareLogins };
         Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { Spare = 0 };
-        LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxLeaseLists) { Spare = 0 };
+        Forwards = new ResourcePool(ContextOf("forwards"), static () => MaxForwards) { Spare = 0 };
+        LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxForwards / 4) { Spare = 0 };
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
         Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));
@@ -56,7 +57,7 @@ internal sealed class RequestScheduler
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
             new(["decoding"], Decoding.Waiting), new(["hashes"], Hashes.Waiting), new(["reconnects"], 0),
-            new(["leases"], LeaseLists.Waiting),
+            new(["leases"], LeaseLists.Waiting), new(["forwards"], Forwards.Waiting),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
@@ -102,7 +103,10 @@ internal sealed class RequestScheduler
     /// <summary>The threads that hash the database for clients.</summary>
     public ResourcePool Hashes { get; }
 
-    /// <summary>The long lists of a lease's keys that are being built or fetched from the leader.</summary>
+    /// <summary>The renewals and TTL queries that are on their way to the leader.</summary>
+    public ResourcePool Forwards { get; }
+
+    /// <summary>The long lists of a lease's keys, which must leave most of <see cref="Forwards"/> free.</summary>
     public ResourcePool LeaseLists { get; }
 
     /// <inheritdoc cref="MemoryPlan.Uploads"/>
@@ -122,7 +126,7 @@ internal sealed class RequestScheduler
     /// <inheritdoc cref="MemoryPlan.Responses"/>
     public ResourcePool Responses { get; }
 
-    /// <summary>Ends the writes that have waited for longer than a limit with a timeout.</summary>
+    /// <summary>Times out the writes and lease calls that have waited for longer than a limit.</summary>
     /// <remarks>
     /// A request that waits to be received may not be a write, and its timeout has not begun. Without a leader, such
     /// requests time out too, because each batch of them would hold the memory for one more timeout.
@@ -131,6 +135,7 @@ internal sealed class RequestScheduler
     {
         Writes.Expire(limit, onlyWrites: true);
         Responses.Expire(limit, onlyWrites: true);
+        Forwards.Expire(limit, onlyWrites: false);
         if (!hasLeader)
         {
             Uploads.Expire(limit, onlyWrites: false);

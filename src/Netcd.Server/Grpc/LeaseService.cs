@@ -39,7 +39,9 @@ internal sealed class LeaseService(
 
     private ValueTask<LeaseTimeToLiveResponse?> LookUp(RpcCall call, LeaseTimeToLiveRequest request) =>
         responses.CompleteAsync<LeaseTimeToLiveResponse>(
-            call, leases.TimeToLiveAsync(callers.CredentialsOf(call), request, call.Cancellation), static (response, header) => response.Header = header);
+            call,
+            leases.TimeToLiveAsync(callers.CredentialsOf(call), request, scheduling.OriginOf(call), call.Cancellation),
+            static (response, header) => response.Header = header);
 
     private ValueTask<LeaseLeasesResponse?> List(RpcCall call, LeaseLeasesRequest request) =>
         lists.SendAsync(call, (leases.Lessor.Count, leases.Lessor.Count * BytesPerListedLease), () => ListAll(call));
@@ -68,7 +70,8 @@ internal sealed class LeaseService(
 
             LeaseKeepAliveRequest request = LeaseKeepAliveRequest.Parser.ParseFrom(message.Payload);
             var response = new LeaseKeepAliveResponse { ID = request.ID, Header = responses.Header() };
-            ValueTask<(EtcdError, long)> renewal = leases.KeepAliveAsync(credentials, request.ID, call.Cancellation);
+            ValueTask<(EtcdError, long)> renewal =
+                leases.KeepAliveAsync(credentials, request.ID, scheduling.OriginOf(call), call.Cancellation);
             if (!renewal.IsCompleted)
             {
                 await FlushAsync();

@@ -23,6 +23,9 @@ internal sealed class TestNetwork(SimSchedule schedule)
     /// <summary>Snapshots that arrived.</summary>
     public int Snapshots { get; set; }
 
+    /// <summary>The calls between members that have not arrived yet. Each would need a connection of its own.</summary>
+    public int CallsOnTheWay { get; set; }
+
     /// <summary>What a member that stands for another release says of its version, by its URL.</summary>
     public Dictionary<string, PeerVersions> OtherReleases { get; } = [];
 

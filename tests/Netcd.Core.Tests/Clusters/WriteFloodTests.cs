@@ -112,15 +112,4 @@ public sealed class WriteFloodTests
         Assert.Equal(EtcdError.Timeout.Message(), first.Error.Cause);
         Assert.False(second.Failed);
     }
-
-    private sealed class NamedCalls(byte[] request) : ICallInspector
-    {
-        public ReadOnlyMemory<byte> RequestOf(object call) => request;
-
-        public Flow FlowOf(object call) => new((string)call, "", "");
-
-        public bool IsGone(object call) => false;
-
-        public Task? WaitForReader(object call) => null;
-    }
 }
