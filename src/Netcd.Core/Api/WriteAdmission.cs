@@ -4,7 +4,6 @@ using Netcd.Core.Proposals;
 using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
-using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
@@ -27,8 +26,6 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
     private const int BytesPerListedKey = 16;
 
     private const int MaxWeight = 1 << 30;
-
-    private readonly ObjectPool<QueuedWrite> _idle = new(bound: 4096);
 
     /// <summary>Proposes a validated request, and completes when it is applied or has failed.</summary>
     /// <returns>
@@ -108,10 +105,20 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
     private ClientWrite StartTimeout(in ClientWrite write) =>
         write with { Terms = write.Terms with { Since = scheduler!.World.Clock.GetTimestamp() } };
 
-    private ValueTask<ApplyResult> ProposeInTurnAsync(in ClientWrite write) =>
-        scheduler!.Writes.IsOpen
-            ? proposer.ProposeDeferredAsync(write.Kind, write.Request.Span, write.Caller, write.Terms)
-            : (_idle.TryRent() ?? new QueuedWrite(proposer, _idle)).RunAsync(scheduler.Writes, write);
+    private async ValueTask<ApplyResult> ProposeInTurnAsync(ClientWrite write)
+    {
+        EtcdError error = scheduler!.Writes.IsOpen ? EtcdError.None : await new Ticket(scheduler.Writes)
+        {
+            Origin = write.Terms.Origin,
+            Flow = write.Flow,
+            Cost = WriteWindow.CostOf(write.Request.Length + write.Terms.Weight),
+            RequestBytes = write.Request.Length,
+            WriteSince = write.Terms.Since,
+        };
+        return error == EtcdError.None
+            ? await proposer.ProposeDeferredAsync(write.Kind, write.Request.Span, write.Caller, write.Terms)
+            : ApplyResult.Failed(error);
+    }
 
     private async ValueTask<ApplyResult> ReserveAndProposeAsync(ClientWrite write, RequestCost cost, Task reader)
     {

@@ -20,7 +20,7 @@ internal abstract class FairGate
 {
     private readonly GateContext _context;
     private readonly Lock _lock = new();
-    private readonly FairQueue<Waiter> _queue = new();
+    private readonly FairQueue<Ticket> _queue = new();
     private long _waitingBytes;
     private int _waiting;
     private int _workers;
@@ -79,7 +79,7 @@ internal abstract class FairGate
     }
 
     /// <summary>Resumes an admitted request.</summary>
-    protected virtual void Run(Waiter waiter) => waiter.Resume(EtcdError.None);
+    protected virtual void Run(Ticket waiter) => waiter.Resume(EtcdError.None);
 
     protected void Charge(in Flow flow, long cost)
     {
@@ -89,8 +89,8 @@ internal abstract class FairGate
         }
     }
 
-    /// <summary>Queues a request. It may be resumed, and its object reused, before this method returns.</summary>
-    public void Enqueue(Waiter waiter)
+    /// <summary>Queues a request. It may be resumed before this method returns.</summary>
+    public void Enqueue(Ticket waiter)
     {
         waiter.QueuedAt = _context.Clock.GetTimestamp();
         bool isNewFlow;
@@ -111,7 +111,7 @@ internal abstract class FairGate
     /// <summary>Refuses the newest request of the longest flow, and returns false if none waits.</summary>
     public bool TryRefuse()
     {
-        Waiter refused;
+        Ticket refused;
         lock (_lock)
         {
             if (_queue.Count == 0)
@@ -131,7 +131,7 @@ internal abstract class FairGate
 
     /// <summary>Ends the requests that have waited for longer than a limit with a timeout.</summary>
     /// <param name="limit">The longest wait.</param>
-    /// <param name="onlyWrites">Whether the requests without a <see cref="Waiter.WriteSince"/> keep waiting.</param>
+    /// <param name="onlyWrites">Whether the requests without a <see cref="Ticket.WriteSince"/> keep waiting.</param>
     public void Expire(TimeSpan limit, bool onlyWrites)
     {
         if (Waiting == 0)
@@ -140,7 +140,7 @@ internal abstract class FairGate
         }
 
         long cutoff = _context.Clock.GetTimestamp() - (long)(limit.TotalSeconds * _context.Clock.TimestampFrequency);
-        List<Waiter> expired;
+        List<Ticket> expired;
         lock (_lock)
         {
             if (_oldest >= cutoff)
@@ -162,13 +162,13 @@ internal abstract class FairGate
         _ = TimeOutAsync(expired);
     }
 
-    private async Task TimeOutAsync(List<Waiter> expired)
+    private async Task TimeOutAsync(List<Ticket> expired)
     {
         // The requests must not continue on the caller's loop.
         await Task.Yield();
         try
         {
-            foreach (Waiter waiter in expired)
+            foreach (Ticket waiter in expired)
             {
                 _context.OnWaited(waiter);
                 waiter.Resume(EtcdError.Timeout);
@@ -225,7 +225,7 @@ internal abstract class FairGate
         }
     }
 
-    private Waiter? TryTake(bool isFirst)
+    private Ticket? TryTake(bool isFirst)
     {
         lock (_lock)
         {
@@ -235,7 +235,7 @@ internal abstract class FairGate
                 return null;
             }
 
-            Waiter waiter = _queue.Dequeue();
+            Ticket waiter = _queue.Dequeue();
             Count(-waiter.Bytes);
             Volatile.Write(ref _waiting, _queue.Count);
             return waiter;

@@ -43,7 +43,7 @@ internal sealed class FairQueue<T>
             node.Add(1, cost);
         }
 
-        node.Items.Add((item, cost), atFront);
+        _ = atFront ? node.Items.AddFirst((item, cost)) : node.Items.AddLast((item, cost));
         return node.Count;
     }
 
@@ -87,10 +87,15 @@ internal sealed class FairQueue<T>
 
     private static (T Item, long Cost) DropFromLongest(Node node, int level)
     {
-        Node? child = level == Levels ? null : node.Children.Values.MaxBy(static other => (other.Count, other.Arrival));
-        (T item, long cost) = child is null ? node.Items.TakeLast() : DropFromLongest(child, level + 1);
+        if (level == Levels)
+        {
+            return node.Take(node.Items.Last!);
+        }
+
+        Node child = node.Children.Values.MaxBy(static other => (other.Count, other.Arrival))!;
+        (T item, long cost) = DropFromLongest(child, level + 1);
         node.Add(-1, -cost);
-        if (child is { Count: 0 })
+        if (child.Count == 0)
         {
             node.Children.Remove(child.Key);
             node.Order.Remove(child, out _, out _);
@@ -101,17 +106,13 @@ internal sealed class FairQueue<T>
 
     private static void RemoveAll(Node node, int level, Func<T, bool> matches, List<T> removed)
     {
-        for (int left = level == Levels ? node.Count : 0; left > 0; left--)
+        LinkedListNode<(T Item, long Cost)>? next = level == Levels ? node.Items.First : null;
+        while (next is { } entry)
         {
-            (T Item, long Cost) entry = node.Items.TakeFirst();
-            if (matches(entry.Item))
+            next = entry.Next;
+            if (matches(entry.Value.Item))
             {
-                removed.Add(entry.Item);
-                node.Add(-1, -entry.Cost);
-            }
-            else
-            {
-                node.Items.Add(entry);
+                removed.Add(node.Take(entry).Item);
             }
         }
 
@@ -139,8 +140,7 @@ internal sealed class FairQueue<T>
     {
         if (level == Levels)
         {
-            node.Add(-1, -node.Items.First.Cost);
-            return node.Items.TakeFirst();
+            return node.Take(node.Items.First!);
         }
 
         // A charge does not reorder the heap, so a child may have to be put back with its current rank.
@@ -190,9 +190,16 @@ internal sealed class FairQueue<T>
 
         public PriorityQueue<Node, (long, bool, long)> Order => field ??= new();
 
-        public Deque<(T Item, long Cost)> Items => field ??= new();
+        public LinkedList<(T Item, long Cost)> Items => field ??= new();
 
         public void Add(int count, long cost) => (Count, Cost) = (Count + count, Cost + cost);
+
+        public (T Item, long Cost) Take(LinkedListNode<(T Item, long Cost)> entry)
+        {
+            Items.Remove(entry);
+            Add(-1, -entry.Value.Cost);
+            return entry.Value;
+        }
 
         /// <summary>
         /// After one large item among many small ones, a child would wait until every other child has been served as

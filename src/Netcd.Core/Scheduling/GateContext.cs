@@ -24,7 +24,7 @@ internal sealed record GateContext(
     /// <summary>Returns the flow under which a request is queued.</summary>
     public Flow QueueOf(in Flow flow) => IsFair ? flow : new Flow("", "", "");
 
-    public void OnWaited(Waiter waiter)
+    public void OnWaited(Ticket waiter)
     {
         TimeSpan wait = Clock.GetElapsedTime(waiter.QueuedAt);
         waiter.Origin.OnWaited(wait);

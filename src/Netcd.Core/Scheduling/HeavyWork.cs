@@ -43,19 +43,25 @@ internal sealed class HeavyWork(GateContext context, int threads) : FairGate(con
         return error;
     }
 
+    /// <summary>
+    /// Queues a step of a TLS handshake. An address is one flow, so reconnecting does not buy a larger share, and its
+    /// handshakes that have begun go first.
+    /// </summary>
+    public Ticket WaitForHandshakeAsync(string address, bool isFirstStep) =>
+        new(this) { Flow = new Flow(address, "", ""), Cost = 1, HasBegun = !isFirstStep };
+
     /// <remarks>A step that reads from the disk can take long, and another flow should not wait for its end.</remarks>
     protected override bool HasSpareWorker(int workers) =>
         workers < threads + SpareThreads && Context.Clock.GetElapsedTime(Volatile.Read(ref _lastStart)) > LongSlice;
 
-    protected override void Run(Waiter waiter)
+    protected override void Run(Ticket waiter)
     {
-        Flow flow = waiter.Flow;
         long start = Context.Clock.GetTimestamp();
         Volatile.Write(ref _lastStart, start);
         base.Run(waiter);
         TimeSpan took = Context.Clock.GetElapsedTime(start);
-        Charge(flow, took.Ticks);
-        Context.Totals.Add(flow, new FlowCost { Worked = took });
+        Charge(waiter.Flow, took.Ticks);
+        Context.Totals.Add(waiter.Flow, new FlowCost { Worked = took });
     }
 
     private bool TryFinish(Func<bool> step)

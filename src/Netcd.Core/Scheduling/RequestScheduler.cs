@@ -37,7 +37,6 @@ internal sealed class RequestScheduler
             "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited."));
         Writes = new WriteWindow(ContextOf("writes"), Share(MemoryPlan.Proposals));
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
-        Handshakes = new HandshakeQueue(Work, world.Clock, isFair);
         int spareLogins = isFair ? SpareLoginThreads : 0;
         Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads + spareLogins) { Spare = spareLogins };
         Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { Spare = 0 };
@@ -94,8 +93,6 @@ internal sealed class RequestScheduler
 
     /// <summary>Runs scans, sorts and TLS handshakes.</summary>
     public HeavyWork Work { get; }
-
-    public HandshakeQueue Handshakes { get; }
 
     /// <summary>The threads that check passwords.</summary>
     public ResourcePool Logins { get; }

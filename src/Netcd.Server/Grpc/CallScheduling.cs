@@ -60,7 +60,7 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     /// <inheritdoc/>
     public async Task ScheduleHandshakeAsync(IPAddress? client, bool isFirstStep)
     {
-        if (await scheduler.Handshakes.WaitAsync(client?.ToString() ?? "@", isFirstStep) != EtcdError.None)
+        if (await Work.WaitForHandshakeAsync(client?.ToString() ?? "@", isFirstStep) != EtcdError.None)
         {
             throw new IOException("too many TLS handshakes are waiting");
         }

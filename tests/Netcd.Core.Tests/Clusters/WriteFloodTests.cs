@@ -9,17 +9,17 @@ namespace Netcd.Core.Tests.Clusters;
 public sealed class WriteFloodTests
 {
     [Fact]
-    public void Queued_write_allocates_almost_nothing_and_gets_its_own_result()
+    public void Queued_write_allocates_less_than_it_is_charged_and_gets_its_own_result()
     {
         TestCluster cluster = new TestCluster(1, 1).Start();
         var member = cluster.Leader!.Member!;
-        byte[] put = new PutRequest { Key = ByteString.CopyFromUtf8("/a/b/" + new string('k', 300)) }.ToByteArray();
+        byte[] put = new PutRequest { Key = ByteString.CopyFromUtf8("/a/b/" + new string('k', 3000)) }.ToByteArray();
         var origin = new RequestOrigin(new NamedCalls(put), "client");
         const int Calls = 1024;
 
         cluster.Do(QueueAndApplyAsync);
 
-        Assert.InRange(cluster.Do(QueueAndApplyAsync) / Calls, 0, 128);
+        Assert.InRange(cluster.Do(QueueAndApplyAsync) / Calls, 0, Ticket.CallBytes / 2);
 
         async Task<long> QueueAndApplyAsync()
         {

@@ -50,6 +50,27 @@ public sealed class RequestSchedulerTests
     }
 
     [Fact]
+    public async Task Handshakes_that_have_begun_or_come_from_elsewhere_pass_a_storm()
+    {
+        HeavyWork work = Create().Work;
+        var order = new List<string>();
+
+        // This method now occupies the only worker, so all steps are queued before the first one runs.
+        await work.WaitAsync(default, Greedy);
+        Task[] storm = [.. Enumerable.Range(0, 20).Select(_ => StepAsync("storm", "10.0.0.1", true))];
+        await Soon.Async(
+            Task.WhenAll([.. storm, StepAsync("begun", "10.0.0.1", false), StepAsync("other", "10.0.0.2", true)]));
+
+        Assert.Equal(["begun", "other", .. Enumerable.Repeat("storm", 20)], order);
+
+        async Task StepAsync(string name, string address, bool isFirst)
+        {
+            Assert.Equal(EtcdError.None, await work.WaitForHandshakeAsync(address, isFirst));
+            order.Add(name);
+        }
+    }
+
+    [Fact]
     public async Task Work_of_a_caller_that_has_left_is_dropped() =>
         Assert.Equal(EtcdError.RequestCanceled, await Create().Work.WaitAsync(new(new GoneCalls(), ""), Greedy));
 

@@ -1,5 +1,4 @@
 using Netcd.Core.Scheduling;
-using Netcd.Protocol.Errors;
 using Netcd.Stress.Pauses;
 using Netcd.Telemetry.Metrics;
 
@@ -20,8 +19,8 @@ internal static class GateScenario
             int half = round.Random.Next(requests.Length);
             bool expires = round.Random.Next(4) == 0;
             Round.Together(
-                () => Array.ForEach(requests[..half], gate.Enqueue),
-                () => Array.ForEach(requests[half..], gate.Enqueue),
+                () => Array.ForEach(requests[..half], request => request.WaitAt(gate)),
+                () => Array.ForEach(requests[half..], request => request.WaitAt(gate)),
                 () => Array.ForEach(requests, _ => gate.AddToken()),
                 () => gate.Expire(expires ? TimeSpan.Zero : TimeSpan.FromDays(1), onlyWrites: false));
             round.Await("a request that has room", () => requests.All(static request => request.IsResumed));
@@ -30,17 +29,15 @@ internal static class GateScenario
         });
     }
 
-    private sealed class Request : Waiter
+    private sealed class Request(Round round)
     {
-        private readonly Round _round;
+        private readonly Flow _flow = new($"{round.Random.Next(2)}", "", "");
         private int _resumes;
-
-        public Request(Round round) => (_round, Flow, Cost) = (round, new Flow($"{round.Random.Next(2)}", "", ""), 1);
 
         public bool IsResumed => Volatile.Read(ref _resumes) > 0;
 
-        public override void Resume(EtcdError result) =>
-            _round.Check(Interlocked.Increment(ref _resumes) == 1, "a request was resumed twice");
+        public void WaitAt(FairGate gate) => gate.WaitAsync(default, _flow).OnCompleted(() =>
+            round.Check(Interlocked.Increment(ref _resumes) == 1, "a request was resumed twice"));
     }
 
     private sealed class TokenGate(Round round) : FairGate(NewContext(round))
@@ -57,7 +54,7 @@ internal static class GateScenario
 
         public void RemoveTokens() => Volatile.Write(ref _tokens, 0);
 
-        protected override void Run(Waiter waiter)
+        protected override void Run(Ticket waiter)
         {
             round.Check(PausePoint.InScenario.Decrement(ref _tokens) >= 0, "a request was admitted without room");
             base.Run(waiter);
@@ -68,7 +65,7 @@ internal static class GateScenario
             var metrics = new MetricRegistry();
 
             // A small queue refuses its third request.
-            long queueBytes = new Request(round).Bytes * (round.Random.Next(4) == 0 ? 2 : 100);
+            long queueBytes = Ticket.CallBytes * (round.Random.Next(4) == 0 ? 2 : 100);
             return new GateContext(
                 TimeProvider.System,
                 IsFair: true,
