@@ -86,6 +86,42 @@ public sealed class HttpHandlerTests
         Assert.StartsWith("HTTP/1.1 499 ", await Soon.In(client.ReadAsync()));
     }
 
+    [Theory]
+    [InlineData("GET / HTTP/1.1\r\nHost: x\r\n\r\n")]
+    [InlineData("GET / HTTP/1.0\r\n\r\n")]
+    [InlineData(null)]
+    public async Task A_flush_fails_after_the_client_has_left(string? http1Request)
+    {
+        var ended = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using TestServer server = await StartAsync(async x => ended.SetResult(
+            await Record.ExceptionAsync(async () =>
+            {
+                await x.StartAsync();
+                byte[] part = new byte[32 << 10];
+                for (int i = 0; i < 10_000; i++)
+                {
+                    x.ResponseBody.Write(part);
+                    await x.FlushAsync();
+                }
+            })));
+
+        if (http1Request is null)
+        {
+            using HttpClient http = Client(server);
+            http.DefaultRequestVersion = HttpVersion.Version20;
+            http.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+            (await Soon.In(http.GetAsync("/", HttpCompletionOption.ResponseHeadersRead))).Dispose();
+        }
+        else
+        {
+            using Socket socket = await server.ConnectAsync();
+            await socket.SendAsync(Encoding.ASCII.GetBytes(http1Request));
+            await Soon.In(socket.ReceiveAsync(new byte[1]));
+        }
+
+        Assert.IsAssignableFrom<OperationCanceledException>(await Soon.In(ended.Task));
+    }
+
     [Fact]
     public async Task A_response_may_be_streamed_in_flushed_parts()
     {

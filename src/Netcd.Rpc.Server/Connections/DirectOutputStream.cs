@@ -11,6 +11,17 @@ internal sealed class DirectOutputStream(ConnectionContext connection, Socket so
 {
     private readonly Stream _input = connection.Transport.Input.AsStream(leaveOpen: true);
 
+    /// <summary>Whether a write has failed, which Kestrel cannot see (<see cref="ClientClosedFeature"/>).</summary>
+    public bool IsLost { get; private set; }
+
+    /// <summary>Creates the stream, and makes it a feature of its connection.</summary>
+    public static DirectOutputStream Attach(ConnectionContext connection, Socket socket)
+    {
+        var stream = new DirectOutputStream(connection, socket);
+        connection.Features.Set(stream);
+        return stream;
+    }
+
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _input.ReadAsync(buffer, cancellationToken);
 
@@ -30,6 +41,7 @@ internal sealed class DirectOutputStream(ConnectionContext connection, Socket so
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
             // Kestrel expects a lost connection to be reported by closing it, and not by an exception from a write.
+            IsLost = true;
             connection.Abort(new ConnectionAbortedException("failed to write to the connection", e));
         }
 

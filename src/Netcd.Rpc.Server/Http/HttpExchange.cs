@@ -97,7 +97,7 @@ public sealed class HttpExchange
     public async ValueTask FlushAsync()
     {
         FlushResult result = await ResponseBody.FlushAsync();
-        if (result.IsCompleted)
+        if (result.IsCompleted || _context.IsOutputLost)
         {
             throw new OperationCanceledException("the client is gone", Aborted);
         }

@@ -13,6 +13,7 @@ namespace Netcd.Rpc.Http;
 internal sealed class HttpRequestContext
 {
     private readonly ClientClosedFeature? _clientClosed;
+    private readonly DirectOutputStream? _output;
     private HttpExchange? _exchange;
 
     public HttpRequestContext(IFeatureCollection features)
@@ -29,6 +30,7 @@ internal sealed class HttpRequestContext
         IsTls = features.Get<ITlsConnectionFeature>() is not null;
         IsHttp2 = Request.Protocol == "HTTP/2";
         _clientClosed = features.Get<ClientClosedFeature>();
+        _output = features.Get<DirectOutputStream>();
     }
 
     public IFeatureCollection Features { get; }
@@ -56,6 +58,9 @@ internal sealed class HttpRequestContext
 
     /// <summary>Cancelled when the client has left or closed its side.</summary>
     public CancellationToken ClientLeft => _clientClosed?.Token ?? Lifetime.RequestAborted;
+
+    /// <inheritdoc cref="DirectOutputStream.IsLost"/>
+    public bool IsOutputLost => _output is { IsLost: true };
 
     public X509Certificate2? ClientCertificate => !IsTls ? null : Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
 

@@ -285,7 +285,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             }
 
             ConnectionContext connection = NewKestrelConnection(socket);
-            transport.ContinueOn(new DirectOutputStream(connection, socket));
+            transport.ContinueOn(DirectOutputStream.Attach(connection, socket));
             connection.Features.Set(ssl);
             return isPassed = await PassAsync(connection, WireProtocol.Tls, default);
         }
@@ -308,7 +308,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
     private ConnectionContext NewHttp1Connection(Socket socket)
     {
         ConnectionContext connection = NewKestrelConnection(socket);
-        PipeWriter output = PipeWriter.Create(new DirectOutputStream(connection, socket));
+        PipeWriter output = PipeWriter.Create(DirectOutputStream.Attach(connection, socket));
         connection.Transport = new DuplexPipe(connection.Transport.Input, output);
         return connection;
     }
