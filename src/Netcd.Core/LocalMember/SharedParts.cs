@@ -4,7 +4,6 @@ using Netcd.Core.Auth.Tokens;
 using Netcd.Core.Consensus;
 using Netcd.Core.Integrity;
 using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
 
 namespace Netcd.Core.LocalMember;
 
@@ -15,8 +14,7 @@ internal sealed class SharedParts
     {
         var (options, world, files, _, _, metrics, log) = environment;
         Tokens = options.AuthTokens ?? new SimpleTokens(world, options.SimpleTokenTtl);
-        Passwords = new PasswordHashing(
-            world, options.BcryptCost, options.PasswordParallelism + RequestScheduler.SpareLoginThreads);
+        Passwords = new PasswordHashing(world, options.BcryptCost, options.PasswordParallelism);
         Durations = new RequestDurations(metrics, files.Membership.Release, world.Clock);
         Ids = new RequestIdGenerator(files.MemberId, world.Clock.GetUtcNow());
         RaftMetrics = new RaftMetrics(metrics);

@@ -7,9 +7,6 @@ namespace Netcd.Core.Scheduling;
 /// <summary>The queues in which requests wait for a member's resources. Thread-safe.</summary>
 internal sealed class RequestScheduler
 {
-    /// <summary>A password check cannot be interrupted, so a connection's only login may use a spare thread.</summary>
-    public const int SpareLoginThreads = 1;
-
     /// <summary>A follower needs a connection to the leader for each lease call that it forwards.</summary>
     public const int MaxForwards = 256;
 
@@ -37,11 +34,10 @@ internal sealed class RequestScheduler
             "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited."));
         Writes = new WriteWindow(ContextOf("writes"), Share(MemoryPlan.Proposals));
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
-        int spareLogins = isFair ? SpareLoginThreads : 0;
-        Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads + spareLogins) { Spare = spareLogins };
-        Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { Spare = 0 };
-        Forwards = new ResourcePool(ContextOf("forwards"), static () => MaxForwards) { Spare = 0 };
-        LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxForwards / 4) { Spare = 0 };
+        Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads) { HasSpare = false };
+        Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { HasSpare = false };
+        Forwards = new ResourcePool(ContextOf("forwards"), static () => MaxForwards) { HasSpare = false };
+        LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxForwards / 4) { HasSpare = false };
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
         Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));

@@ -27,12 +27,12 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
 
     public long Capacity => capacity();
 
-    /// <summary>The amount that is kept for flows that hold nothing, or null for a quarter of the capacity.</summary>
-    public long? Spare { get; init; }
+    /// <summary>Whether a quarter of the capacity is kept for flows that hold nothing.</summary>
+    public bool HasSpare { get; init; } = true;
 
     protected override bool HasRoom => Used < Capacity - SpareSize;
 
-    private long SpareSize => Spare ?? (Capacity / 4);
+    private long SpareSize => HasSpare ? Capacity / 4 : 0;
 
     /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
     public async ValueTask<Reservation> ReserveAsync(

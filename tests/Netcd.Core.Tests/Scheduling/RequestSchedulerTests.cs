@@ -117,20 +117,6 @@ public sealed class RequestSchedulerTests
         Assert.InRange(MemoryPlan.TakenParts, 1, MemoryPlan.Parts);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Login_of_another_connection_gets_a_spare_thread_unless_scheduling_is_off(bool isFair)
-    {
-        ResourcePool logins = Create(isFair).Logins;
-        using var running = await logins.ReserveAsync(default, Greedy, 1);
-
-        Flow[] flows = [Greedy, Modest, Modest with { Connection = "3" }];
-
-        Assert.Equal(
-            [false, isFair, false], flows.Select(f => logins.ReserveAsync(default, f, 1).AsTask().IsCompleted));
-    }
-
     [Fact]
     public async Task Concurrent_reservations_all_finish()
     {

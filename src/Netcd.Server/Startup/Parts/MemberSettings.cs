@@ -86,8 +86,7 @@ internal static class MemberSettings
             (m, o) => m with { BcryptCost = o.Auth.UsableBcryptCost }) with { Source = "Auth.BcryptCost" },
         Map(m => m.PeerUrlComparer, (m, o) => m with { PeerUrlComparer = new ResolvedUrls() }),
         Map(m => m.SoleBootstrapDelay, (m, o) => m with { SoleBootstrapDelay = SoleBootstrapDelay(o) }),
-        Map(m => m.PasswordParallelism,
-            (m, o) => m with { PasswordParallelism = Math.Max(1, Environment.ProcessorCount / 2) }),
+        Map(m => m.PasswordParallelism, (m, o) => m with { PasswordParallelism = Environment.ProcessorCount }),
 
         // EtcdServer sets these when it opens the member.
         Map(m => m.Discovery, (m, o) => m with { Discovery = null }) with { Source = "Cluster.DiscoveryUrl" },
