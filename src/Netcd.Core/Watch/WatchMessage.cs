@@ -98,6 +98,9 @@ public readonly struct WatchMessage
     /// <summary>Holds the previous pairs that were not copied, until the stream's next response is read.</summary>
     internal HistoryPin? Pin { get; init; }
 
+    /// <summary>The bytes that count against the limit of its stream's queue.</summary>
+    internal int Weight { get; init; }
+
     /// <summary>The same as <see cref="ByteCount"/>, also beyond the largest message that can be sent.</summary>
     internal long Size
     {

@@ -29,7 +29,7 @@ public sealed record WatchOptions
 
     /// <summary>
     /// The event bytes that a stream may queue before its watchers are parked. Responses that differ only in the watch
-    /// ID count once, and a single response with new events counts as at most half of the limit.
+    /// ID count once, and a new revision counts as at most half of the limit.
     /// </summary>
     public int MaxQueuedBytes { get; init; } = 1024 * 1024;
 

@@ -15,6 +15,7 @@ public sealed partial class WatchStream
     private int _responses;
     private long _bytes;
     private long _round = NoRound;
+    private int _roundAllowance;
     private volatile bool _isFull;
 
     // The remainder of a fragmented response. Only the writing task uses it.
@@ -184,25 +185,25 @@ public sealed partial class WatchStream
 
         _isFull = _responses >= _options.MaxQueuedResponses || _bytes >= _options.MaxQueuedBytes;
         _round = _isFull ? NoRound : round;
+        _roundAllowance = _options.MaxQueuedBytes / 2;
         return !_isFull;
     }
 
-    // One large revision, such as a mass deletion, must not park a watcher that has kept up, because a compaction often
-    // follows and would cancel it. All streams share those events.
-    private int WeightOf(in WatchMessage message) =>
-        message.Slice is null ? Math.Min(message.EventBytes, _options.MaxQueuedBytes / 2) : message.EventBytes;
-
     private void QueueEvents(in WatchMessage message)
     {
+        // One large revision, such as a mass deletion, must not park a watcher that has kept up, because a compaction
+        // often follows and would cancel it. All streams share those events.
+        int weight = message.Slice is null ? Math.Min(message.EventBytes, _roundAllowance) : message.EventBytes;
+        _roundAllowance = Math.Max(0, _roundAllowance - weight);
         _responses++;
-        _bytes += WeightOf(message);
+        _bytes += weight;
         if (message.Slice is { } slice)
         {
             _hub.Memory.Hold(this, slice);
         }
 
         PendingEvents += message.EventCount * message.Responses;
-        Queue(message);
+        Queue(message with { Weight = weight });
     }
 
     private void Answer(in WatchMessage message)
@@ -244,7 +245,7 @@ public sealed partial class WatchStream
             {
                 _responses--;
                 PendingEvents -= message.EventCount * message.Responses;
-                _bytes -= WeightOf(message);
+                _bytes -= message.Weight;
                 hasDrained = _isFull && _responses <= _options.MaxQueuedResponses / 2 && _bytes <= _options.MaxQueuedBytes / 2;
                 _isFull &= !hasDrained;
             }

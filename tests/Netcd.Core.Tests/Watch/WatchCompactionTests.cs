@@ -58,11 +58,11 @@ public sealed class WatchCompactionTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, 4, false)]
-    [InlineData(3, 2, true)]
+    [InlineData(1, 8, false)]
+    [InlineData(3, 4, true)]
     public void One_large_revision_does_not_expose_a_watcher_to_a_compaction(int large, int events, bool isCanceled)
     {
-        WatchStream stream = _fixture.Open(WatchFixture.Request("a"));
+        WatchStream stream = _fixture.Open(WatchFixture.Request("a"), WatchFixture.Request("a", "b"));
         for (int i = 0; i < 4; i++)
         {
             _fixture.Put("a", new string('x', i < large ? 2 << 20 : 1));
