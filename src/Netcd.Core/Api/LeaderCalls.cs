@@ -19,6 +19,9 @@ public sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, Tim
     private static readonly TimeSpan FirstLook = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>A slow or distant leader must still receive the waiting renewals before their leases expire.</summary>
+    private static readonly TimeSpan LongestTurn = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Timers count whole milliseconds: a wait for less ends at once, and would be repeated until the time is up.</summary>
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
@@ -40,46 +43,40 @@ public sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, Tim
         Func<string, TimeSpan, Task<PeerResult<T>>> remote,
         Func<EtcdError, bool> isFinal,
         CancellationToken cancellation) =>
-        AskAsync(local, remote, isFinal, isIdempotent: false, clock.GetTimestamp(), cancellation);
+        AskAsync(local, remote, isFinal, isIdempotent: false, origin: default, cancellation);
 
     /// <summary>
     /// Waits for an attempt, but reports no response once the leader has changed. A deposed leader with a hung disk may
     /// never respond, while its successor already counts down the leases.
     /// </summary>
-    internal ValueTask<PeerResult<T>> UntilLeaderChangesAsync<T>(ValueTask<PeerResult<T>> attempt) =>
-        attempt.IsCompleted ? attempt : WaitAsync(attempt.AsTask(), Path);
+    internal ValueTask<PeerResult<T>> UntilLeaderChangesAsync<T>(
+        ValueTask<PeerResult<T>> attempt, IDisposable? turn = null) =>
+        attempt.IsCompleted ? attempt : WaitAsync(attempt.AsTask(), Path, turn);
 
     /// <summary>Asks the leader about a lease when it is the caller's turn. The time limit includes the wait.</summary>
-    internal async ValueTask<PeerResult<T>> AskAboutLeaseAsync<T>(
+    internal ValueTask<PeerResult<T>> AskAboutLeaseAsync<T>(
         Func<ValueTask<PeerResult<T>>> local,
         Func<string, TimeSpan, Task<PeerResult<T>>> remote,
         RequestOrigin origin,
-        CancellationToken cancellation)
-    {
-        long started = clock.GetTimestamp();
-        using ResourcePool.Reservation? turn =
-            Turns is null ? null : await Turns.ReserveAsync(origin, origin.FlowOf(), 1);
-        return turn?.Error switch
-        {
-            null or EtcdError.None => await AskAsync(local, remote, IsFinal, isIdempotent: true, started, cancellation),
-            EtcdError.Timeout when raft.View.Leader == RaftId.None => PeerResult<T>.Failed(EtcdError.NoLeader),
-            EtcdError error => PeerResult<T>.Failed(error),
-        };
+        CancellationToken cancellation) =>
+        AskAsync(local, remote, static e => e == EtcdError.LeaseNotFound, isIdempotent: true, origin, cancellation);
 
-        static bool IsFinal(EtcdError error) => error == EtcdError.LeaseNotFound;
-    }
-
-    /// <summary>Asks the leader. An idempotent request moves on as soon as the leader changes.</summary>
+    /// <summary>Asks the leader. An idempotent request takes turns, and moves on when the leader changes.</summary>
     private async ValueTask<PeerResult<T>> AskAsync<T>(
         Func<ValueTask<PeerResult<T>>> local,
         Func<string, TimeSpan, Task<PeerResult<T>>> remote,
         Func<EtcdError, bool> isFinal,
         bool isIdempotent,
-        long started,
+        RequestOrigin origin,
         CancellationToken cancellation)
     {
+        long started = clock.GetTimestamp();
         while (true)
         {
+            using ResourcePool.Reservation? turn =
+                isIdempotent && Turns is not null && raft.View is { IsLeader: false, Leader: not RaftId.None }
+                    ? await Turns.ReserveAsync(origin, origin.FlowOf(), 1)
+                    : null;
             RaftView view = raft.View;
             TimeSpan left = options.RequestTimeLimit - clock.GetElapsedTime(started);
             (ulong Leader, ulong Relay) path = (view.Leader, raft.LeaderRelay);
@@ -91,8 +88,9 @@ public sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, Tim
 
             ValueTask<PeerResult<T>> attempt = view.IsLeader ? local()
                 : leader is null ? new(PeerResult<T>.NoAnswer("no leader"))
+                : turn is { Error: not EtcdError.None } ? new(PeerResult<T>.NoAnswer("no turn"))
                 : new(PeerSurvey.AskAsync(leader, url => remote(url, left)));
-            PeerResult<T> result = await (isIdempotent ? UntilLeaderChangesAsync(attempt) : attempt);
+            PeerResult<T> result = await (isIdempotent ? UntilLeaderChangesAsync(attempt, turn) : attempt);
             if (result.Succeeded || (result.IsAnswered && isFinal(result.Error)))
             {
                 return result;
@@ -126,11 +124,17 @@ public sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, Tim
         }
     }
 
-    private async ValueTask<PeerResult<T>> WaitAsync<T>(Task<PeerResult<T>> attempt, (ulong, ulong) path)
+    private async ValueTask<PeerResult<T>> WaitAsync<T>(
+        Task<PeerResult<T>> attempt, (ulong, ulong) path, IDisposable? turn)
     {
         long started = clock.GetTimestamp();
         while (!await attempt.WaitAtMostAsync(NextLook(started), clock))
         {
+            if (clock.GetElapsedTime(started) >= LongestTurn)
+            {
+                turn?.Dispose();
+            }
+
             // A member that has only lost contact has nobody else to ask, so it keeps waiting.
             if (Path is { Leader: not RaftId.None } current && current != path)
             {

@@ -1,7 +1,7 @@
 namespace Netcd.Core.Scheduling;
 
 /// <summary>
-/// The call behind a request. Its flow is looked up only if the request has to wait. The default value stands for a
+/// The call behind a request. Its flow is looked up only when a queue or pool needs it. The default value stands for a
 /// caller inside the process, which gets its response in one piece.
 /// </summary>
 internal readonly struct RequestOrigin(ICallInspector? inspector, object call)

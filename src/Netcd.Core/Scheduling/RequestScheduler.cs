@@ -119,7 +119,7 @@ internal sealed class RequestScheduler
     /// <inheritdoc cref="MemoryPlan.Responses"/>
     public ResourcePool Responses { get; }
 
-    /// <summary>Times out the writes and lease calls that have waited for longer than a limit.</summary>
+    /// <summary>Ends the writes that have waited for longer than a limit with a timeout.</summary>
     /// <remarks>
     /// A request that waits to be received may not be a write, and its timeout has not begun. Without a leader, such
     /// requests time out too, because each batch of them would hold the memory for one more timeout.
@@ -128,7 +128,6 @@ internal sealed class RequestScheduler
     {
         Writes.Expire(limit, onlyWrites: true);
         Responses.Expire(limit, onlyWrites: true);
-        Forwards.Expire(limit, onlyWrites: false);
         if (!hasLeader)
         {
             Uploads.Expire(limit, onlyWrites: false);

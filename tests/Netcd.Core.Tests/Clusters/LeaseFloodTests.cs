@@ -43,6 +43,17 @@ public sealed class LeaseFloodTests
     }
 
     [Fact]
+    public void Slow_responses_do_not_hold_back_the_other_renewals()
+    {
+        _cluster.Network.CallTime = TimeSpan.FromMilliseconds(700);
+        long started = _cluster.Schedule.Now;
+
+        Assert.Equal([EtcdError.None], _cluster.Do(() => Task.WhenAll(Flood(renews: true))).Distinct());
+
+        Assert.InRange(TimeSpan.FromTicks(_cluster.Schedule.Now - started).TotalSeconds, 0.7, 1.7);
+    }
+
+    [Fact]
     public void Waiting_renewals_reach_the_next_leader()
     {
         _cluster.Leader!.Crash();

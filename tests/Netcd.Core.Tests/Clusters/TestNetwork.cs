@@ -23,6 +23,8 @@ internal sealed class TestNetwork(SimSchedule schedule)
     /// <summary>Snapshots that arrived.</summary>
     public int Snapshots { get; set; }
 
+    public TimeSpan CallTime { get; set; } = TimeSpan.FromMilliseconds(1);
+
     /// <summary>The calls between members that have not arrived yet. Each would need a connection of its own.</summary>
     public int CallsOnTheWay { get; set; }
 

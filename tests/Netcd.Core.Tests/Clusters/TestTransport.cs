@@ -119,7 +119,7 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     private async Task<PeerResult<T>> AskAsync<T>(string to, Func<IPeerHandler, ValueTask<PeerResult<T>>> ask)
     {
         network.CallsOnTheWay++;
-        await Task.Delay(TimeSpan.FromMilliseconds(1), world.Clock);
+        await Task.Delay(network.CallTime, world.Clock);
         network.CallsOnTheWay--;
         return network.Find(url, to)?.Handler is { } handler ? await ask(handler) : PeerResult<T>.NoAnswer("connection refused");
     }

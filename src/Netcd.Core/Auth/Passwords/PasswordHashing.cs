@@ -5,7 +5,7 @@ using Netcd.Core.World;
 namespace Netcd.Core.Auth.Passwords;
 
 /// <summary>
-/// Hashes and checks passwords on background threads. At most so many run at once that logins leave room for everything else, and at
+/// Hashes and checks passwords on background threads. A limited number run at once, and at
 /// most <see cref="MaxWaiting"/> wait; more are refused. Thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
