@@ -11,10 +11,19 @@ internal sealed class ReceiveBuffer : IDisposable
     private const int Large = 64 * 1024;
     private const int QuietReads = 64;
 
-    private byte[] _bytes = new byte[Small];
+    // A connection waits for its client with its buffer, and no queue counts that. Once the process has this many large
+    // buffers, they are returned whenever they are empty, which costs one more read for each burst.
+    private const int MaxKeptLarge = 128;
+
+    private static int _largeInUse;
+
+    private readonly byte[] _small = new byte[Small];
+    private byte[] _bytes;
     private int _start;
     private int _end;
     private int _smallReads;
+
+    public ReceiveBuffer() => _bytes = _small;
 
     public ReadOnlySpan<byte> Unread => _bytes.AsSpan(_start, _end - _start);
 
@@ -24,15 +33,16 @@ internal sealed class ReceiveBuffer : IDisposable
         if (_start == _end)
         {
             _start = _end = 0;
-            if (_smallReads > QuietReads && _bytes.Length > Small)
+            if (_bytes.Length > Small && (_smallReads > QuietReads || Volatile.Read(ref _largeInUse) > MaxKeptLarge))
             {
-                Replace(new byte[Small]);
+                Replace(_small);
             }
         }
         else if (_bytes.Length == Small)
         {
             // A frame larger than the rest of the buffer, or a busy client.
             Replace(ArrayPool<byte>.Shared.Rent(Large));
+            Interlocked.Increment(ref _largeInUse);
         }
         else if (_start > 0)
         {
@@ -56,13 +66,8 @@ internal sealed class ReceiveBuffer : IDisposable
 
     public void Dispose()
     {
-        if (_bytes.Length > Small)
-        {
-            ArrayPool<byte>.Shared.Return(_bytes);
-        }
-
-        _bytes = [];
         _start = _end = 0;
+        Replace([]);
     }
 
     private void Replace(byte[] other)
@@ -71,6 +76,7 @@ internal sealed class ReceiveBuffer : IDisposable
         if (_bytes.Length > Small)
         {
             ArrayPool<byte>.Shared.Return(_bytes);
+            Interlocked.Decrement(ref _largeInUse);
         }
 
         _bytes = other;
