@@ -10,6 +10,9 @@ internal sealed class RequestScheduler
     /// <summary>A follower needs a connection to the leader for each lease call that it forwards.</summary>
     public const int MaxForwards = 256;
 
+    /// <summary>The JSON gateway's client holds 32 KiB for each call whose headers it has not sent yet.</summary>
+    public const int MaxOpenings = 64;
+
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
     /// <param name="isFair">False to keep only the bounds on memory.</param>
@@ -38,6 +41,7 @@ internal sealed class RequestScheduler
         Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { HasSpare = false };
         Forwards = new ResourcePool(ContextOf("forwards"), static () => MaxForwards) { HasSpare = false };
         LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxForwards / 4) { HasSpare = false };
+        Openings = new ResourcePool(ContextOf("gateway"), static () => MaxOpenings) { HasSpare = false };
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
         Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));
@@ -52,7 +56,7 @@ internal sealed class RequestScheduler
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
             new(["decoding"], Decoding.Waiting), new(["hashes"], Hashes.Waiting), new(["reconnects"], 0),
-            new(["leases"], LeaseLists.Waiting), new(["forwards"], Forwards.Waiting),
+            new(["leases"], LeaseLists.Waiting), new(["forwards"], Forwards.Waiting), new(["gateway"], Openings.Waiting),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
@@ -101,6 +105,9 @@ internal sealed class RequestScheduler
 
     /// <summary>The long lists of a lease's keys, which must leave most of <see cref="Forwards"/> free.</summary>
     public ResourcePool LeaseLists { get; }
+
+    /// <summary>The gRPC calls that the JSON gateway is opening.</summary>
+    public ResourcePool Openings { get; }
 
     /// <inheritdoc cref="MemoryPlan.Uploads"/>
     public ResourcePool Uploads { get; }

@@ -1,5 +1,7 @@
 using System.Buffers;
 using Microsoft.Extensions.Primitives;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
@@ -14,7 +16,8 @@ namespace Netcd.Server.Gateway;
 /// those of grpc-gateway v2, which Debian's etcd 3.5 and etcd 3.6 have; the form of the JSON is that of official releases of 3.5.
 /// </summary>
 /// <param name="channel">A connection to this server's methods.</param>
-internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
+/// <param name="openings">Limits the calls that are being opened.</param>
+internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : IHttpHandler
 {
     private const string Prefix = "/v3/";
     private const string OldPrefix = "/v3beta/";
@@ -25,12 +28,10 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
 
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(1);
 
-    private readonly CallOpener _opener = new(channel);
-
     /// <summary>The pages of a gateway that calls over a channel.</summary>
-    public static IEnumerable<KeyValuePair<string, IHttpHandler>> EndpointsOf(RpcChannel channel)
+    public static IEnumerable<KeyValuePair<string, IHttpHandler>> EndpointsOf(RpcChannel channel, ResourcePool openings)
     {
-        var gateway = new JsonGateway(channel);
+        var gateway = new JsonGateway(channel, openings);
         return [new(Prefix, gateway), new(OldPrefix, gateway)];
     }
 
@@ -47,7 +48,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         if (GatewaySocket.IsAskedFor(exchange))
         {
             using GatewaySocket socket = await GatewaySocket.AcceptAsync(exchange);
-            await CallAsync(route, socket, MetadataOf(exchange), timeout: null);
+            await CallAsync(exchange, route, socket, MetadataOf(exchange), timeout: null);
             return;
         }
 
@@ -65,7 +66,7 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
             return;
         }
 
-        await CallAsync(route, peer, [.. MetadataOf(exchange), new(BodyMemory.Metadata, "1")], timeout);
+        await CallAsync(exchange, route, peer, [.. MetadataOf(exchange), new(BodyMemory.Metadata, "1")], timeout);
     }
 
     /// <summary>The time limit a client sets.</summary>
@@ -89,12 +90,24 @@ internal sealed class JsonGateway(RpcChannel channel) : IHttpHandler
         return true;
     }
 
-    private async ValueTask CallAsync(GatewayRoute route, IGatewayPeer peer, List<KeyValuePair<string, string>> metadata, TimeSpan? timeout)
+    private async ValueTask CallAsync(
+        HttpExchange exchange, GatewayRoute route, IGatewayPeer peer, List<KeyValuePair<string, string>> metadata,
+        TimeSpan? timeout)
     {
+        // Opening never waits for a client or for another call, because the channel adds connections as needed.
+        using ResourcePool.Reservation turn = await openings.ReserveAsync(default, HttpCalls.FlowOf(exchange), 1);
+        if (turn.Error != EtcdError.None)
+        {
+            await WriteErrorAsync(peer, new RpcStatus((RpcStatusCode)turn.Error.Code(), turn.Error.Message()));
+            return;
+        }
+
         // A client that has closed its side gets the answer all the same, unless that may take for ever.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(route.Waits ? peer.Aborted : CancellationToken.None);
         var options = new RpcCallOptions { Metadata = metadata, Cancellation = cancellation.Token, Timeout = timeout };
-        await using RpcClientStream call = await _opener.OpenAsync(route.Method, options);
+        await using RpcClientStream call = channel.OpenStream(route.Method, options);
+        await call.WhenOpenedAsync();
+        turn.Dispose();
         AbandonedCallTimer? timer = null;
         Task sending = Task.CompletedTask;
         try

@@ -96,6 +96,28 @@ public sealed class AdmissionTests
     }
 
     [Fact]
+    public async Task JSON_call_waits_in_a_visible_queue_and_frees_its_turn_once_it_is_open()
+    {
+        await using RunningServer server = await RunningServer.StartAsync(Release);
+        ResourcePool pool = server.Scheduler.Openings;
+        using var body = new StringContent("""{"key":"YQ=="}""");
+        server.Scheduler.Writes.Enter(int.MaxValue);
+        Task<HttpResponseMessage> sent;
+        using (await pool.ReserveAsync(default, new Flow("other", "", ""), pool.Capacity))
+        {
+            sent = server.Http.PostAsync("/v3/kv/put", body);
+            await Soon.TrueAsync(() => pool.Waiting == 1);
+            Assert.Contains("netcd_queued_requests{queue=\"gateway\"} 1", await server.Http.GetStringAsync("/metrics"));
+        }
+
+        await Soon.TrueAsync(() => server.Scheduler.Writes.Waiting == 1);
+        Assert.Equal(0, pool.Used);
+        server.Scheduler.Writes.Leave(int.MaxValue);
+        using HttpResponseMessage response = await Soon.Async(sent);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+    }
+
+    [Fact]
     public async Task Locks_and_lease_grants_wait_for_the_write_window_and_report_that_as_admission()
     {
         await using RunningServer server = await RunningServer.StartAsync(
