@@ -56,7 +56,8 @@ internal sealed class RequestScheduler
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
             new(["decoding"], Decoding.Waiting), new(["hashes"], Hashes.Waiting), new(["reconnects"], 0),
-            new(["leases"], LeaseLists.Waiting), new(["forwards"], Forwards.Waiting), new(["gateway"], Openings.Waiting),
+            new(["leases"], LeaseLists.Waiting), new(["forwards"], Forwards.Waiting),
+            new(["gateway"], Openings.Waiting),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
