@@ -101,7 +101,7 @@ internal sealed class RequestScheduler
     /// <summary>The threads that hash the database for clients.</summary>
     public ResourcePool Hashes { get; }
 
-    /// <summary>The renewals and TTL queries that are on their way to the leader.</summary>
+    /// <summary>The renewals and TTL queries that a follower is forwarding to the leader.</summary>
     public ResourcePool Forwards { get; }
 
     /// <summary>The long lists of a lease's keys, which must leave most of <see cref="Forwards"/> free.</summary>
