@@ -149,14 +149,18 @@ func (t *trial) runClients() error {
 // writeLastEvent deletes the hot key, which every watcher watches. A deletion also works if the database is full.
 func (t *trial) writeLastEvent() {
 	attempts := 0
-	t.evidence.HasLastEvent = t.retry(5*time.Second, func(ctx context.Context) error {
+	_ = t.retry(5*time.Second, func(ctx context.Context) error {
 		response, err := t.admins[0].Delete(ctx, plan.HotKey, clientv3.WithPrevKV())
+		if attempts++; err != nil {
+			return err
+		}
+		t.evidence.LastRevision = response.Header.Revision
 		// After a failed attempt, this may not be the first deletion.
-		if attempts++; err == nil && attempts == 1 && len(response.PrevKvs) == 1 {
+		if attempts == 1 && len(response.PrevKvs) == 1 {
 			t.evidence.LastHotVersion = response.PrevKvs[0].Version
 		}
-		return err
-	}) == nil
+		return nil
+	})
 }
 
 func (t *trial) close() {

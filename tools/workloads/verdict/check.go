@@ -23,7 +23,7 @@ type Evidence struct {
 	Outages        []Span             // No client can expect service in these spans.
 	Versions       []map[string]int64 // The final versions of the ledger keys, as each member reports them.
 	PurgeRevision  int64              // The revision that deleted the bulk keys, if one did.
-	HasLastEvent   bool               // The hot key was deleted after the stop.
+	LastRevision   int64              // The revision by which the hot key was deleted after the stop, if it was.
 	LastHotVersion int64              // The version of the hot key before that deletion, if it is known.
 }
 
@@ -78,7 +78,7 @@ func (o *Outcome) checkWatches(r Report, e Evidence) {
 		case mayLag && strings.Contains(watch.Ended, "compacted"):
 		case watch.Ended != "":
 			o.Add(WatchEnded, g.Name, "watcher %d: %s", client, watch.Ended)
-		case r.Silent && e.HasLastEvent:
+		case r.Silent && e.LastRevision > watch.Since:
 			o.Add(WatchSilent, g.Name, "watcher %d stopped receiving data before the last event", client)
 		default:
 			o.doubt(WatchSilent, g.Name)

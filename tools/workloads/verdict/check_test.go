@@ -93,9 +93,17 @@ func TestWatchEvents(t *testing.T) {
 			report := Report{Group: group, Watches: []Watch{checker.Watch}, Silent: true}
 			expect(t, Evidence{
 				Workload: plan.Workload{Data: plan.Data{Keys: 2}}, Reports: []Report{report}, PurgeRevision: 20,
-				HasLastEvent: true, LastHotVersion: 4,
+				LastRevision: 30, LastHotVersion: 4,
 			}, test.want)
 		})
+	}
+}
+
+func TestAWatchThatOpenedAfterTheLastEventNeedNotDeliverIt(t *testing.T) {
+	for since, want := range map[int64]string{0: "watch-silent/g", 29: "watch-silent/g", 30: ""} {
+		group := plan.Group{Name: "g", Call: "watch-key"}
+		report := Report{Group: group, Watches: []Watch{{Since: since}}, Silent: true}
+		expect(t, Evidence{Reports: []Report{report}, LastRevision: 30}, want)
 	}
 }
 
