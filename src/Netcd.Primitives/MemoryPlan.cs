@@ -56,7 +56,7 @@ internal static class MemoryPlan
     public static readonly MemoryShare AuditBacklog = Take(2, 64 * MiB);
 
     /// <summary>Socket buffers that are kept for reuse.</summary>
-    public static readonly MemoryShare IdleBuffers = Take(1, 32 * MiB);
+    public static readonly MemoryShare IdleBuffers = Take(1, 8 * MiB);
 
     /// <summary>The unapplied entries that one member has proposed, or that are in flight to one peer.</summary>
     public static readonly MemoryShare Proposals = new(UnappliedEntries.Parts / 2, 64 * MiB);

@@ -1,26 +1,16 @@
+using System.IO.Pipelines;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 
 namespace Netcd.Rpc.Connections;
 
-/// <summary>
-/// A Kestrel connection as a stream that sends on the caller's thread. Kestrel's own output pipe would wake a pool
-/// thread for every flush, which costs more than the send. Kestrel still receives, and closes the socket.
-/// </summary>
-internal sealed class DirectOutputStream(ConnectionContext connection, Socket socket) : AsyncStream
+/// <summary>A <see cref="KestrelConnection"/> as a stream that sends on the caller's thread.</summary>
+internal sealed class DirectOutputStream(ConnectionContext connection, PipeReader input, Socket socket) : AsyncStream
 {
-    private readonly Stream _input = connection.Transport.Input.AsStream(leaveOpen: true);
+    private readonly Stream _input = input.AsStream(leaveOpen: true);
 
-    /// <summary>Whether a write has failed, which Kestrel cannot see (<see cref="ClientClosedFeature"/>).</summary>
+    /// <summary>Whether a write has failed, which Kestrel cannot see.</summary>
     public bool IsLost { get; private set; }
-
-    /// <summary>Creates the stream, and makes it a feature of its connection.</summary>
-    public static DirectOutputStream Attach(ConnectionContext connection, Socket socket)
-    {
-        var stream = new DirectOutputStream(connection, socket);
-        connection.Features.Set(stream);
-        return stream;
-    }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _input.ReadAsync(buffer, cancellationToken);
@@ -53,4 +43,23 @@ internal sealed class DirectOutputStream(ConnectionContext connection, Socket so
     }
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    protected override void Dispose(bool disposing)
+    {
+        try
+        {
+            // Without this, closing a socket during a read resets the connection and drops the end of the response.
+            if (!socket.SafeHandle.IsClosed)
+            {
+                socket.Shutdown(SocketShutdown.Both);
+            }
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The connection has ended already.
+        }
+
+        socket.Dispose();
+        base.Dispose(disposing);
+    }
 }

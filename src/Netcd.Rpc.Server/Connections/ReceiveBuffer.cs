@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Primitives;
 
 namespace Netcd.Rpc.Connections;
 
@@ -13,7 +14,8 @@ internal sealed class ReceiveBuffer : IDisposable
 
     // A connection waits for its client with its buffer, and no queue counts that. Once the process has this many large
     // buffers, they are returned whenever they are empty, which costs one more read for each burst.
-    private const int MaxKeptLarge = 128;
+    private static readonly long MaxKeptLarge =
+        MemoryPlan.IdleBuffers.Of(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) / Large;
 
     private static int _largeInUse;
 

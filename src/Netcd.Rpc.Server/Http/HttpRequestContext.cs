@@ -12,8 +12,7 @@ namespace Netcd.Rpc.Http;
 /// </summary>
 internal sealed class HttpRequestContext
 {
-    private readonly ClientClosedFeature? _clientClosed;
-    private readonly DirectOutputStream? _output;
+    private readonly KestrelConnection? _kestrel;
     private HttpExchange? _exchange;
 
     public HttpRequestContext(IFeatureCollection features)
@@ -29,8 +28,7 @@ internal sealed class HttpRequestContext
         Application = features.GetRequiredFeature<HttpApplication>();
         IsTls = features.Get<ITlsConnectionFeature>() is not null;
         IsHttp2 = Request.Protocol == "HTTP/2";
-        _clientClosed = features.Get<ClientClosedFeature>();
-        _output = features.Get<DirectOutputStream>();
+        _kestrel = features.Get<KestrelConnection>();
     }
 
     public IFeatureCollection Features { get; }
@@ -57,10 +55,10 @@ internal sealed class HttpRequestContext
     public bool IsTls { get; }
 
     /// <summary>Cancelled when the client has left or closed its side.</summary>
-    public CancellationToken ClientLeft => _clientClosed?.Token ?? Lifetime.RequestAborted;
+    public CancellationToken ClientLeft => _kestrel?.InputEnded ?? Lifetime.RequestAborted;
 
     /// <inheritdoc cref="DirectOutputStream.IsLost"/>
-    public bool IsOutputLost => _output is { IsLost: true };
+    public bool IsOutputLost => _kestrel is { Stream.IsLost: true };
 
     public X509Certificate2? ClientCertificate => !IsTls ? null : Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
 

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
@@ -23,7 +22,6 @@ public sealed class RpcServer : IAsyncDisposable
     // Null when nobody comes from outside of the process: what it would serve cannot arrive then.
     private readonly KestrelServer? _kestrel;
     private readonly List<SocketListener> _listeners = [];
-    private readonly BlockPoolFeature _buffers = new();
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _stopping;
@@ -263,25 +261,17 @@ public sealed class RpcServer : IAsyncDisposable
         return settings;
     }
 
-    private void Configure(ListenOptions listen, SocketListener listener, WireProtocol protocol)
+    private static void Configure(ListenOptions listen, SocketListener listener, WireProtocol protocol)
     {
         listen.Protocols = HttpProtocols.Http1;
         listen.Use(next => connection =>
         {
             connection.Features.Set(listener.Application);
-            connection.Features.Set<IMemoryPoolFeature>(_buffers);
             return next(connection);
         });
         if (protocol == WireProtocol.Tls)
         {
             listen.Use(next => new TlsMiddleware(next).OnConnectionAsync);
         }
-
-        listen.Use(next => connection =>
-        {
-            connection.Features.Set(new ClientClosedFeature(connection.ConnectionClosed));
-            connection.ConnectionClosed = CancellationToken.None;
-            return next(connection);
-        });
     }
 }

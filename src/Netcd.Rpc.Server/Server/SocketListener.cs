@@ -4,9 +4,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading.Channels;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Http1;
@@ -27,9 +24,6 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
 
     private readonly KestrelListener?[] _listeners = new KestrelListener?[3];
     private readonly CancellationTokenSource _stop = new();
-    // By default, Kestrel would receive 1 MB of each request that waits for memory. TLS has buffers of its own.
-    private readonly SocketConnectionContextFactory _kestrelSockets =
-        new(new() { MaxReadBufferSize = listener.Tls is null ? 64 << 10 : 16 << 10 }, NullLogger.Instance);
     private readonly RpcServerOptions _options = server.Options;
     private readonly TlsHandshake _handshake = new(listener, server.Options);
     private Socket? _socket;
@@ -239,7 +233,8 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             {
                 var connection = new FastHttp1Connection(socket, Application, _options, server.Date);
                 await server.Connections.RunAsync(connection);
-                isPassed = connection.Rest is { } rest && await PassAsync(NewHttp1Connection(socket), protocol, rest);
+                isPassed = connection.Rest is { } rest
+                    && await PassAsync(new KestrelConnection(socket, rest, isTls: false, _options.Log), protocol);
             }
             else if (protocol == WireProtocol.Tls)
             {
@@ -247,7 +242,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             }
             else if (seen > 0)
             {
-                isPassed = await PassAsync(NewKestrelConnection(socket), protocol, default);
+                isPassed = await PassAsync(new KestrelConnection(socket, [], isTls: false, _options.Log), protocol);
             }
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ObjectDisposedException or ChannelClosedException)
@@ -284,10 +279,10 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
                 return false;
             }
 
-            ConnectionContext connection = NewKestrelConnection(socket);
-            transport.ContinueOn(DirectOutputStream.Attach(connection, socket));
+            var connection = new KestrelConnection(socket, [], isTls: true, _options.Log);
+            transport.ContinueOn(connection.Stream);
             connection.Features.Set(ssl);
-            return isPassed = await PassAsync(connection, WireProtocol.Tls, default);
+            return isPassed = await PassAsync(connection, WireProtocol.Tls);
         }
         finally
         {
@@ -296,21 +291,6 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
                 await ssl.DisposeAsync();
             }
         }
-    }
-
-    private ConnectionContext NewKestrelConnection(Socket socket)
-    {
-        ConnectionContext connection = _kestrelSockets.Create(socket);
-        connection.RemoteEndPoint = DualStack.Unmap(connection.RemoteEndPoint);
-        return connection;
-    }
-
-    private ConnectionContext NewHttp1Connection(Socket socket)
-    {
-        ConnectionContext connection = NewKestrelConnection(socket);
-        PipeWriter output = PipeWriter.Create(DirectOutputStream.Attach(connection, socket));
-        connection.Transport = new DuplexPipe(connection.Transport.Input, output);
-        return connection;
     }
 
     private async Task<(int Seen, WireProtocol? Protocol)> PeekAsync(Socket socket)
@@ -334,29 +314,21 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
     /// <summary>Gives a connection to Kestrel; while its first bytes do not tell the protocol, waits for more.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="protocol">Its protocol if that is known.</param>
-    /// <param name="read">What was read from the socket and is still to be served.</param>
     /// <returns>Whether the connection is Kestrel's now.</returns>
-    private async Task<bool> PassAsync(ConnectionContext connection, WireProtocol? protocol, ReadOnlyMemory<byte> read)
+    private async Task<bool> PassAsync(KestrelConnection connection, WireProtocol? protocol)
     {
-        if (!read.IsEmpty)
-        {
-            IDuplexPipe pipes = connection.Transport;
-            var input = PipeReader.Create(new PrefixedStream(read, pipes.Input.AsStream(leaveOpen: true)), new StreamPipeReaderOptions(leaveOpen: true));
-            connection.Transport = new DuplexPipe(input, pipes.Output);
-        }
-
         bool isPassed = false;
         try
         {
             using CancellationTokenSource limit = NewLimit();
-            protocol ??= await SniffAsync(connection.Transport.Input, limit.Token);
+            protocol ??= await SniffAsync(connection.Unread, limit.Token);
             if (protocol == WireProtocol.Http2)
             {
-                await RunHttp2Async(new DuplexPipeStream(connection.Transport) { CompletesPipes = true }, connection.RemoteEndPoint);
+                await RunHttp2Async(connection.Stream, connection.RemoteEndPoint);
             }
             else if (protocol is { } known && _listeners[(int)known] is { } next)
             {
-                CancellationToken closed = connection.ConnectionClosed;
+                CancellationToken closed = connection.InputEnded;
                 await next.PassAsync(connection, limit.Token);
                 isPassed = true;
                 closed.UnsafeRegister(static state => ((ConnectionLimiter)state!).Leave(), server.Limiter);

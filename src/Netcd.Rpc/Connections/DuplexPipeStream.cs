@@ -2,14 +2,11 @@ using System.IO.Pipelines;
 
 namespace Netcd.Rpc.Connections;
 
-/// <summary>A pair of pipes as a stream, for <see cref="System.Net.Security.SslStream"/>.</summary>
+/// <summary>A pair of pipes as a stream. Disposing it ends the pipes.</summary>
 internal sealed class DuplexPipeStream(IDuplexPipe pipe) : AsyncStream
 {
     private readonly Stream _input = pipe.Input.AsStream(leaveOpen: true);
     private readonly Stream _output = pipe.Output.AsStream(leaveOpen: true);
-
-    /// <summary>Whether disposing ends the pipes; otherwise they stay open.</summary>
-    public bool CompletesPipes { get; init; }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => _input.ReadAsync(buffer, cancellationToken);
 
@@ -19,7 +16,7 @@ internal sealed class DuplexPipeStream(IDuplexPipe pipe) : AsyncStream
 
     protected override void Dispose(bool disposing)
     {
-        if (disposing && CompletesPipes)
+        if (disposing)
         {
             // A pending read ends. The input is not completed: a reader on another thread may be in the middle of it.
             pipe.Output.Complete();

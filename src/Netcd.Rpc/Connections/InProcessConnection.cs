@@ -12,7 +12,7 @@ internal static class InProcessConnection
         var toServer = new Pipe(options ?? PipeOptions.Default);
         var toClient = new Pipe(options ?? PipeOptions.Default);
         return (
-            new DuplexPipeStream(new DuplexPipe(toClient.Reader, toServer.Writer)) { CompletesPipes = true },
-            new DuplexPipeStream(new DuplexPipe(toServer.Reader, toClient.Writer)) { CompletesPipes = true });
+            new DuplexPipeStream(new DuplexPipe(toClient.Reader, toServer.Writer)),
+            new DuplexPipeStream(new DuplexPipe(toServer.Reader, toClient.Writer)));
     }
 }
