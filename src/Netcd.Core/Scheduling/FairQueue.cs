@@ -8,7 +8,7 @@ namespace Netcd.Core.Scheduling;
 /// </summary>
 /// <remarks>
 /// This is start-time fair queuing on each level of a tree. A node's tag is the cost that it has been served, and the
-/// child with the lowest tag is next. A new child starts at the tag that was served last, so it neither waits behind a
+/// child with the lowest tag is next. A new child starts near the tag served last, so it neither waits behind a
 /// backlog nor gains credit from having been idle. A node exists only while it has items, which bounds the memory.
 /// </remarks>
 internal sealed class FairQueue<T>
@@ -35,8 +35,7 @@ internal sealed class FairQueue<T>
             string key = KeyOf(flow, level);
             if (!node.Children.TryGetValue(key, out Node? child))
             {
-                node.Children[key] = child = new Node(key) { Tag = node.Time, Arrival = _arrivals++ };
-                node.Order.Enqueue(child, child.Rank);
+                child = node.AddChild(key, cost, _arrivals++);
             }
 
             node = child;
@@ -97,7 +96,7 @@ internal sealed class FairQueue<T>
         node.Add(-1, -cost);
         if (child.Count == 0)
         {
-            node.Children.Remove(child.Key);
+            node.RemoveChild(child);
             node.Order.Remove(child, out _, out _);
         }
 
@@ -126,7 +125,7 @@ internal sealed class FairQueue<T>
                 node.Add(child.Count, child.Cost);
                 if (child.Count == 0)
                 {
-                    node.Children.Remove(child.Key);
+                    node.RemoveChild(child);
                 }
                 else
                 {
@@ -159,7 +158,7 @@ internal sealed class FairQueue<T>
         if (child.Count == 0)
         {
             node.Order.Dequeue();
-            node.Children.Remove(child.Key);
+            node.RemoveChild(child);
             node.ChargeDeparted(cost);
         }
 
@@ -168,6 +167,9 @@ internal sealed class FairQueue<T>
 
     private sealed class Node(string key)
     {
+        private long _firstCost;
+        private long _firstCostsOfChildren;
+
         public string Key => key;
 
         public int Count { get; private set; }
@@ -178,7 +180,7 @@ internal sealed class FairQueue<T>
 
         public long Arrival { get; init; }
 
-        /// <summary>The tag at which a new child starts.</summary>
+        /// <summary>The tag at which a new child starts, apart from a head start.</summary>
         public long Time { get; set; }
 
         public bool WasServed { get; set; }
@@ -193,6 +195,26 @@ internal sealed class FairQueue<T>
         public LinkedList<(T Item, long Cost)> Items => field ??= new();
 
         public void Add(int count, long cost) => (Count, Cost) = (Count + count, Cost + cost);
+
+        /// <summary>
+        /// Adds a child. If its first item is smaller than those of the others, it gets a head start, because it would
+        /// otherwise wait for one large item of each. This delays the others by at most one such round.
+        /// </summary>
+        public Node AddChild(string name, long cost, long arrival)
+        {
+            _firstCostsOfChildren += cost;
+            long headStart = Math.Max(0, (_firstCostsOfChildren / (Children.Count + 1)) - cost);
+            Node child = Children[name] = new(name) { Tag = Time - headStart, Arrival = arrival, _firstCost = cost };
+            Order.Enqueue(child, child.Rank);
+            return child;
+        }
+
+        /// <summary>Removes a child. The caller takes it out of <see cref="Order"/>.</summary>
+        public void RemoveChild(Node child)
+        {
+            Children.Remove(child.Key);
+            _firstCostsOfChildren -= child._firstCost;
+        }
 
         public (T Item, long Cost) Take(LinkedListNode<(T Item, long Cost)> entry)
         {

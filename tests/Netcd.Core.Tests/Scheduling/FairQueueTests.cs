@@ -65,6 +65,44 @@ public sealed class FairQueueTests
         Flow FlowOf(string name) => new(shareAnAddress ? "" : name, name, "");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Small_items_pass_the_large_ones_of_many_flows_but_do_not_starve_them(bool shareAnAddress)
+    {
+        for (int i = 0; i < 130; i++)
+        {
+            Add(FlowOf($"{i}"), "large", 1, cost: 10_000);
+            Take(i < 30 ? 0 : 1);
+        }
+
+        List<string> served = [];
+        for (int i = 0; i < 330; i++)
+        {
+            Add(FlowOf($"modest {i}"), "small", served is [.., "large"] ? 0 : 1, cost: 1000);
+            served.Add(_queue.Dequeue());
+        }
+
+        Assert.InRange(served.IndexOf("small"), 0, 5);
+        Assert.Equal(30, served.Count(item => item == "large"));
+
+        Flow FlowOf(string name) => new(shareAnAddress ? "" : name, name, "");
+    }
+
+    [Fact]
+    public void Backlog_of_large_items_does_not_let_small_ones_delay_a_third_flow_for_long()
+    {
+        Add(new("greedy", "", ""), "large", 100, cost: 1_000_000);
+        List<string> served = [];
+        for (int i = 0; i < 1500; i++)
+        {
+            Add(new($"{i}", "", ""), i == 300 ? "medium" : "small", 1, cost: i == 300 ? 400_000 : 2000);
+            served.AddRange(Take(i < 200 ? 0 : 1));
+        }
+
+        Assert.Contains("medium", served);
+    }
+
     [Fact]
     public void Flood_of_large_items_gets_about_the_same_bytes_as_a_flow_of_small_ones()
     {
