@@ -16,8 +16,8 @@ namespace Netcd.Server.Gateway;
 /// those of grpc-gateway v2, which Debian's etcd 3.5 and etcd 3.6 have; the form of the JSON is that of official releases of 3.5.
 /// </summary>
 /// <param name="channel">A connection to this server's methods.</param>
-/// <param name="openings">Limits the calls that are being opened.</param>
-internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : IHttpHandler
+/// <param name="scheduler">Gives calls their turns to open, and to convert long lists.</param>
+internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler) : IHttpHandler
 {
     private const string Prefix = "/v3/";
     private const string OldPrefix = "/v3beta/";
@@ -29,9 +29,10 @@ internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : I
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(1);
 
     /// <summary>The pages of a gateway that calls over a channel.</summary>
-    public static IEnumerable<KeyValuePair<string, IHttpHandler>> EndpointsOf(RpcChannel channel, ResourcePool openings)
+    public static IEnumerable<KeyValuePair<string, IHttpHandler>> EndpointsOf(
+        RpcChannel channel, RequestScheduler scheduler)
     {
-        var gateway = new JsonGateway(channel, openings);
+        var gateway = new JsonGateway(channel, scheduler);
         return [new(Prefix, gateway), new(OldPrefix, gateway)];
     }
 
@@ -95,7 +96,8 @@ internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : I
         TimeSpan? timeout)
     {
         // Opening never waits for a client or for another call, because the channel adds connections as needed.
-        using ResourcePool.Reservation turn = await openings.ReserveAsync(default, HttpCalls.FlowOf(exchange), 1);
+        Flow flow = HttpCalls.FlowOf(exchange);
+        using ResourcePool.Reservation turn = await scheduler.Openings.ReserveAsync(default, flow, 1);
         if (turn.Error != EtcdError.None)
         {
             await WriteErrorAsync(peer, new RpcStatus((RpcStatusCode)turn.Error.Code(), turn.Error.Message()));
@@ -123,7 +125,9 @@ internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : I
                 await SendOneAsync(call, request);
             }
 
-            await (route.GivesStream ? AnswerLinesAsync(route, peer, call) : AnswerAsync(route, peer, call, timer));
+            await (route.GivesStream
+                ? AnswerLinesAsync(route, peer, call, flow)
+                : AnswerAsync(route, peer, call, flow, timer));
         }
         catch (EndOfStreamException)
         {
@@ -177,13 +181,13 @@ internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : I
         call.CompleteWrites();
     }
 
-    private static async Task AnswerAsync(
-        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, AbandonedCallTimer? timer)
+    private async Task AnswerAsync(
+        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, AbandonedCallTimer? timer)
     {
         var json = new ArrayBufferWriter<byte>();
         try
         {
-            await TryConvertAsync(route, peer, call, json, timer);
+            await TryConvertAsync(route, peer, call, flow, json, timer);
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException)
         {
@@ -199,7 +203,7 @@ internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : I
         await peer.WriteAnswerAsync(json.WrittenMemory);
     }
 
-    private static async Task AnswerLinesAsync(GatewayRoute route, IGatewayPeer peer, RpcClientStream call)
+    private async Task AnswerLinesAsync(GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow)
     {
         var json = new ArrayBufferWriter<byte>();
         bool hasStarted = false;
@@ -209,7 +213,7 @@ internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : I
             {
                 json.ResetWrittenCount();
                 json.Write("{\"result\":"u8);
-                if (!await TryConvertAsync(route, peer, call, json))
+                if (!await TryConvertAsync(route, peer, call, flow, json))
                 {
                     break;
                 }
@@ -232,8 +236,8 @@ internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : I
     /// <summary>Converts the next response. Of a large one, all but the last part is sent immediately.</summary>
     /// <returns>False if the call has ended.</returns>
     /// <exception cref="EndOfStreamException">The call failed in the middle of a large response.</exception>
-    private static async ValueTask<bool> TryConvertAsync(
-        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, ArrayBufferWriter<byte> json,
+    private async ValueTask<bool> TryConvertAsync(
+        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, ArrayBufferWriter<byte> json,
         AbandonedCallTimer? timer = null)
     {
         long large = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
@@ -242,7 +246,7 @@ internal sealed class JsonGateway(RpcChannel channel, ResourcePool openings) : I
         {
             if (large > 0)
             {
-                await new StreamingJson(call, json, peer).WriteAsync(route.Response, large);
+                await new StreamingJson(call, json, peer, scheduler.Work, flow).WriteAsync(route.Response, large);
             }
             else if (await call.ReadAsync() is { IsEnd: false } message)
             {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 using Google.Protobuf.Reflection;
 using Netcd.Primitives.GoText;
 using Netcd.Primitives.Protobuf;
@@ -147,9 +148,10 @@ internal readonly struct ProtoToJson(IBufferWriter<byte> target)
             WriteComma();
         }
 
+        // The name of a field is an ASCII identifier, so it needs no escapes.
         isFirst = false;
-        WriteText(field.Name);
-        target.Write(":"u8);
+        Utf8.TryWrite(target.GetSpan(field.Name.Length + 3), $"\"{field.Name}\":", out int written);
+        target.Advance(written);
     }
 
     private void WriteComma() => target.Write(","u8);
@@ -176,9 +178,16 @@ internal readonly struct ProtoToJson(IBufferWriter<byte> target)
 
     private void WriteNumber(FieldDescriptor field, ulong value)
     {
+        // Every key of a list has three of these.
+        if (field.FieldType == FieldType.Int64)
+        {
+            Utf8.TryWrite(target.GetSpan(32), CultureInfo.InvariantCulture, $"\"{(long)value}\"", out int written);
+            target.Advance(written);
+            return;
+        }
+
         string text = field.FieldType switch
         {
-            FieldType.Int64 => $"\"{((long)value).ToString(CultureInfo.InvariantCulture)}\"",
             FieldType.UInt64 => $"\"{value.ToString(CultureInfo.InvariantCulture)}\"",
             FieldType.Int32 => ((int)value).ToString(CultureInfo.InvariantCulture),
             FieldType.UInt32 => ((uint)value).ToString(CultureInfo.InvariantCulture),

@@ -2,7 +2,9 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
 using Google.Protobuf.Reflection;
+using Netcd.Core.Scheduling;
 using Netcd.Primitives.Protobuf;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc.Client;
 
 namespace Netcd.Server.Gateway;
@@ -14,16 +16,25 @@ namespace Netcd.Server.Gateway;
 /// <param name="call">The call, which is positioned at the first field of the response.</param>
 /// <param name="json">Collects the output. Its last part is left for the caller to send.</param>
 /// <param name="peer">Receives the earlier parts.</param>
-internal sealed class StreamingJson(RpcClientStream call, ArrayBufferWriter<byte> json, IGatewayPeer peer)
+/// <param name="work">Gives turns to a long list, whose keys take far longer to convert than to read.</param>
+/// <param name="flow">The flow that is charged for those turns.</param>
+internal sealed class StreamingJson(
+    RpcClientStream call, ArrayBufferWriter<byte> json, IGatewayPeer peer, HeavyWork work, Flow flow)
 {
     /// <summary>The size from which a message is converted field by field.</summary>
     public const int LargeMessage = 16 << 10;
 
-    private const int PartBytes = 16 << 10;
+    // With its last key, a part then usually fits a buffer of 16 KiB.
+    private const int PartBytes = 15 << 10;
 
     // Base64 has no padding within the text if each step takes a multiple of three bytes.
     private const int BytesPerStep = 12 << 10;
     private const int MaxFieldStart = 15;
+
+    // These take about as long as one slice of a scan.
+    private const int FieldsPerTurn = 500;
+
+    private int _fields;
 
     /// <summary>Converts the next bytes of the response, which are one message.</summary>
     public async ValueTask WriteAsync(MessageDescriptor type, long length)
@@ -32,6 +43,14 @@ internal sealed class StreamingJson(RpcClientStream call, ArrayBufferWriter<byte
         FieldDescriptor? last = null;
         while (length > 0)
         {
+            // A message with only a few fields, such as one large value, is cheap and takes no turn.
+            if (++_fields % FieldsPerTurn == FieldsPerTurn / 10
+                && await work.WaitAsync(default, flow) != EtcdError.None)
+            {
+                // The call has run, so a full queue must not end it. This thread belongs to another request.
+                await Task.Yield();
+            }
+
             (int number, int start, int content) = Parse(await call.PeekAsync((int)Math.Min(length, MaxFieldStart)));
             FieldDescriptor field = type.FindFieldByNumber(number);
             WriteSeparator(last, field);

@@ -8,6 +8,7 @@ using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Server.Gateway;
 using Netcd.Server.Tests.Support;
+using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Grpc;
@@ -60,11 +61,33 @@ public sealed class LargeResponseTests : IAsyncLifetime
         var (json, peer) = (new ArrayBufferWriter<byte>(), new RecordingPeer());
 
         long size = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
-        await new StreamingJson(call, json, peer).WriteAsync(RangeResponse.Descriptor, size);
+        await new StreamingJson(call, json, peer, _server.Scheduler.Work, new Flow("", "", ""))
+            .WriteAsync(RangeResponse.Descriptor, size);
 
         Assert.InRange(json.Capacity, 1, 64 << 10);
         string text = Encoding.UTF8.GetString([.. peer.Parts.WrittenSpan, .. json.WrittenSpan]);
         Assert.Equal(value, RangeResponse.Parser.ParseJson(text).Kvs[0].Value.ToByteArray());
+    }
+
+    [Fact]
+    public async Task Long_list_is_converted_to_JSON_in_turns_that_are_charged_to_its_flow()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 2000).Select(i =>
+            CallAsync("KV/Put", new PutRequest { Key = ByteString.CopyFromUtf8($"key{i}") })));
+        var request = new RangeRequest { Key = Key, RangeEnd = ByteString.CopyFrom(0) };
+        await using RpcClientStream call = _server.Channel.OpenStream("/etcdserverpb.KV/Range");
+        await call.WriteAsync(request);
+        call.CompleteWrites();
+        var (json, peer, flow) = (new ArrayBufferWriter<byte>(), new RecordingPeer(), new Flow("lister", "", ""));
+        var scheduler = new RequestScheduler(_server.Scheduler.World, true, 1, new MetricRegistry(), e => throw e);
+
+        long size = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
+        await new StreamingJson(call, json, peer, scheduler.Work, flow).WriteAsync(RangeResponse.Descriptor, size);
+
+        Assert.Equal(flow, Assert.Single(scheduler.Totals.Ranked()).Key);
+        Assert.InRange(json.Capacity, 1, 16 << 10);
+        string text = Encoding.UTF8.GetString([.. peer.Parts.WrittenSpan, .. json.WrittenSpan]);
+        Assert.Equal(await CallAsync("KV/Range", request), RangeResponse.Parser.ParseJson(text).ToByteArray());
     }
 
     [Fact]

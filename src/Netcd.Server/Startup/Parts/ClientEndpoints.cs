@@ -48,7 +48,7 @@ internal sealed class ClientEndpoints
                     new("/debug/vars", new VarsEndpoint(() => RaftStatus(member.Members, member.AppliedIndex.Value))),
                     .. debugging,
                     .. console is null ? [] : (KeyValuePair<string, IHttpHandler>[])[new(ConsoleHandler.Path, console), new(ConsoleHandler.Path + "/", console)],
-                    .. options.Http.EnableGateway ? JsonGateway.EndpointsOf(gateway, member.Scheduler.Openings) : [],
+                    .. options.Http.EnableGateway ? JsonGateway.EndpointsOf(gateway, member.Scheduler) : [],
                 ],
                 classic is null || audit is null ? classic : new ClassicAudit(classic, audit))
             {
