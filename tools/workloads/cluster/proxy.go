@@ -11,8 +11,8 @@ import (
 
 const helperLimitMiB = 2048
 
-// Neither proxy repeats a request, so a write that is applied twice is never their fault. Both allow more
-// streams on a connection than a crowd has watches, which would otherwise never open.
+// Neither proxy repeats a request itself. Both allow more streams on a connection than a crowd has watches, which
+// would otherwise never open.
 const haproxyConfig = `global
   nbthread 1
   maxconn 7000

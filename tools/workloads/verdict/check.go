@@ -31,7 +31,7 @@ type Evidence struct {
 func (o *Outcome) Check(e Evidence) {
 	for _, report := range e.Reports {
 		for _, versions := range e.Versions {
-			o.checkLedgers(report, versions)
+			o.checkLedgers(report, versions, hiddenRetries(e.Workload, report.Group))
 		}
 		o.checkWatches(report, e)
 		o.checkModestCalls(report, e)
@@ -42,8 +42,21 @@ func (o *Outcome) Check(e Evidence) {
 	}
 }
 
-func (o *Outcome) checkLedgers(r Report, versions map[string]int64) {
+// hiddenRetries returns how many writes of a client may be sent again without its knowledge. When HAProxy loses its
+// member, it can report forwarded calls as REFUSED_STREAM, and the gRPC library then repeats them.
+func hiddenRetries(w plan.Workload, g plan.Group) (retries int64) {
+	for _, event := range w.Events {
+		stopsMember := event.Kind == plan.Restart || event.Kind == plan.Kill
+		if stopsMember && w.Cluster.Path == plan.HAProxy && g.Protocol == plan.GRPC {
+			retries++
+		}
+	}
+	return retries
+}
+
+func (o *Outcome) checkLedgers(r Report, versions map[string]int64, retries int64) {
 	for client, ledger := range r.Ledgers {
+		ledger.Unknown += retries
 		key := LedgerKey(r.Group.Name, client)
 		var kind Kind
 		switch applied := versions[key]; {

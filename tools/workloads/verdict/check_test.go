@@ -61,6 +61,25 @@ func TestLedgers(t *testing.T) {
 	}
 }
 
+func TestOnlyHAProxyMayRepeatOneWriteWhenItsMemberStops(t *testing.T) {
+	written := func(path plan.Path, protocol plan.Protocol, event plan.EventKind, version int64) Evidence {
+		return Evidence{
+			Workload: plan.Workload{Cluster: plan.Cluster{Path: path}, Events: []plan.Event{{Kind: event}}},
+			Reports: []Report{{
+				Group:   plan.Group{Name: "g", Call: "put", Clients: 1, Protocol: protocol},
+				Ledgers: []Ledger{{Acknowledged: 1}},
+			}},
+			Versions: []map[string]int64{{LedgerKey("g", 0): version}},
+		}
+	}
+	expect(t, written(plan.HAProxy, plan.GRPC, plan.Kill, 2), "")
+	expect(t, written(plan.HAProxy, plan.GRPC, plan.Kill, 0), "lost-write/g")
+	expect(t, written(plan.HAProxy, plan.GRPC, plan.Kill, 3), "duplicate-write/g")
+	expect(t, written(plan.HAProxy, plan.GRPC, plan.Compact, 2), "duplicate-write/g")
+	expect(t, written(plan.HAProxy, plan.JSON, plan.Kill, 2), "duplicate-write/g")
+	expect(t, written(plan.Direct, plan.GRPC, plan.Kill, 2), "duplicate-write/g")
+}
+
 func TestWatchEvents(t *testing.T) {
 	type event struct {
 		key               string
