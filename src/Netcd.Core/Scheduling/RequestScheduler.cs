@@ -37,7 +37,7 @@ internal sealed class RequestScheduler
             "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited."));
         Writes = new WriteWindow(ContextOf("writes"), Share(MemoryPlan.Proposals));
         Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
-        Logins = new ResourcePool(ContextOf("logins"), () => passwordThreads) { HasSpare = false };
+        Logins = new ResourcePool(ContextOf("logins"), () => 2 * passwordThreads) { HasSpare = false };
         Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { HasSpare = false };
         Forwards = new ResourcePool(ContextOf("forwards"), static () => MaxForwards) { HasSpare = false };
         LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxForwards / 4) { HasSpare = false };
@@ -95,7 +95,7 @@ internal sealed class RequestScheduler
     /// <summary>Runs scans, sorts and TLS handshakes.</summary>
     public HeavyWork Work { get; }
 
-    /// <summary>The threads that check passwords.</summary>
+    /// <summary>The passwords that are being checked, and the next one for each thread.</summary>
     public ResourcePool Logins { get; }
 
     /// <summary>The threads that hash the database for clients.</summary>

@@ -12,23 +12,20 @@ public sealed class PasswordHashingTests
     private readonly HeldWorld _world = new();
 
     [Fact]
-    public async Task So_many_run_at_once_and_the_rest_waits()
+    public async Task A_limited_number_of_threads_check_all_waiting_passwords()
     {
         using var hashing = new PasswordHashing(_world, Bcrypt.MinCost, 2);
-        Task<bool?>[] checks = [.. Enumerable.Range(0, 5).Select(_ => hashing.VerifyAsync("secret", Secret))];
-        await _world.Started.WaitAsync();
-        await _world.Started.WaitAsync();
-        for (int finished = 1; finished <= checks.Length; finished++)
+        for (int burst = 0; burst < 2; burst++)
         {
-            Assert.Equal(Math.Min(2, checks.Length - finished + 1), _world.Count);
-            _world.Take()();
-            if (finished <= checks.Length - 2)
-            {
-                await _world.Started.WaitAsync();
-            }
-        }
+            Task<bool?>[] checks = [.. Enumerable.Range(0, 5).Select(_ => hashing.VerifyAsync("secret", Secret))];
+            Assert.Equal(2, _world.Count);
 
-        Assert.All(await Task.WhenAll(checks), static result => Assert.True(result));
+            _world.Take()();
+            _world.Take()();
+
+            Assert.All(checks, static check => Assert.True(check.IsCompleted));
+            Assert.All(await Task.WhenAll(checks), static result => Assert.True(result));
+        }
     }
 
     [Fact]
@@ -81,8 +78,6 @@ public sealed class PasswordHashingTests
             }
         }
 
-        public SemaphoreSlim Started { get; } = new(0);
-
         public TimeProvider Clock => TimeProvider.System;
 
         public IDisk Disk => throw new NotSupportedException();
@@ -99,8 +94,6 @@ public sealed class PasswordHashingTests
             {
                 _held.Enqueue(work);
             }
-
-            Started.Release();
         }
 
         public Action Take()

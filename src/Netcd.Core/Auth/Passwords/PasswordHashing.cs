@@ -19,8 +19,10 @@ public sealed class PasswordHashing : IDisposable
 
     private readonly IWorld _world;
     private readonly int _cost;
-    private readonly SemaphoreSlim _running;
-    private int _waiting;
+    private readonly int _parallelism;
+    private readonly Lock _lock = new();
+    private readonly Queue<Action> _waiting = new();
+    private int _threads;
 
     /// <summary>Creates it.</summary>
     /// <param name="world">Gives threads and salt.</param>
@@ -30,7 +32,7 @@ public sealed class PasswordHashing : IDisposable
     {
         _world = world;
         _cost = cost;
-        _running = new SemaphoreSlim(parallelism);
+        _parallelism = parallelism;
     }
 
     /// <summary>Hashes a password on this thread, which takes long.</summary>
@@ -64,20 +66,34 @@ public sealed class PasswordHashing : IDisposable
         return RunAsync<bool?>(() => Bcrypt.Verify(bytes, hash.IsEmpty ? Decoy : hash.Span) && !hash.IsEmpty, null);
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _running.Dispose();
-
-    private async Task<T> RunAsync<T>(Func<T> work, T refused)
+    /// <summary>Does nothing, because the threads end when no password waits.</summary>
+    public void Dispose()
     {
-        if (Interlocked.Increment(ref _waiting) > MaxWaiting)
+    }
+
+    private Task<T> RunAsync<T>(Func<T> work, T refused)
+    {
+        var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock)
         {
-            Interlocked.Decrement(ref _waiting);
-            return refused;
+            if (_waiting.Count >= MaxWaiting)
+            {
+                return Task.FromResult(refused);
+            }
+
+            _waiting.Enqueue(Run);
+            if (_threads >= _parallelism)
+            {
+                return done.Task;
+            }
+
+            _threads++;
         }
 
-        await _running.WaitAsync();
-        var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _world.RunInBackground("password", () =>
+        _world.RunInBackground("password", RunAll);
+        return done.Task;
+
+        void Run()
         {
             try
             {
@@ -87,15 +103,24 @@ public sealed class PasswordHashing : IDisposable
             {
                 done.SetException(e);
             }
-        });
-        try
-        {
-            return await done.Task;
         }
-        finally
+    }
+
+    // Starting a thread for each password would take as long as checking one of the lowest cost.
+    private void RunAll()
+    {
+        while (TryTake() is { } next)
         {
-            _running.Release();
-            Interlocked.Decrement(ref _waiting);
+            next();
+        }
+    }
+
+    private Action? TryTake()
+    {
+        lock (_lock)
+        {
+            _threads -= _waiting.TryDequeue(out Action? next) ? 0 : 1;
+            return next;
         }
     }
 }
