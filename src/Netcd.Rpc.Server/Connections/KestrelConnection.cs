@@ -46,8 +46,8 @@ internal sealed class KestrelConnection : DefaultConnectionContext
     public DirectOutputStream Stream { get; }
 
     /// <summary>
-    /// Signals that the client has closed its side, or that the socket is closed. Kestrel is not told, because it would
-    /// drop a response that a half-closed client can still read.
+    /// Signals that the client has closed its side, or that the socket is closed. This is hidden from Kestrel, which
+    /// would drop a response that a half-closed client can still read.
     /// </summary>
     public CancellationToken InputEnded => _ended.Token;
 

@@ -106,7 +106,7 @@ public sealed class PasswordHashing : IDisposable
         }
     }
 
-    // Starting a thread for each password would take as long as checking one of the lowest cost.
+    // With a low bcrypt cost, starting a thread for each password would be a large part of the work.
     private void RunAll()
     {
         while (TryTake() is { } next)
