@@ -62,10 +62,22 @@ public sealed class PasswordHashingTests
         Assert.Empty((await hashing.HashAsync(new string('x', 73)))!);
     }
 
+    [Fact]
+    public async Task Passwords_are_checked_even_if_no_thread_can_start()
+    {
+        var hashing = new PasswordHashing(new HeldWorld { HasNoThreads = true }, Bcrypt.MinCost, 1);
+
+        byte[]? hash = await Soon.Async(hashing.HashAsync("secret"));
+
+        Assert.True(await Soon.Async(hashing.VerifyAsync("secret", hash)));
+    }
+
     /// <summary>Keeps background work until the test does it.</summary>
     private sealed class HeldWorld : IWorld
     {
         private readonly Queue<Action> _held = new();
+
+        public bool HasNoThreads { get; init; }
 
         public int Count
         {
@@ -92,7 +104,7 @@ public sealed class PasswordHashingTests
         {
             lock (_held)
             {
-                _held.Enqueue(work);
+                _held.Enqueue(HasNoThreads ? throw new InsufficientMemoryException() : work);
             }
         }
 

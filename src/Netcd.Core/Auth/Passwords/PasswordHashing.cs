@@ -90,7 +90,16 @@ public sealed class PasswordHashing : IDisposable
             _threads++;
         }
 
-        _world.RunInBackground("password", RunAll);
+        try
+        {
+            _world.RunInBackground("password", RunAll);
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process cannot start a thread. Other passwords may already rely on this one.
+            _ = RunAllOnPoolAsync();
+        }
+
         return done.Task;
 
         void Run()
@@ -113,6 +122,13 @@ public sealed class PasswordHashing : IDisposable
         {
             next();
         }
+    }
+
+    // This task cannot fail, because each password passes its error to its caller.
+    private async Task RunAllOnPoolAsync()
+    {
+        await Task.Yield();
+        RunAll();
     }
 
     private Action? TryTake()
