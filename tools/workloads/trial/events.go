@@ -22,8 +22,34 @@ const (
 	reconnectTime = 3 * time.Second
 )
 
-// cause makes an event happen, and returns when it is over.
-func (t *trial) cause(event plan.Event) error {
+// causeEvents makes the events happen in their order, and returns when they are over. Only a slow disk does not wait
+// for earlier operations, because a server that is slow at those would otherwise keep its fast disk for longer.
+func (t *trial) causeEvents() (err error) {
+	operations := make(chan struct{})
+	close(operations)
+	for _, event := range t.Events {
+		t.sleepUntil(event.At)
+		if err = t.ctx.Err(); err != nil {
+			break
+		}
+		switch event.Kind {
+		case plan.Restart, plan.Kill, plan.LoseQuorum:
+			<-operations
+			err = t.causeFault(event)
+		case plan.SlowDisk:
+			err = t.causeFault(event)
+		default:
+			operations = t.operateAfter(operations, event.Kind)
+		}
+		if err != nil || t.outcome.Aborted {
+			break
+		}
+	}
+	<-operations
+	return err
+}
+
+func (t *trial) causeFault(event plan.Event) error {
 	if t.ctx.Err() != nil {
 		return t.ctx.Err()
 	}
@@ -33,21 +59,30 @@ func (t *trial) cause(event plan.Event) error {
 		return t.outage(func() error { return t.restart(event.Kind == plan.Restart) })
 	case plan.LoseQuorum:
 		return t.outage(func() error { t.loseQuorum(event.Length); return nil })
-	case plan.SlowDisk:
-		t.syncTime = event.Length
-		for i := 0; i < t.members.Size(); i++ {
-			if err := t.slowDisk(i); err != nil {
-				return err
-			}
-		}
-		return nil
 	}
-	ctx, cancel := context.WithTimeout(t.ctx, operationTimeout)
-	defer cancel()
-	if err := t.operate(ctx, event.Kind); err != nil {
-		t.note("the %s failed: %v", event.Kind, err)
+	t.syncTime = event.Length
+	for i := 0; i < t.members.Size(); i++ {
+		if err := t.slowDisk(i); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// operateAfter starts an operation once the earlier ones are over, and returns a channel that closes at its end.
+func (t *trial) operateAfter(earlier chan struct{}, kind plan.EventKind) chan struct{} {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		<-earlier
+		t.note("%s", kind)
+		ctx, cancel := context.WithTimeout(t.ctx, operationTimeout)
+		defer cancel()
+		if err := t.operate(ctx, kind); err != nil {
+			t.note("the %s failed: %v", kind, err)
+		}
+	}()
+	return done
 }
 
 func (t *trial) operate(ctx context.Context, kind plan.EventKind) error {

@@ -125,11 +125,8 @@ func (t *trial) runClients() error {
 
 	t.start = time.Now()
 	all.send(t.start)
-	for _, event := range t.Events {
-		t.sleepUntil(event.At)
-		if err := t.cause(event); err != nil || t.outcome.Aborted {
-			return err
-		}
+	if err := t.causeEvents(); err != nil || t.outcome.Aborted {
+		return err
 	}
 	t.sleepUntil(pausedTime)
 	all.send("resume")
