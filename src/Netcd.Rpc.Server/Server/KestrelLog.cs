@@ -11,6 +11,9 @@ internal sealed class KestrelLog(ILog log) : ILoggerFactory, ILogger
     /// <summary>Kestrel cannot know that TLS, which decides between HTTP/1.1 and HTTP/2, is done before it sees the connection.</summary>
     private const string ProtocolChoiceWarning = "Http2DisabledWithHttp1AndNoTls";
 
+    /// <summary>Kestrel is not told when a client leaves, so it tries to drain a body whose read has failed.</summary>
+    private const string DrainError = "RequestBodyDrainBodyReaderInvalidState";
+
     public void AddProvider(ILoggerProvider provider)
     {
     }
@@ -28,7 +31,7 @@ internal sealed class KestrelLog(ILog log) : ILoggerFactory, ILogger
 
     public void Log<TState>(KestrelLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel) && eventId.Name != ProtocolChoiceWarning)
+        if (IsEnabled(logLevel) && eventId.Name is not (ProtocolChoiceWarning or DrainError))
         {
             log.Write(
                 Level(logLevel), "HTTP server event", [("event", eventId.Name), ("detail", formatter(state, exception)), ("error", exception?.Message)], "rpc/kestrel");

@@ -20,7 +20,8 @@ internal sealed class TlsMiddleware(ConnectionDelegate next)
         connection.Features.Set<ITlsApplicationProtocolFeature>(features);
         connection.Features.Set<ITlsHandshakeFeature>(null);
 
-        // With zero-byte reads, a connection holds no buffers while it waits for its client.
+        // With zero-byte reads, a connection holds no buffers while it waits for its client. Larger writes would need
+        // fewer system calls, but about 25 KiB more for each connection.
         var decrypted = new DuplexPipe(
             PipeReader.Create(ssl, new StreamPipeReaderOptions(leaveOpen: true, useZeroByteReads: true)),
             PipeWriter.Create(ssl, new StreamPipeWriterOptions(leaveOpen: true)));
