@@ -14,6 +14,9 @@ internal sealed class LargeEventWriter(HeavyWork work)
 {
     private const int PieceBytes = 16 << 10;
 
+    // A large value then needs one turn. Each further one would wait for a slice of every other connection.
+    private const int TurnBytes = 1536 << 10;
+
     /// <summary>
     /// Writes an event as one line of a response whose status and headers are set. If that response has not started,
     /// the line is all of it, and a short one is sent with its length.
@@ -22,7 +25,7 @@ internal sealed class LargeEventWriter(HeavyWork work)
     public async ValueTask WriteAsync(HttpExchange exchange, V2Event change)
     {
         using var piece = new PooledBuffer(2 * PieceBytes);
-        long sent = 0;
+        long left = HttpExchange.SmallBody;
         foreach (bool _ in change.WriteInSteps(new GoJsonWriter(piece), V2Path.KeysPrefix))
         {
             if (piece.Length < PieceBytes)
@@ -35,12 +38,16 @@ internal sealed class LargeEventWriter(HeavyWork work)
                 return;
             }
 
-            sent += piece.Length;
+            left -= piece.Length;
             await SendAsync(exchange, piece);
+            if (left >= 0)
+            {
+                continue;
+            }
 
             // A socket accepts megabytes, so even slow clients would otherwise occupy all threads.
-            if (sent > HttpExchange.SmallBody
-                && await work.WaitAsync(default, HttpCalls.FlowOf(exchange)) != EtcdError.None)
+            left = TurnBytes;
+            if (await work.WaitAsync(default, HttpCalls.FlowOf(exchange)) != EtcdError.None)
             {
                 exchange.Abort();
                 return;
