@@ -35,8 +35,10 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
     private long SpareSize => HasSpare ? Capacity / 4 : 0;
 
     /// <summary>Waits for a reservation. The caller must check its error, and dispose it in any case.</summary>
+    /// <remarks>The optional arguments are those of a <see cref="Ticket"/>. Its cost defaults to the amount.</remarks>
     public async ValueTask<Reservation> ReserveAsync(
-        RequestOrigin origin, Flow flow, long amount, int requestBytes = 0, long? writeSince = null, int buffered = 0)
+        RequestOrigin origin, Flow flow, long amount, int requestBytes = 0, long? writeSince = null, int buffered = 0,
+        long? cost = null)
     {
         lock (_lock)
         {
@@ -53,12 +55,18 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
             }
         }
 
-        Ticket ticket = WaitAsync(origin, flow, amount, requestBytes);
+        Ticket ticket = WaitAsync(origin, flow, cost ?? amount, requestBytes);
         (ticket.WriteSince, ticket.Buffered) = (writeSince, buffered);
         EtcdError error = await ticket;
         amount = error == EtcdError.None ? amount : 0;
         Interlocked.Add(ref _used, amount);
-        return new Reservation(this, flow, amount, error);
+        if (amount > cost)
+        {
+            // A low cost moves a request ahead, but must not buy its flow a larger share.
+            Charge(flow, amount - ticket.Cost);
+        }
+
+        return new Reservation(this, flow, amount, error) { Waited = Context.Clock.GetElapsedTime(ticket.QueuedAt) };
     }
 
     private void Add(long amount, bool isSpare)
@@ -88,6 +96,9 @@ internal sealed class ResourcePool(GateContext context, Func<long> capacity) : F
 
         /// <summary>The reason why nothing was reserved, or <see cref="EtcdError.None"/>.</summary>
         public EtcdError Error => error;
+
+        /// <summary>The time that the request spent in the queue.</summary>
+        public TimeSpan Waited { get; init; }
 
         /// <summary>Whether the reservation was taken from the spare part.</summary>
         public bool IsSpare { get; init; }

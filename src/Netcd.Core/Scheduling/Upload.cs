@@ -48,6 +48,9 @@ internal sealed class Upload(
 
     public Flow Flow => flow;
 
+    /// <summary>The time that the request has spent in queues.</summary>
+    public TimeSpan Waited => (_turn?.Waited ?? default) + (_decoding?.Waited ?? default);
+
     /// <summary>Whether the request has a turn. Outside of this class, the value may be outdated.</summary>
     public bool HasTurn { get; private set; }
 
@@ -57,7 +60,8 @@ internal sealed class Upload(
     /// <summary>Waits for a turn. Call it once, and do not receive more of the request meanwhile.</summary>
     /// <param name="expected">The probable size of the request.</param>
     /// <param name="buffered">The bytes that the caller holds in addition to its connection's buffer.</param>
-    public async ValueTask<EtcdError> BeginAsync(long expected, int buffered = 0)
+    /// <param name="cost">The size that decides the request's place in the queue, if not the expected one.</param>
+    public async ValueTask<EtcdError> BeginAsync(long expected, int buffered = 0, long? cost = null)
     {
         // A proxy may hold the slow uploads of this connection behind this one, so a refusal must not wait.
         if (scheduler.SlowUploads.Refuses(flow))
@@ -66,7 +70,7 @@ internal sealed class Upload(
         }
 
         ResourcePool.Reservation turn =
-            await pool.ReserveAsync(origin, flow, expected, int.MaxValue, buffered: buffered);
+            await pool.ReserveAsync(origin, flow, expected, int.MaxValue, buffered: buffered, cost: cost);
         lock (_lock)
         {
             _expected = expected;

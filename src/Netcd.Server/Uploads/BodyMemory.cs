@@ -24,7 +24,7 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
     public static string Metadata { get; } = "netcd-body-" + RandomNumberGenerator.GetHexString(16, lowercase: true);
 
     /// <summary>The time for which the body has waited for memory.</summary>
-    public TimeSpan Queued { get; private set; }
+    public TimeSpan Queued => _upload?.Waited ?? default;
 
     /// <summary>Returns whether the memory of a gRPC request is counted with the body that it was made from.</summary>
     public static bool Covers(RpcCall call) => call.GetMetadata(Metadata) is not null;
@@ -57,7 +57,9 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
         long? length = exchange.RequestHeaders.ContentLength;
         if (_upload is null && (buffered > HttpExchange.SmallBody || (length is not null && !_hasRead)))
         {
-            await BeginAsync(Math.Min(length ?? LargestGuess, LargestGuess), buffered);
+            // A body of unknown length needs room for the worst case, but may be small, so it is queued as such.
+            long? cost = length is null ? 2 * buffered : null;
+            await BeginAsync(Math.Min(length ?? LargestGuess, LargestGuess), buffered, cost);
         }
 
         _hasRead = true;
@@ -72,17 +74,15 @@ internal sealed class BodyMemory(HttpExchange exchange, RequestScheduler schedul
         await HoldAsync(_upload.CompleteAsync(Copies * bytes).AsTask());
     }
 
-    private ValueTask BeginAsync(long expected, long buffered)
+    private ValueTask BeginAsync(long expected, long buffered, long? cost = null)
     {
         _upload = new Upload(scheduler, scheduler.Bodies, default, HttpCalls.FlowOf(exchange), _ => exchange.Abort());
-        return HoldAsync(_upload.BeginAsync(expected, (int)buffered).AsTask());
+        return HoldAsync(_upload.BeginAsync(expected, (int)buffered, cost).AsTask());
     }
 
     private async ValueTask HoldAsync(Task<EtcdError> turn)
     {
-        long since = scheduler.World.Clock.GetTimestamp();
         await exchange.HoldBodyAsync(turn);
-        Queued += scheduler.World.Clock.GetElapsedTime(since);
         if (await turn is not EtcdError.None and var error)
         {
             throw new BadHttpRequestException(
