@@ -30,8 +30,8 @@ public sealed class RangeRest : IDisposable, ILargeBody
     /// <summary>The exact total size of the remainder in bytes. It does not change as fields are written.</summary>
     public long Size { get; private set; }
 
-    /// <summary>The number of keys in the range, if this is the rest of a single range.</summary>
-    internal long Count => _parts[0].Pairs.Count;
+    /// <summary>The number of keys in all of its ranges, of which a page has only some.</summary>
+    internal long Count => _parts.Sum(static part => part.Pairs.Count);
 
     /// <summary>Whether the lists did not fit in memory and were dropped, so that there is no response.</summary>
     internal bool IsTooLarge { get; private set; }

@@ -13,6 +13,9 @@ internal sealed class RequestScheduler
     /// <summary>The JSON gateway's client holds 32 KiB for each call whose headers it has not sent yet.</summary>
     public const int MaxOpenings = 64;
 
+    /// <summary>A response reserves at most this much of <see cref="Conversions"/>.</summary>
+    public const long LargestConversion = 8 << 20;
+
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
     /// <param name="isFair">False to keep only the bounds on memory.</param>
@@ -42,6 +45,7 @@ internal sealed class RequestScheduler
         Forwards = new ResourcePool(ContextOf("forwards"), static () => MaxForwards) { HasSpare = false };
         LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxForwards / 4) { HasSpare = false };
         Openings = new ResourcePool(ContextOf("gateway"), static () => MaxOpenings) { HasSpare = false };
+        Conversions = new ResourcePool(ContextOf("json"), () => 2 * LargestConversion * world.ProcessorCount);
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
         Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));
@@ -57,7 +61,7 @@ internal sealed class RequestScheduler
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
             new(["decoding"], Decoding.Waiting), new(["hashes"], Hashes.Waiting), new(["reconnects"], 0),
             new(["leases"], LeaseLists.Waiting), new(["forwards"], Forwards.Waiting),
-            new(["gateway"], Openings.Waiting),
+            new(["gateway"], Openings.Waiting), new(["json"], Conversions.Waiting),
         ]);
         metrics.GaugesFrom("netcd_reserved_bytes", "Bytes of memory that running requests have reserved.", ["queue"],
             () =>
@@ -109,6 +113,9 @@ internal sealed class RequestScheduler
 
     /// <summary>The gRPC calls that the JSON gateway is opening.</summary>
     public ResourcePool Openings { get; }
+
+    /// <summary>The large ranges that are being converted to JSON, in bytes plus a surcharge for each key.</summary>
+    public ResourcePool Conversions { get; }
 
     /// <inheritdoc cref="MemoryPlan.Uploads"/>
     public ResourcePool Uploads { get; }

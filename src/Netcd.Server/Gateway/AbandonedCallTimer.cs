@@ -9,7 +9,7 @@ namespace Netcd.Server.Gateway;
 /// <param name="closed">Signals that the client has closed its side.</param>
 /// <param name="isWrite">Whether the call changes keys.</param>
 /// <param name="queued">
-/// The time for which the body waited to be read. It counts, because a close cannot be seen behind an unread body.
+/// The time for which the request has waited. It counts, because a close cannot be seen behind an unread body.
 /// </param>
 internal sealed class AbandonedCallTimer(
     CancellationTokenSource call, CancellationToken closed, bool isWrite, TimeSpan queued) : IDisposable

@@ -25,6 +25,9 @@ internal sealed record GatewayRoute(
         or "/etcdserverpb.Maintenance/Hash" or "/etcdserverpb.Maintenance/HashKV"
         or "/etcdserverpb.Auth/Authenticate" or "/v3electionpb.Election/Leader";
 
+    /// <summary>Whether the call can be a read of keys with one large response.</summary>
+    public bool MayRead => Method is "/etcdserverpb.KV/Range" or Txn;
+
     /// <summary>Returns whether an encoded request of this route can change keys.</summary>
     public bool IsWrite(byte[] request)
     {

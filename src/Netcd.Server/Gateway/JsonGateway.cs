@@ -1,7 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.Primitives;
 using Netcd.Core.Scheduling;
-using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
@@ -95,21 +94,26 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         HttpExchange exchange, GatewayRoute route, IGatewayPeer peer, List<KeyValuePair<string, string>> metadata,
         TimeSpan? timeout)
     {
-        // Opening never waits for a client or for another call, because the channel adds connections as needed.
+        TimeProvider clock = scheduler.World.Clock;
+        long start = clock.GetTimestamp();
         Flow flow = HttpCalls.FlowOf(exchange);
-        using ResourcePool.Reservation turn = await scheduler.Openings.ReserveAsync(default, flow, 1);
-        if (turn.Error != EtcdError.None)
+        using var opening = new CallOpening(scheduler.Openings, flow, peer);
+        if (await opening.WaitAsync(route) is { IsOK: false } refusal)
         {
-            await WriteErrorAsync(peer, new RpcStatus((RpcStatusCode)turn.Error.Code(), turn.Error.Message()));
+            await WriteErrorAsync(peer, refusal);
             return;
         }
+
+        using JsonTurn? turn = route.MayRead ? new JsonTurn(metadata) : null;
+        GatewayWait.Add(metadata, opening.Queued);
+        timeout -= clock.GetElapsedTime(start);
 
         // A client that has closed its side gets the answer all the same, unless that may take for ever.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(route.Waits ? peer.Aborted : CancellationToken.None);
         var options = new RpcCallOptions { Metadata = metadata, Cancellation = cancellation.Token, Timeout = timeout };
         await using RpcClientStream call = channel.OpenStream(route.Method, options);
         await call.WhenOpenedAsync();
-        turn.Dispose();
+        byte[] request = opening.Finish();
         AbandonedCallTimer? timer = null;
         Task sending = Task.CompletedTask;
         try
@@ -120,22 +124,17 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
             }
             else
             {
-                byte[] request = new JsonToProto(await peer.ReadAsync(CancellationToken.None) ?? "{}"u8.ToArray()).Encode(route.Request);
-                timer = route.MayQueue ? WatchClient(route, request, cancellation, peer) : null;
+                timer = route.MayQueue ? new(cancellation, peer.Aborted, route.IsWrite(request), opening.Queued) : null;
                 await SendOneAsync(call, request);
             }
 
             await (route.GivesStream
                 ? AnswerLinesAsync(route, peer, call, flow)
-                : AnswerAsync(route, peer, call, flow, timer));
+                : AnswerAsync(route, peer, call, flow, timer, turn));
         }
         catch (EndOfStreamException)
         {
             peer.Abort();
-        }
-        catch (GatewayException e)
-        {
-            await WriteErrorAsync(peer, new RpcStatus(RpcStatusCode.InvalidArgument, e.Message));
         }
         finally
         {
@@ -144,10 +143,6 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
             await sending.ContinueWith(static _ => { }, TaskScheduler.Default);
         }
     }
-
-    private static AbandonedCallTimer WatchClient(
-        GatewayRoute route, byte[] request, CancellationTokenSource call, IGatewayPeer peer) =>
-        new(call, peer.Aborted, route.IsWrite(request), (peer as HttpPeer)?.Queued ?? default);
 
     private static async ValueTask SendOneAsync(RpcClientStream call, byte[] request)
     {
@@ -182,12 +177,17 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
     }
 
     private async Task AnswerAsync(
-        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, AbandonedCallTimer? timer)
+        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, AbandonedCallTimer? timer,
+        JsonTurn? turn)
     {
         var json = new ArrayBufferWriter<byte>();
         try
         {
-            await TryConvertAsync(route, peer, call, flow, json, timer);
+            // The last write may wait for the client, so the turn ends before it.
+            using (turn)
+            {
+                await TryConvertAsync(route, peer, call, flow, json, timer, turn);
+            }
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException)
         {
@@ -238,7 +238,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
     /// <exception cref="EndOfStreamException">The call failed in the middle of a large response.</exception>
     private async ValueTask<bool> TryConvertAsync(
         GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, ArrayBufferWriter<byte> json,
-        AbandonedCallTimer? timer = null)
+        AbandonedCallTimer? timer = null, JsonTurn? turn = null)
     {
         long large = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
         timer?.Dispose();
@@ -246,7 +246,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         {
             if (large > 0)
             {
-                await new StreamingJson(call, json, peer, scheduler.Work, flow).WriteAsync(route.Response, large);
+                await new StreamingJson(call, json, peer, scheduler.Work, flow, turn).WriteAsync(route.Response, large);
             }
             else if (await call.ReadAsync() is { IsEnd: false } message)
             {

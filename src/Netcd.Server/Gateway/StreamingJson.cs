@@ -6,6 +6,7 @@ using Netcd.Core.Scheduling;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Client;
+using Netcd.Server.Grpc;
 
 namespace Netcd.Server.Gateway;
 
@@ -18,8 +19,9 @@ namespace Netcd.Server.Gateway;
 /// <param name="peer">Receives the earlier parts.</param>
 /// <param name="work">Gives turns to a long list, whose keys take far longer to convert than to read.</param>
 /// <param name="flow">The flow that is charged for those turns.</param>
+/// <param name="turn">Replaces those turns while it is held. It ends early for a slow client or a huge list.</param>
 internal sealed class StreamingJson(
-    RpcClientStream call, ArrayBufferWriter<byte> json, IGatewayPeer peer, HeavyWork work, Flow flow)
+    RpcClientStream call, ArrayBufferWriter<byte> json, IGatewayPeer peer, HeavyWork work, Flow flow, JsonTurn? turn)
 {
     /// <summary>The size from which a message is converted field by field.</summary>
     public const int LargeMessage = 16 << 10;
@@ -31,10 +33,17 @@ internal sealed class StreamingJson(
     private const int BytesPerStep = 12 << 10;
     private const int MaxFieldStart = 15;
 
-    // These take about as long as one slice of a scan.
-    private const int FieldsPerTurn = 500;
+    // A message with only a few fields, such as one large value, is cheap and takes no turn.
+    private const int FreeFields = 50;
+
+    // These take a few milliseconds, and cover a list that is too short for a JsonTurn.
+    private const int FieldsPerTurn = 2000;
+
+    // These are about 16 MB, after which other responses have waited for long enough.
+    private const int PartsPerJsonTurn = 1000;
 
     private int _fields;
+    private int _parts;
 
     /// <summary>Converts the next bytes of the response, which are one message.</summary>
     public async ValueTask WriteAsync(MessageDescriptor type, long length)
@@ -43,8 +52,7 @@ internal sealed class StreamingJson(
         FieldDescriptor? last = null;
         while (length > 0)
         {
-            // A message with only a few fields, such as one large value, is cheap and takes no turn.
-            if (++_fields % FieldsPerTurn == FieldsPerTurn / 10
+            if (++_fields % FieldsPerTurn == FreeFields && turn is not { IsHeld: true }
                 && await work.WaitAsync(default, flow) != EtcdError.None)
             {
                 // The call has run, so a full queue must not end it. This thread belongs to another request.
@@ -101,7 +109,13 @@ internal sealed class StreamingJson(
     {
         if (json.WrittenCount >= PartBytes)
         {
-            await peer.WritePartAsync(json.WrittenMemory);
+            ValueTask sent = peer.WritePartAsync(json.WrittenMemory);
+            if (!sent.IsCompleted || ++_parts == PartsPerJsonTurn)
+            {
+                turn?.Dispose();
+            }
+
+            await sent;
             json.ResetWrittenCount();
         }
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Core.Mvcc;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
@@ -29,6 +30,10 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
         using ResourcePool.Reservation turn = await scheduler.Hashes.ReserveAsync(OriginOf(call), FlowOf(call), 1);
         return turn.Error == EtcdError.None ? await hash(scheduler.World) : ApplyResult.Failed(turn.Error);
     }
+
+    /// <inheritdoc cref="JsonTurn.TakeAsync"/>
+    public ValueTask WaitToSendAsync(RpcCall call, RangeRest rest, long size, int held) =>
+        JsonTurn.TakeAsync(scheduler.Conversions, call, OriginOf(call), rest, size, held);
 
     /// <inheritdoc/>
     public Flow FlowOf(object call)

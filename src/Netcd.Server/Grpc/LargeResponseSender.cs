@@ -59,6 +59,7 @@ internal sealed class LargeResponseSender(
     {
         byte[] summary = [.. header, .. new RangeResponse { Count = rest.Count }.ToByteArray()];
         using var pieces = new LargeResponse(call, header, start, rest, TimeProvider.System) { Summary = summary };
+        await scheduling.WaitToSendAsync(call, rest, pieces.Size, start.Length);
         InflightLimiter? limiter = pieces.Size > MaxUnlimitedBytes ? inflight : null;
         try
         {
@@ -88,6 +89,7 @@ internal sealed class LargeResponseSender(
         byte[] summary = [.. header, .. outline.Written];
         outline.Dispose();
         using var pieces = new LargeResponse(call, header, null, rest, TimeProvider.System) { Summary = summary };
+        await scheduling.WaitToSendAsync(call, rest, pieces.Size, summary.Length);
         await call.WriteInPiecesAsync(pieces.Size, pieces);
     }
 }

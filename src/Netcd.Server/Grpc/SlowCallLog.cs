@@ -34,12 +34,13 @@ internal sealed class SlowCallLog(TimeSpan limit, SlowStages stages, RecentCalls
             return;
         }
 
-        TimeSpan taken = clock.GetElapsedTime(call.StartTimestamp);
+        long start = GatewayWait.StartOf(call, clock);
+        TimeSpan taken = clock.GetElapsedTime(start);
         recent?.OnAnswered(call, taken);
         LogLevel level = log.IsEnabled(LogLevel.Debug) ? LogLevel.Debug : LogLevel.Warn;
         if (IsSlow(taken))
         {
-            stages.Count(call.StartTimestamp, call.AdmittedTimestamp);
+            stages.Count(start, call.AdmittedTimestamp);
         }
 
         // In a flood every call is slow, and formatting lines that sampling drops would slow the member further.

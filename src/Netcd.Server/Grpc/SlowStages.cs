@@ -68,7 +68,8 @@ internal sealed class SlowStages
     }
 
     /// <summary>The stages in which a call that ends now has spent time.</summary>
-    public List<(Stage Stage, TimeSpan Time)> Of(RpcCall call) => Of(call.StartTimestamp, call.AdmittedTimestamp);
+    public List<(Stage Stage, TimeSpan Time)> Of(RpcCall call) =>
+        Of(GatewayWait.StartOf(call, _clock), call.AdmittedTimestamp);
 
     /// <summary>The same by the time stamps of arrival and admission. No moment counts twice.</summary>
     public List<(Stage Stage, TimeSpan Time)> Of(long started, long admitted)

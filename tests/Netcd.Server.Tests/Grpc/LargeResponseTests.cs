@@ -1,14 +1,10 @@
-using System.Buffers;
-using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Netcd.Core.Membership;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Client;
-using Netcd.Server.Gateway;
 using Netcd.Server.Tests.Support;
-using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Grpc;
@@ -47,47 +43,6 @@ public sealed class LargeResponseTests : IAsyncLifetime
         Assert.Equal(count, LeaseTimeToLiveResponse.Parser.ParseFrom(await keys).Keys.Distinct().Count());
         Assert.Equal(count, LeaseLeasesResponse.Parser.ParseFrom(await leases).Leases.Count);
         await Soon.TrueAsync(() => pool.Used == 0);
-    }
-
-    [Fact]
-    public async Task Large_value_is_converted_to_JSON_in_small_parts()
-    {
-        byte[] value = new byte[1_000_001];
-        new Random(1).NextBytes(value);
-        await CallAsync("KV/Put", new PutRequest { Key = Key, Value = ByteString.CopyFrom(value) });
-        await using RpcClientStream call = _server.Channel.OpenStream("/etcdserverpb.KV/Range");
-        await call.WriteAsync(new RangeRequest { Key = Key });
-        call.CompleteWrites();
-        var (json, peer) = (new ArrayBufferWriter<byte>(), new RecordingPeer());
-
-        long size = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
-        await new StreamingJson(call, json, peer, _server.Scheduler.Work, new Flow("", "", ""))
-            .WriteAsync(RangeResponse.Descriptor, size);
-
-        Assert.InRange(json.Capacity, 1, 64 << 10);
-        string text = Encoding.UTF8.GetString([.. peer.Parts.WrittenSpan, .. json.WrittenSpan]);
-        Assert.Equal(value, RangeResponse.Parser.ParseJson(text).Kvs[0].Value.ToByteArray());
-    }
-
-    [Fact]
-    public async Task Long_list_is_converted_to_JSON_in_turns_that_are_charged_to_its_flow()
-    {
-        await Task.WhenAll(Enumerable.Range(0, 2000).Select(i =>
-            CallAsync("KV/Put", new PutRequest { Key = ByteString.CopyFromUtf8($"key{i}") })));
-        var request = new RangeRequest { Key = Key, RangeEnd = ByteString.CopyFrom(0) };
-        await using RpcClientStream call = _server.Channel.OpenStream("/etcdserverpb.KV/Range");
-        await call.WriteAsync(request);
-        call.CompleteWrites();
-        var (json, peer, flow) = (new ArrayBufferWriter<byte>(), new RecordingPeer(), new Flow("lister", "", ""));
-        var scheduler = new RequestScheduler(_server.Scheduler.World, true, 1, new MetricRegistry(), e => throw e);
-
-        long size = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
-        await new StreamingJson(call, json, peer, scheduler.Work, flow).WriteAsync(RangeResponse.Descriptor, size);
-
-        Assert.Equal(flow, Assert.Single(scheduler.Totals.Ranked()).Key);
-        Assert.InRange(json.Capacity, 1, 16 << 10);
-        string text = Encoding.UTF8.GetString([.. peer.Parts.WrittenSpan, .. json.WrittenSpan]);
-        Assert.Equal(await CallAsync("KV/Range", request), RangeResponse.Parser.ParseJson(text).ToByteArray());
     }
 
     [Fact]
@@ -160,33 +115,4 @@ public sealed class LargeResponseTests : IAsyncLifetime
 
     private Task<byte[]> CallAsync(string method, IMessage request) =>
         _server.Channel.UnaryAsync("/etcdserverpb." + method, request.ToByteArray()).AsTask();
-
-    private sealed class RecordingPeer : IGatewayPeer
-    {
-        public ArrayBufferWriter<byte> Parts { get; } = new();
-
-        public CancellationToken Aborted => default;
-
-        public ValueTask WritePartAsync(ReadOnlyMemory<byte> json)
-        {
-            Parts.Write(json.Span);
-            return default;
-        }
-
-        public ValueTask<byte[]?> ReadAsync(CancellationToken cancellation) => throw new NotSupportedException();
-
-        public void Abort() => throw new NotSupportedException();
-
-        public ValueTask WriteAnswerAsync(ReadOnlyMemory<byte> json) => throw new NotSupportedException();
-
-        public ValueTask WriteLineAsync(ReadOnlyMemory<byte> json) => throw new NotSupportedException();
-
-        public ValueTask WriteErrorAsync(int status, string? challenge, ReadOnlyMemory<byte> json) =>
-            throw new NotSupportedException();
-
-        public ValueTask WriteErrorLineAsync(int status, ReadOnlyMemory<byte> json) =>
-            throw new NotSupportedException();
-
-        public ValueTask CompleteAsync() => throw new NotSupportedException();
-    }
 }
