@@ -57,6 +57,9 @@ internal sealed class EtcdCommand(
         AppDomain.CurrentDomain.UnhandledException += (_, e) =>
             loaded.Log.Fatal("unhandled exception", [("error", (e.ExceptionObject as Exception)?.Message), ("stacktrace", e.ExceptionObject.ToString())]);
         BackgroundTasks.ObserveDiscarded(loaded.Log);
+
+        // The JSON gateway's window would grow while a client's socket accepts data, and then fill once it does not.
+        AppContext.SetSwitch("System.Net.SocketsHttpHandler.Http2FlowControl.DisableDynamicWindowSizing", true);
         string? socket = environment.GetValueOrDefault("NOTIFY_SOCKET");
         IMemberFactory members = loaded.IsWatched ? new GreetingFactory(factory, streams) : factory;
         using var heap = new HeapOwner(clock, loaded.Log);

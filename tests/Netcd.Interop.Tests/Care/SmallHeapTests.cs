@@ -220,6 +220,24 @@ public sealed class SmallHeapTests : IAsyncLifetime
         Assert.True(json.RootElement.GetProperty("responses")[1].TryGetProperty("response_put", out _));
     }
 
+    [ExtendedFact]
+    public async Task JSON_clients_that_stop_after_a_fast_start_hold_little_memory()
+    {
+        using var http = new HttpClient { BaseAddress = new Uri(_server.ClientUrl) };
+        Stream[] stopped = await Task.WhenAll(Enumerable.Range(0, 100).Select(async _ =>
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, "/v3/kv/range");
+            request.Content = new StringContent("""{"key":"AA==","range_end":"AA==","limit":60}""");
+            HttpResponseMessage response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            return await response.EnsureSuccessStatusCode().Content.ReadAsStreamAsync();
+        }));
+
+        foreach (Stream body in stopped)
+        {
+            Assert.Null(await Record.ExceptionAsync(() => body.CopyToAsync(Stream.Null)));
+        }
+    }
+
     private static ByteString Key(int number) => ByteString.CopyFromUtf8($"big/{number:d4}");
 
     private static ByteString Value(int number) => ByteString.CopyFromUtf8($"value {number:d4}".PadRight(ValueBytes));
