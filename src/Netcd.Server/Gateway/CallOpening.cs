@@ -11,6 +11,9 @@ namespace Netcd.Server.Gateway;
 /// </remarks>
 internal sealed class CallOpening(ResourcePool pool, Flow flow, IGatewayPeer peer) : IDisposable
 {
+    // A request that has been read holds memory and has waited once, so its lower cost puts it ahead of new calls.
+    private const int CostOfNewCall = 1 << 20;
+
     private ResourcePool.Reservation? _turn;
     private byte[] _request = [];
 
@@ -21,7 +24,7 @@ internal sealed class CallOpening(ResourcePool pool, Flow flow, IGatewayPeer pee
     public async ValueTask<RpcStatus> WaitAsync(GatewayRoute route)
     {
         // The turn comes first, so that the bodies of a burst wait in the kernel's buffers.
-        RpcStatus status = await TakeTurnAsync();
+        RpcStatus status = await TakeTurnAsync(CostOfNewCall);
         if (!status.IsOK || route.TakesStream)
         {
             return status;
@@ -38,7 +41,7 @@ internal sealed class CallOpening(ResourcePool pool, Flow flow, IGatewayPeer pee
         }
 
         Queued += (peer as HttpPeer)?.Queued ?? default;
-        return _turn is null ? await TakeTurnAsync() : status;
+        return _turn is null ? await TakeTurnAsync(cost: 1) : status;
     }
 
     /// <summary>Ends the turn, and hands over the encoded request.</summary>
@@ -66,11 +69,11 @@ internal sealed class CallOpening(ResourcePool pool, Flow flow, IGatewayPeer pee
         return reading;
     }
 
-    private async ValueTask<RpcStatus> TakeTurnAsync()
+    private async ValueTask<RpcStatus> TakeTurnAsync(int cost)
     {
         // A large body is charged to its upload, which a WebSocket does not have.
         (int body, int buffered) = peer is HttpPeer ? (_request.Length, 0) : (0, _request.Length);
-        _turn = await pool.ReserveAsync(default, flow, 1, body, buffered: buffered);
+        _turn = await pool.ReserveAsync(default, flow, 1, body, buffered: buffered, cost: cost);
         Queued += _turn.Waited;
         EtcdError error = _turn.Error;
         return error == EtcdError.None ? default : new RpcStatus((RpcStatusCode)error.Code(), error.Message());

@@ -65,6 +65,29 @@ public sealed class HttpQueueTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Request_that_has_been_read_opens_before_new_calls()
+    {
+        (ResourcePool pool, ResourcePool decoding) = (_server.Scheduler.Openings, _server.Scheduler.Decoding);
+        using ResourcePool.Reservation full = await decoding.ReserveAsync(default, Other, decoding.Capacity);
+        using ResourcePool.Reservation? spare = await TakeSpareAsync(decoding);
+        Task<HttpResponseMessage> read = PutAsync(100_000);
+        await Soon.TrueAsync(() => decoding.Waiting == 1 && pool.Used == 0);
+        using ResourcePool.Reservation others = await pool.ReserveAsync(default, Other, pool.Capacity);
+        Task<ResourcePool.Reservation> keeper = pool.ReserveAsync(default, new("127.0.0.1", "", ""), 1).AsTask();
+        Task<HttpResponseMessage> fresh = PutAsync(4);
+        await Soon.TrueAsync(() => pool.Waiting == 2);
+        full.Dispose();
+        await Soon.TrueAsync(() => pool.Waiting == 3);
+
+        // This leaves one turn, which the first in the queue would keep.
+        others.Resize(pool.Capacity - 1);
+
+        (await Soon.Async(read)).EnsureSuccessStatusCode();
+        (await Soon.Async(keeper)).Dispose();
+        (await Soon.Async(fresh)).EnsureSuccessStatusCode();
+    }
+
+    [Fact]
     public async Task Call_that_waits_for_its_body_lets_others_open()
     {
         ResourcePool pool = _server.Scheduler.Openings;
