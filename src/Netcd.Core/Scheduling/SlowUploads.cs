@@ -8,6 +8,9 @@ namespace Netcd.Core.Scheduling;
 /// <param name="capacity">Returns the bytes that slow uploads may hold.</param>
 internal sealed class SlowUploads(GateContext context, Func<long> capacity)
 {
+    // With a large heap, a whole flood would otherwise arrive at once, and all of it would finish late.
+    private const long MaxUncrowded = 128 << 20;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<Upload, (long Held, long Expected)> _uploads = [];
     private long _used;
@@ -18,8 +21,8 @@ internal sealed class SlowUploads(GateContext context, Func<long> capacity)
 
     public long Capacity => capacity();
 
-    /// <summary>Whether the slow uploads will need over a quarter of their memory when they are complete.</summary>
-    public bool IsCrowded => Volatile.Read(ref _expected) > Capacity / 4;
+    /// <summary>Whether the slow uploads will need so much memory that new ones should be admitted slowly.</summary>
+    public bool IsCrowded => Volatile.Read(ref _expected) > Math.Min(Capacity / 4, MaxUncrowded);
 
     /// <summary>The bytes that have ever arrived for any upload, which show whether the member is receiving.</summary>
     public long AllArrived => Volatile.Read(ref _allArrived);

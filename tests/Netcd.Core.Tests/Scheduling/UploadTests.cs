@@ -153,6 +153,25 @@ public sealed class UploadTests
         Assert.Equal(8 * Size, _scheduler.SlowUploads.Used);
     }
 
+    [Theory]
+    [InlineData(100, false)]
+    [InlineData(200, true)]
+    public async Task Large_heap_slows_down_a_flood_long_before_memory_is_short(int slowUploads, bool keepsTurn)
+    {
+        _world.AvailableMemory = 64L << 30;
+        Upload last = null!;
+        for (int i = 0; i <= slowUploads; i++)
+        {
+            _world.ManualClock.Advance(Upload.CheckInterval);
+            last = await Soon.Async(BeginAsync("flood"));
+        }
+
+        _scheduler.SlowUploads.CountArrival(Upload.MinProgress);
+        _world.ManualClock.Advance(Upload.CheckInterval);
+
+        Assert.Equal(keepsTurn, last.HasTurn);
+    }
+
     [Fact]
     public async Task Shortage_ends_an_unfinished_upload_before_one_that_runs()
     {
