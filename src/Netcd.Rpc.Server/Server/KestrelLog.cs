@@ -11,7 +11,7 @@ internal sealed class KestrelLog(ILog log) : ILoggerFactory, ILogger
     /// <summary>Kestrel cannot know that TLS, which decides between HTTP/1.1 and HTTP/2, is done before it sees the connection.</summary>
     private const string ProtocolChoiceWarning = "Http2DisabledWithHttp1AndNoTls";
 
-    /// <summary>Kestrel is not told when a client leaves, so it tries to drain a body whose read has failed.</summary>
+    /// <summary>Disconnects are hidden from Kestrel, so it tries to drain a body whose read has failed.</summary>
     private const string DrainError = "RequestBodyDrainBodyReaderInvalidState";
 
     public void AddProvider(ILoggerProvider provider)
