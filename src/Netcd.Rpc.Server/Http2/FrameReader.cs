@@ -150,7 +150,6 @@ internal sealed class FrameReader(TimeProvider clock) : IDisposable
                 break;
             case FrameType.ResetStream:
                 Require(payload.Length == sizeof(int), Http2Error.FrameSizeError, "RST_STREAM");
-                Require(header.StreamId != 0, Http2Error.ProtocolError, "RST_STREAM");
                 break;
             case FrameType.Settings:
                 CheckSettings(header, payload);

@@ -14,6 +14,7 @@ internal sealed class RequestReceiver(
     ResponseSender responses, PingPolicy pings)
 {
     private readonly HpackDecoder _decoder = new();
+    private readonly StreamIds _ids = new();
 
     // Streams whose request has not ended. They are started at the end of their batch at the latest.
     private readonly List<Http2Stream> _unstarted = [];
@@ -22,7 +23,7 @@ internal sealed class RequestReceiver(
     private Http2Stream? _nextStream;
 
     /// <summary>The highest ID of a stream that the client has opened.</summary>
-    public int LastStreamId { get; private set; }
+    public int LastStreamId => _ids.Highest;
 
     /// <summary>Does the bookkeeping for the streams of a batch that has failed. They must be over.</summary>
     public void Close() => _unstarted.ForEach(Start);
@@ -43,7 +44,8 @@ internal sealed class RequestReceiver(
                 BreakIfOpen(header.StreamId, Http2Error.FrameSizeError);
                 break;
             case FrameType.ResetStream:
-                FrameReader.Require(header.StreamId <= LastStreamId, Http2Error.ProtocolError, "RST_STREAM");
+                // A busy HAProxy 2.6 resets streams that it has not opened, even with ID 0. See StreamIds.
+                FrameReader.Require(LastStreamId > 0, Http2Error.ProtocolError, "RST_STREAM");
                 TakeReset(header.StreamId);
                 break;
             case FrameType.Settings when !header.Has(FrameHeader.Ack):
@@ -63,7 +65,7 @@ internal sealed class RequestReceiver(
 
     private void TakeHeaders(int streamId, bool endStream, ReadOnlySpan<byte> block)
     {
-        if (streamId <= LastStreamId)
+        if (!_ids.TryOpen(streamId))
         {
             // These are trailers, or headers of a stream that has just ended. They still update the HPACK table.
             var trailers = new RequestHead();
@@ -72,7 +74,6 @@ internal sealed class RequestReceiver(
             return;
         }
 
-        LastStreamId = streamId;
         if (TryOpen(streamId, endStream, block) is not { } stream)
         {
             return;
@@ -127,7 +128,7 @@ internal sealed class RequestReceiver(
         {
             if (!streams.TryGet(id, out stream))
             {
-                // Trailers may cross the end of the response, but a new request needs a higher ID (RFC 9113, 5.1.1).
+                // Trailers may cross the end of the response, but a new request needs an unused ID.
                 FrameReader.Require(!trailers.HasPseudoHeaders, Http2Error.ProtocolError, "HEADERS");
                 return;
             }
