@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Rpc.Calls;
+using Netcd.Rpc.Wire;
 
 namespace Netcd.Rpc.Tests;
 
@@ -88,6 +89,25 @@ public sealed class PiecesTests
     }
 
     [Fact]
+    public async Task Compressor_is_charged_for_its_own_memory_even_for_a_short_message()
+    {
+        Func<bool> isCharged = null!;
+        bool wasCharged = false;
+        await using TestServer server = await TestServer.StartAsync(t => t.Unary(Path, (call, _) =>
+            call.WriteInPiecesAsync(1000, new TestPieces(new byte[1000]) { Making = _ => wasCharged = isCharged() })));
+        isCharged = () =>
+        {
+            server.Server.Calls.Output.Limit = static () => 256 << 10;
+            return server.Server.Calls.Output.IsExceeded;
+        };
+        using RawHttp2Client client = await RawHttp2Client.OpenAsync(server);
+
+        await client.CallAsync(RawHttp2Client.Post(Path, ("grpc-encoding", "gzip")), RawHttp2Client.Message("x"u8));
+
+        Assert.Equal((true, false), (wasCharged, isCharged()));
+    }
+
+    [Fact]
     public async Task Message_is_not_compressed_while_slow_clients_hold_the_memory_for_that()
     {
         var pieces = TestPieces.Random(new Random(1), 100, 6_000);
@@ -96,7 +116,7 @@ public sealed class PiecesTests
             var message = new TestPieces(pieces);
             return call.WriteInPiecesAsync(message.Size, message);
         }));
-        server.Server.Calls.Output.Limit = () => 3 * pieces.Sum(static piece => piece.Length);
+        server.Server.Calls.Output.Limit = () => (3 * new TestPieces(pieces).Size) + (2 * GzipWriter.StateBytes);
         using RawHttp2Client first = await RawHttp2Client.OpenAsync(server);
         using RawHttp2Client second = await RawHttp2Client.OpenAsync(server);
 

@@ -17,7 +17,7 @@ internal sealed partial class ResponseWriter
     public ValueTask WriteInPiecesAsync(long size, IMessagePieces pieces)
     {
         CheckSize(size);
-        return _state.IsCompressed && size <= MaxCompressedSize && settings.Output.TryAdd(size)
+        return _state.IsCompressed && size <= MaxCompressedSize && settings.Output.TryAdd(size + GzipWriter.StateBytes)
             ? SendCompressedAsync((int)size, pieces)
             : SendAsync((int)size, pieces);
     }
@@ -85,12 +85,12 @@ internal sealed partial class ResponseWriter
     }
 
     /// <summary>
-    /// Compresses a whole message, because its size must be sent first. The budget has been charged the plain size,
-    /// and is charged the memory that is really held while the client reads.
+    /// Compresses a whole message, because its size must be sent first. The budget has been charged the plain size
+    /// and the compressor, and is charged the memory that is really held while the client reads.
     /// </summary>
     private async ValueTask SendCompressedAsync(int size, IMessagePieces pieces)
     {
-        long charged = size;
+        long charged = size + GzipWriter.StateBytes;
         try
         {
             if (await CompressAsync(size, pieces) is { } compressed)

@@ -5,6 +5,9 @@ namespace Netcd.Rpc.Wire;
 /// <summary>Compresses one message. One user.</summary>
 internal sealed class GzipWriter : IDisposable
 {
+    /// <summary>The approximate native memory of a writer, whatever the size of its message.</summary>
+    public const int StateBytes = 384 << 10;
+
     private readonly MemoryStream _compressed = new();
     private readonly GZipStream _gzip;
 
