@@ -229,6 +229,8 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
             IsBroken = true;
         }
 
+        // This may be the thread that polls all sockets, and the handler may have much more to encode.
+        await Task.Yield();
         Sent();
         _isSending = false;
         return new FlushResult(isCanceled: false, IsBroken);

@@ -313,12 +313,9 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     {
         _output.Flush();
         using var limit = new CancellationTokenSource(LingerTime, _options.Clock);
-        byte[] ignored = new byte[1024];
         try
         {
-            while (await _transport.ReadAsync(ignored, limit.Token) > 0)
-            {
-            }
+            await PollingThread.DiscardAsync(_transport, limit.Token);
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException or OperationCanceledException)
         {

@@ -187,7 +187,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
         {
             try
             {
-                Socket socket = await _socket!.AcceptAsync();
+                Socket socket = await PollingThread.LeaveIfReadyAsync(_socket!.AcceptAsync(CancellationToken.None));
                 if (server.Limiter.TryEnter())
                 {
                     _ = ServeAsync(socket).Observe(_options.Log, "connection");

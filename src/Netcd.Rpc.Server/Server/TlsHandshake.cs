@@ -49,7 +49,7 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
         await using var rest = new NetworkStream(socket);
         socket.Shutdown(SocketShutdown.Send);
         limit.CancelAfter(LingerTime);
-        await rest.CopyToAsync(Stream.Null, limit.Token);
+        await PollingThread.DiscardAsync(rest, limit.Token);
         return false;
     }
 

@@ -4,6 +4,7 @@ using Netcd.Classic.V2;
 using Netcd.Network.Http;
 using Netcd.Network.Peers;
 using Netcd.Primitives.GoText;
+using Netcd.Rpc;
 using Netcd.Rpc.Http;
 using Netcd.Telemetry.Logging;
 
@@ -141,7 +142,7 @@ internal sealed class ProxyHandler(ProxyDirector director, PeerHttpClient http, 
 
             // A watch shows its headers before the first event.
             await exchange.FlushAsync();
-            while (await content.ReadAsync(chunk, asking.Token) is > 0 and int read)
+            while (await PollingThread.LeaveIfReadyAsync(content.ReadAsync(chunk, asking.Token)) is > 0 and int read)
             {
                 exchange.ResponseBody.Write(chunk.AsSpan(0, read));
                 await exchange.FlushAsync();

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Primitives;
+using Netcd.Rpc;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
@@ -61,7 +63,8 @@ internal sealed class TcpProxy : IAsyncDisposable
         {
             try
             {
-                _ = ServeAsync(await _listener.AcceptAsync(_stop.Token)).Observe(_log, "connection");
+                Socket client = await PollingThread.LeaveIfReadyAsync(_listener.AcceptAsync(_stop.Token));
+                _ = ServeAsync(client).Observe(_log, "connection");
             }
             catch (SocketException e)
             {
@@ -142,7 +145,7 @@ internal sealed class TcpProxy : IAsyncDisposable
         {
             await using var source = new NetworkStream(from);
             await using var target = new NetworkStream(to);
-            await source.CopyToAsync(target);
+            await PollingThread.CopyAsync(source, target, BytePool.MaxSharedSize, CancellationToken.None);
             to.Shutdown(SocketShutdown.Send);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or SocketException)
