@@ -12,6 +12,10 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     // A request up to this size fits into the first window of its stream, and needs no reservation.
     private const int SmallMessage = ReceiveWindow.DefaultSize - MessageFrame.PrefixSize;
 
+    // Flow control bounds small requests only by their compressed size. One that more than doubles therefore needs a
+    // reservation, unless it stays within this size.
+    private const int SmallInflated = 8 << 10;
+
     private State _state;
 
     /// <summary>Whether the client compresses its messages.</summary>
@@ -176,7 +180,8 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
             return true;
         }
 
-        RpcStatus? failure = Gzip.Inflate(payload, SmallMessage, out byte[] inflated, out _state.InflatedSize);
+        int limit = (int)Math.Clamp(2 * payload.Length, SmallInflated, SmallMessage);
+        RpcStatus? failure = Gzip.Inflate(payload, limit, out byte[] inflated, out _state.InflatedSize);
         _state.Inflated = failure is null ? inflated : null;
         _state.InflatesLarge = failure?.Code == RpcStatusCode.ResourceExhausted;
         if (_state.InflatesLarge)

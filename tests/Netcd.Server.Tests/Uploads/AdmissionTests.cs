@@ -37,6 +37,7 @@ public sealed class AdmissionTests
 
     [Theory]
     [InlineData(1_000, 0)]
+    [InlineData(20_000, 20_007)]
     [InlineData(1_000_000, 1_000_007)]
     public async Task Compressed_put_is_charged_for_its_size_after_decompression(int bytes, int charged)
     {
