@@ -13,7 +13,7 @@ internal sealed class ReceiveBuffer : IDisposable
     private const int QuietReads = 64;
 
     // A connection waits for its client with its buffer, and no queue counts that. Once the process has this many large
-    // buffers, they are returned whenever they are empty, which costs one more read for each burst.
+    // buffers, new ones have half the size, and all are returned whenever they are empty. Both cost more reads.
     private static readonly long MaxKeptLarge =
         MemoryPlan.IdleBuffers.Of(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) / Large;
 
@@ -43,8 +43,8 @@ internal sealed class ReceiveBuffer : IDisposable
         else if (_bytes.Length == Small)
         {
             // A frame larger than the rest of the buffer, or a busy client.
-            Replace(ArrayPool<byte>.Shared.Rent(Large));
-            Interlocked.Increment(ref _largeInUse);
+            bool isScarce = Interlocked.Increment(ref _largeInUse) > MaxKeptLarge;
+            Replace(ArrayPool<byte>.Shared.Rent(isScarce ? Large / 2 : Large));
         }
         else if (_start > 0)
         {

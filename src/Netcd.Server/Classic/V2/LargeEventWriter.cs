@@ -12,7 +12,8 @@ namespace Netcd.Classic.V2;
 /// <param name="work">Gives the pieces their turns.</param>
 internal sealed class LargeEventWriter(HeavyWork work)
 {
-    private const int PieceBytes = 16 << 10;
+    // With its last node, a piece of a listing then usually fits one TLS record and buffers of 16 KiB.
+    private const int PieceBytes = 15 << 10;
 
     // A large value then needs one turn. Each further one would wait for a slice of every other connection.
     private const int TurnBytes = 1536 << 10;
@@ -24,7 +25,7 @@ internal sealed class LargeEventWriter(HeavyWork work)
     /// <exception cref="OperationCanceledException">The client is gone.</exception>
     public async ValueTask WriteAsync(HttpExchange exchange, V2Event change)
     {
-        using var piece = new PooledBuffer(2 * PieceBytes);
+        using var piece = new PooledBuffer(PieceBytes);
         long left = HttpExchange.SmallBody;
         foreach (bool _ in change.WriteInSteps(new GoJsonWriter(piece), V2Path.KeysPrefix))
         {
