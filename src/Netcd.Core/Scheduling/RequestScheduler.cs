@@ -16,6 +16,12 @@ internal sealed class RequestScheduler
     /// <summary>A response reserves at most this much of <see cref="Conversions"/>.</summary>
     public const long LargestConversion = 8 << 20;
 
+    /// <summary>
+    /// A container can see far more processors than it gets. With a busy thread for each, small calls would then wait
+    /// for seconds.
+    /// </summary>
+    public const int MaxProcessors = 16;
+
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
     /// <param name="isFair">False to keep only the bounds on memory.</param>
@@ -26,6 +32,7 @@ internal sealed class RequestScheduler
         IWorld world, bool isFair, int passwordThreads, MetricRegistry metrics, Action<Exception> onFault)
     {
         (World, IsFair) = (world, isFair);
+        int processors = Math.Min(world.ProcessorCount, MaxProcessors);
         var waiting = new QueueMemory(Share(MemoryPlan.Queues));
         MetricFamilyOf<Histogram> waits = metrics.Histograms(
             "netcd_queue_wait_seconds",
@@ -39,13 +46,13 @@ internal sealed class RequestScheduler
         Maintenance = new MaintenancePace(world.Clock, isFair, metrics.Counter(
             "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited."));
         Writes = new WriteWindow(ContextOf("writes"), Share(MemoryPlan.Proposals));
-        Work = new HeavyWork(ContextOf("cpu"), world.ProcessorCount);
+        Work = new HeavyWork(ContextOf("cpu"), processors);
         Logins = new ResourcePool(ContextOf("logins"), () => 2 * passwordThreads) { HasSpare = false };
-        Hashes = new ResourcePool(ContextOf("hashes"), () => world.ProcessorCount) { HasSpare = false };
+        Hashes = new ResourcePool(ContextOf("hashes"), () => processors) { HasSpare = false };
         Forwards = new ResourcePool(ContextOf("forwards"), static () => MaxForwards) { HasSpare = false };
         LeaseLists = new ResourcePool(ContextOf("leases"), static () => MaxForwards / 4) { HasSpare = false };
         Openings = new ResourcePool(ContextOf("gateway"), static () => MaxOpenings) { HasSpare = false };
-        Conversions = new ResourcePool(ContextOf("json"), () => 2 * LargestConversion * world.ProcessorCount);
+        Conversions = new ResourcePool(ContextOf("json"), () => 2 * LargestConversion * processors);
         Uploads = new ResourcePool(ContextOf("uploads"), Share(MemoryPlan.Uploads));
         Bodies = new ResourcePool(ContextOf("bodies"), Share(MemoryPlan.Bodies));
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));

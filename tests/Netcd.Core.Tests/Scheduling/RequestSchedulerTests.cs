@@ -70,6 +70,18 @@ public sealed class RequestSchedulerTests
         }
     }
 
+    [Theory]
+    [InlineData(4, 4)]
+    [InlineData(64, 16)]
+    public void Hashes_and_conversions_use_at_most_16_processors(int visible, int used)
+    {
+        var scheduler =
+            new RequestScheduler(new StepWorld { ProcessorCount = visible }, true, 1, new(), e => throw e);
+
+        Assert.Equal(used, scheduler.Hashes.Capacity);
+        Assert.Equal(used * Create().Conversions.Capacity, scheduler.Conversions.Capacity);
+    }
+
     [Fact]
     public async Task Work_of_a_caller_that_has_left_is_dropped() =>
         Assert.Equal(EtcdError.RequestCanceled, await Create().Work.WaitAsync(new(new GoneCalls(), ""), Greedy));

@@ -23,6 +23,9 @@ public sealed class StepWorld : IWorld
     /// <inheritdoc/>
     public long AvailableMemory { get; set; } = long.MaxValue;
 
+    /// <inheritdoc/>
+    public int ProcessorCount { get; init; } = 1;
+
     /// <summary>The sum of what <see cref="OnMemoryReleased"/> was told.</summary>
     public long ReleasedBytes { get; private set; }
 
