@@ -26,6 +26,7 @@ public sealed partial class EtcdMember
         Raft.Stop();
         _environment.Peers.Stop();
         _pending.Stop();
+        Scheduler.Stop();
         bool isLogFlushed = false;
         try
         {

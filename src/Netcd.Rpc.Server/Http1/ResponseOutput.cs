@@ -229,7 +229,7 @@ internal sealed class ResponseOutput(Socket socket) : PipeWriter
             IsBroken = true;
         }
 
-        // This may be the thread that polls all sockets, and the handler may have much more to encode.
+        // This may be a thread that polls sockets, and the handler may have much more to encode.
         await Task.Yield();
         Sent();
         _isSending = false;
