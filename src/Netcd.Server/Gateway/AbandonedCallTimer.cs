@@ -1,3 +1,5 @@
+using Netcd.Core.Scheduling;
+
 namespace Netcd.Server.Gateway;
 
 /// <summary>Cancels a call whose response has not begun a while after its client closed the connection.</summary>
@@ -11,8 +13,13 @@ namespace Netcd.Server.Gateway;
 /// <param name="queued">
 /// The time for which the request has waited. It counts, because a close cannot be seen behind an unread body.
 /// </param>
+/// <param name="logins">
+/// The queue of logins, if the call is one. A backlog there ends the call immediately, because clients that give up and
+/// try again would otherwise keep the processors busy with passwords that nobody waits for.
+/// </param>
 internal sealed class AbandonedCallTimer(
-    CancellationTokenSource call, CancellationToken closed, bool isWrite, TimeSpan queued) : IDisposable
+    CancellationTokenSource call, CancellationToken closed, bool isWrite, TimeSpan queued, ResourcePool? logins = null)
+    : IDisposable
 {
     /// <summary>This is longer than the default timeout of a request, so ordinary reads end first.</summary>
     private static readonly TimeSpan ReadGrace = TimeSpan.FromSeconds(8);
@@ -21,7 +28,7 @@ internal sealed class AbandonedCallTimer(
     private static readonly TimeSpan WriteGrace = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenRegistration _onClosed =
-        closed.UnsafeRegister(_ => CancelAfter(call, (isWrite ? WriteGrace : ReadGrace) - queued), null);
+        closed.UnsafeRegister(_ => CancelAfter(call, GraceOf(isWrite, logins) - queued), null);
 
     /// <summary>Stops the timer. Call it when the response begins.</summary>
     public void Dispose()
@@ -32,6 +39,9 @@ internal sealed class AbandonedCallTimer(
             call.CancelAfter(Timeout.InfiniteTimeSpan);
         }
     }
+
+    private static TimeSpan GraceOf(bool isWrite, ResourcePool? logins) =>
+        logins?.Waiting > logins?.Capacity ? TimeSpan.Zero : isWrite ? WriteGrace : ReadGrace;
 
     private static void CancelAfter(CancellationTokenSource call, TimeSpan delay)
     {

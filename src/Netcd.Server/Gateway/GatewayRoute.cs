@@ -18,12 +18,15 @@ internal sealed record GatewayRoute(
     private const string Put = "/etcdserverpb.KV/Put";
     private const string DeleteRange = "/etcdserverpb.KV/DeleteRange";
     private const string Txn = "/etcdserverpb.KV/Txn";
+    private const string Authenticate = "/etcdserverpb.Auth/Authenticate";
 
     /// <summary>Whether the call may wait in a queue or scan many keys, and so should end with its caller.</summary>
     public bool MayQueue => Method is "/etcdserverpb.KV/Range" or Put or DeleteRange or Txn
         or "/etcdserverpb.Lease/LeaseTimeToLive" or "/etcdserverpb.Lease/LeaseLeases"
         or "/etcdserverpb.Maintenance/Hash" or "/etcdserverpb.Maintenance/HashKV"
-        or "/etcdserverpb.Auth/Authenticate" or "/v3electionpb.Election/Leader";
+        or Authenticate or "/v3electionpb.Election/Leader";
+
+    public bool IsLogin => Method == Authenticate;
 
     /// <summary>Whether the call can be a read of keys with one large response.</summary>
     public bool MayRead => Method is "/etcdserverpb.KV/Range" or Txn;

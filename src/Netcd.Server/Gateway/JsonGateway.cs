@@ -124,7 +124,10 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
             }
             else
             {
-                timer = route.MayQueue ? new(cancellation, peer.Aborted, route.IsWrite(request), opening.Queued) : null;
+                ResourcePool? logins = route.IsLogin ? scheduler.Logins : null;
+                timer = route.MayQueue
+                    ? new(cancellation, peer.Aborted, route.IsWrite(request), opening.Queued, logins)
+                    : null;
                 await SendOneAsync(call, request);
             }
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Netcd.Core.Membership;
 using Netcd.Core.Scheduling;
+using Netcd.Server.Gateway;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;
 
@@ -122,6 +123,22 @@ public sealed class HttpQueueTests : IAsyncLifetime
 
         (await Soon.Async(sent)).EnsureSuccessStatusCode();
         (await Soon.Async(large)).Dispose();
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public async Task Login_whose_client_has_closed_is_canceled_immediately_behind_a_backlog(int rounds, bool cancels)
+    {
+        ResourcePool pool = _server.Scheduler.Logins;
+        Task<ResourcePool.Reservation>[] others =
+            [.. new int[rounds * pool.Capacity].Select(_ => pool.ReserveAsync(default, Other, 1).AsTask())];
+        using var call = new CancellationTokenSource();
+
+        using var timer = new AbandonedCallTimer(call, new(canceled: true), isWrite: false, queued: default, pool);
+
+        Assert.Equal(cancels, call.IsCancellationRequested);
+        await Soon.Async(Task.WhenAll(others.Select(static async other => (await other).Dispose())));
     }
 
     [Fact]
