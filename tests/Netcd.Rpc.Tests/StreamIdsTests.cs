@@ -2,7 +2,7 @@ using Netcd.Rpc.Http2;
 
 namespace Netcd.Rpc.Tests;
 
-/// <summary>Checks the mistakes in stream IDs that a busy HAProxy 2.6 makes, and the limits of tolerating them.</summary>
+/// <summary>Checks the mistakes in stream IDs that a busy HAProxy 2.6 makes, and how far they are tolerated.</summary>
 public sealed class StreamIdsTests : IAsyncLifetime
 {
     private const string Path = "/test.Service/Echo";
