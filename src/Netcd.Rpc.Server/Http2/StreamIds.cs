@@ -8,7 +8,7 @@ namespace Netcd.Rpc.Http2;
 /// </remarks>
 internal sealed class StreamIds
 {
-    /// <summary>The number of gaps that are remembered, because a client may also skip IDs for good.</summary>
+    /// <summary>The number of gaps that are remembered, because a client may never use a skipped ID.</summary>
     public const int MaxGaps = 256;
 
     // The unused IDs lie strictly between the two used ones of each entry. Entries are in ascending order.
