@@ -86,9 +86,10 @@ public sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clust
     {
         // A write waits as its entry, which needs half as much memory as its strings.
         (ulong Id, byte[] Entry) write = proposer.Encode(Marked(request));
-        return Writes?.TurnOf(origin, write.Entry.Length) is { } turn
+        long? since = null;
+        return Writes?.TurnOf(origin, write.Entry.Length, out since) is { } turn
             ? StartInTurnAsync(write, turn)
-            : StartNow(write, new ProposalTerms(0, origin));
+            : StartNow(write, new ProposalTerms(0, origin, since));
     }
 
     private async ValueTask<ApplyResult> StartInTurnAsync((ulong Id, byte[] Entry) write, Ticket turn)

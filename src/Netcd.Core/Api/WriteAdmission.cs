@@ -53,15 +53,17 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
             : ScheduleAsync(InternalRequestKind.LeaseGrant, request, caller, default, origin);
 
     /// <summary>Returns the turn that a v1 or v2 write must await, or null if it may be proposed now.</summary>
-    public Ticket? TurnOf(in RequestOrigin origin, int bytes)
+    /// <remarks><paramref name="since"/> is its <see cref="ProposalTerms.Since"/> if it does not wait.</remarks>
+    public Ticket? TurnOf(in RequestOrigin origin, int bytes, out long? since)
     {
+        since = scheduler?.Outage.TimeoutStartOf(origin, bytes);
         if (scheduler is null || origin.IsLocal || scheduler.Writes.IsOpen)
         {
             return null;
         }
 
         Ticket turn = scheduler.Writes.WaitAsync(origin, origin.FlowOf(), WriteWindow.CostOf(bytes), bytes);
-        turn.WriteSince = scheduler.World.Clock.GetTimestamp();
+        turn.WriteSince = since ?? scheduler.World.Clock.GetTimestamp();
         return turn;
     }
 
@@ -88,7 +90,7 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
         }
 
         Task? reader = origin.WaitForReader();
-        var terms = new ProposalTerms(WeightOf(cost), origin);
+        var terms = new ProposalTerms(WeightOf(cost), origin, scheduler.Outage.TimeoutStartOf(origin, request.Length));
         if (reader is null && !cost.IsHeavy && scheduler.Writes.IsOpen)
         {
             return proposer.ProposeDeferredAsync(kind, request, caller, terms);
@@ -102,8 +104,11 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
 
     private static int WeightOf(RequestCost cost) => (int)Math.Min(cost.Work * BytesPerListedKey, MaxWeight);
 
-    private ClientWrite StartTimeout(in ClientWrite write) =>
-        write with { Terms = write.Terms with { Since = scheduler!.World.Clock.GetTimestamp() } };
+    private ClientWrite StartTimeout(in ClientWrite write)
+    {
+        long? since = scheduler!.Outage.TimeoutStartOf(write.Terms.Origin, write.Request.Length);
+        return write with { Terms = write.Terms with { Since = since ?? scheduler.World.Clock.GetTimestamp() } };
+    }
 
     private async ValueTask<ApplyResult> ProposeInTurnAsync(ClientWrite write)
     {

@@ -76,6 +76,24 @@ public sealed class ReadIndexQueue
         return task;
     }
 
+    /// <summary>Waits like <see cref="WaitAsync"/>, for a request whose timeout began earlier.</summary>
+    internal async ValueTask<EtcdError> WaitSinceAsync(long since)
+    {
+        // The reads of a round time out together, so this one needs its own timer.
+        TimeSpan left = _timeLimit - _clock.GetElapsedTime(since);
+        try
+        {
+            return left > TimeSpan.Zero ? await ReadAsync().WaitAsync(left, _clock) : EtcdError.Timeout;
+        }
+        catch (TimeoutException)
+        {
+            return EtcdError.Timeout;
+        }
+
+        // AsTask would continue on the thread pool, which the simulator does not control.
+        async Task<EtcdError> ReadAsync() => await WaitAsync();
+    }
+
     /// <summary>Takes in what a turn has changed of configuration, term and commit index. Before messages leave.</summary>
     internal void OnRaftChanged(RawNode node) => _alone.Update(node);
 

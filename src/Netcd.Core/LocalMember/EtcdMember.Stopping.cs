@@ -26,7 +26,6 @@ public sealed partial class EtcdMember
         Raft.Stop();
         _environment.Peers.Stop();
         _pending.Stop();
-        Scheduler.Stop();
         bool isLogFlushed = false;
         try
         {

@@ -154,8 +154,10 @@ public sealed class Proposer
     private async ValueTask<ApplyResult> CatchUpAndProposeAsync(
         InternalRequestKind kind, byte[] body, AuthCaller caller, ProposalTerms terms)
     {
+        ValueTask<EtcdError> read =
+            terms.Since is { } since ? _raft.Reads.WaitSinceAsync(since) : _raft.Reads.WaitAsync();
         terms = terms with { Since = terms.Since ?? _pending.Clock.GetTimestamp() };
-        EtcdError error = await _raft.Reads.WaitAsync();
+        EtcdError error = await read;
         return error == EtcdError.None
             ? await CheckAndPropose(kind, body, caller, isCaughtUp: true, terms)
             : ApplyResult.Failed(error);

@@ -12,8 +12,8 @@ namespace Netcd.Core.Scheduling;
 /// </para>
 /// <para>
 /// Invariants: every waiting request is resumed exactly once, and never under the lock. While requests wait and there
-/// is room, a worker runs unless the gate is paused, so a subclass must call <see cref="Wake"/> after it has made room.
-/// The waiting requests hold a bounded amount of memory, and only the longest flow is refused to keep that bound.
+/// is room, a worker runs, so a subclass must call <see cref="Wake"/> after it has made room. The waiting requests
+/// hold a bounded amount of memory, and only the longest flow is refused to keep that bound.
 /// </para>
 /// </remarks>
 internal abstract class FairGate
@@ -24,7 +24,6 @@ internal abstract class FairGate
     private long _waitingBytes;
     private int _waiting;
     private int _workers;
-    private bool _isPaused;
 
     // No request has waited since before this timestamp, which spares most calls of Expire a scan of the queue.
     private long _oldest = long.MaxValue;
@@ -51,15 +50,13 @@ internal abstract class FairGate
     public int Waiting => Volatile.Read(ref _waiting);
 
     /// <summary>Whether a request may proceed without waiting.</summary>
-    public bool IsOpen => (Waiting == 0 || Volatile.Read(ref _isPaused)) && HasRoom;
+    public bool IsOpen => Waiting == 0 && HasRoom;
 
     protected GateContext Context => _context;
 
     protected abstract bool HasRoom { get; }
 
     protected virtual int MaxWorkers => 1;
-
-    private bool CanAdmit => _queue.Count > 0 && !_isPaused && HasRoom;
 
     /// <summary>Whether a flow's only request may start a worker beyond <see cref="MaxWorkers"/>.</summary>
     protected virtual bool HasSpareWorker(int workers) => false;
@@ -71,15 +68,6 @@ internal abstract class FairGate
     /// <param name="requestBytes">The size of the request, which stays in memory meanwhile.</param>
     public Ticket WaitAsync(in RequestOrigin origin, in Flow flow, long cost = 1, int requestBytes = 0) =>
         new(this) { Origin = origin, Flow = flow, Cost = cost, RequestBytes = requestBytes };
-
-    /// <summary>Stops or resumes admitting the requests that wait. New ones pass them while there is room.</summary>
-    public void SetPaused(bool isPaused)
-    {
-        if (Interlocked.Exchange(ref _isPaused, isPaused) && !isPaused)
-        {
-            Wake();
-        }
-    }
 
     /// <summary>Resumes waiting requests. Call it after an interlocked operation that may have made room.</summary>
     protected void Wake()
@@ -202,7 +190,7 @@ internal abstract class FairGate
     {
         lock (_lock)
         {
-            if (!CanAdmit || (_workers >= MaxWorkers && !(isNewFlow && HasSpareWorker(_workers))))
+            if (_queue.Count == 0 || !HasRoom || (_workers >= MaxWorkers && !(isNewFlow && HasSpareWorker(_workers))))
             {
                 return;
             }
@@ -241,7 +229,7 @@ internal abstract class FairGate
     {
         lock (_lock)
         {
-            if (!CanAdmit || (!isFirst && _workers > MaxWorkers))
+            if (_queue.Count == 0 || !HasRoom || (!isFirst && _workers > MaxWorkers))
             {
                 _workers--;
                 return null;

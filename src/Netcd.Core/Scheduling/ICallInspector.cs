@@ -19,6 +19,9 @@ internal interface ICallInspector
     {
     }
 
+    /// <summary>Returns how long a call has waited in queues so far.</summary>
+    TimeSpan WaitOf(object call) => default;
+
     /// <summary>Returns the bytes of the request if they stay valid until the call ends, or else nothing.</summary>
     ReadOnlyMemory<byte> RequestOf(object call) => default;
 }

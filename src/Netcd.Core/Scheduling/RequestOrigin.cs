@@ -12,6 +12,9 @@ internal readonly struct RequestOrigin(ICallInspector? inspector, object call)
     /// <inheritdoc cref="ICallInspector.IsGone"/>
     public bool IsGone => inspector?.IsGone(call) == true;
 
+    /// <inheritdoc cref="ICallInspector.WaitOf"/>
+    public TimeSpan Waited => inspector?.WaitOf(call) ?? default;
+
     /// <summary>Returns the flow of a request for a key.</summary>
     public Flow FlowOf(ReadOnlySpan<byte> key = default) =>
         (inspector?.FlowOf(call) ?? new Flow("", "", "")) with { Prefix = Flow.PrefixOf(key) };

@@ -58,6 +58,7 @@ internal sealed class RequestScheduler
         Decoding = new ResourcePool(ContextOf("decoding"), Share(MemoryPlan.Decoding));
         SlowUploads = new SlowUploads(ContextOf("slow-uploads"), Share(MemoryPlan.SlowUploads));
         Turns = new TurnTimer(world.Clock);
+        Outage = new LeaderOutage(world.Clock);
         Responses = new ResourcePool(ContextOf("responses"), Share(MemoryPlan.Responses));
 
         // Nothing waits in this queue, but dashboards and scripts of earlier releases read its series.
@@ -138,20 +139,21 @@ internal sealed class RequestScheduler
 
     public TurnTimer Turns { get; }
 
+    public LeaderOutage Outage { get; }
+
     /// <inheritdoc cref="MemoryPlan.Responses"/>
     public ResourcePool Responses { get; }
 
     /// <summary>Ends the writes that have waited for longer than a limit with a timeout.</summary>
     /// <remarks>
     /// A request that waits to be received may not be a write, and its timeout has not begun. Without a leader, such
-    /// requests time out too, and stay in their queues until then. One that was admitted would wait for a second
-    /// timeout, and its client would try another member that much later.
+    /// requests time out too, because each batch of them would hold the memory for one more timeout.
     /// </remarks>
     public void Expire(TimeSpan limit, bool hasLeader)
     {
         Writes.Expire(limit, onlyWrites: true);
         Responses.Expire(limit, onlyWrites: true);
-        SetUploadsPaused(!hasLeader);
+        Outage.OnTick(hasLeader, limit);
         if (!hasLeader)
         {
             Uploads.Expire(limit, onlyWrites: false);
@@ -159,15 +161,5 @@ internal sealed class RequestScheduler
             Decoding.Expire(limit, onlyWrites: false);
             LeaseLists.Expire(limit, onlyWrites: false);
         }
-    }
-
-    /// <summary>Releases the requests that wait for a leader. Call it after the last <see cref="Expire"/>.</summary>
-    public void Stop() => SetUploadsPaused(false);
-
-    private void SetUploadsPaused(bool isPaused)
-    {
-        Uploads.SetPaused(isPaused);
-        Bodies.SetPaused(isPaused);
-        Decoding.SetPaused(isPaused);
     }
 }

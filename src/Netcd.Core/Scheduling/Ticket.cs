@@ -36,7 +36,7 @@ internal sealed class Ticket(FairGate gate) : ICriticalNotifyCompletion
 
     public long QueuedAt { get; set; }
 
-    /// <summary>The timestamp at which the timeout of a write began, or null if the request is not a write.</summary>
+    /// <summary>The timestamp at which the timeout of a possible write began, or null for other requests.</summary>
     public long? WriteSince { get; set; }
 
     /// <summary>The memory that counts against the bound of the queue.</summary>

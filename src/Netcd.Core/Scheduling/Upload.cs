@@ -121,7 +121,8 @@ internal sealed class Upload(
             }
         }
 
-        ResourcePool.Reservation decoding = await scheduler.Decoding.ReserveAsync(origin, flow, copies);
+        ResourcePool.Reservation decoding = await scheduler.Decoding.ReserveAsync(
+            origin, flow, copies, writeSince: scheduler.Outage.TimeoutStartAfter(Waited));
         lock (_lock)
         {
             _stage = _stage == Stage.Over ? _stage : Stage.Running;

@@ -57,6 +57,10 @@ internal sealed class CallScheduling(RequestScheduler scheduler, CallerAuthentic
     public void OnWaited(object call, TimeSpan wait) => ((RpcCall)call).AddAdmissionTime(wait);
 
     /// <inheritdoc/>
+    public TimeSpan WaitOf(object call) => scheduler.World.Clock.GetElapsedTime(
+        GatewayWait.StartOf((RpcCall)call, scheduler.World.Clock), ((RpcCall)call).AdmittedTimestamp);
+
+    /// <inheritdoc/>
     /// <remarks>A JSON request has a turn already, and waiting for a second one could deadlock the member.</remarks>
     public ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes) => BodyMemory.Covers(call)
         ? new(Stream.Null)

@@ -19,4 +19,6 @@ internal sealed class HttpCalls : ICallInspector
     bool ICallInspector.IsGone(object call) => false;
 
     Task? ICallInspector.WaitForReader(object call) => null;
+
+    TimeSpan ICallInspector.WaitOf(object call) => ((HttpExchange)call).Features.Get<BodyMemory>()?.Queued ?? default;
 }

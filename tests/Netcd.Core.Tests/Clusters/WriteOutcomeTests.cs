@@ -39,6 +39,39 @@ public sealed class WriteOutcomeTests
         Assert.InRange(TimeSpan.FromTicks(cluster.Schedule.Now - sent).TotalSeconds, 7, 7.3);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Wait_for_memory_without_a_leader_counts_toward_the_timeout(bool hasAlarm)
+    {
+        TestCluster cluster = new TestCluster(1, 3, static o => o with { QuotaBackendBytes = 300_000 }).Start();
+        TestMember member = cluster.Members.First(other => other != cluster.Leader);
+        if (hasAlarm)
+        {
+            // With an alarm, a write first waits for a linearizable read.
+            Assert.Equal(EtcdError.NoSpace, cluster.Do(() => PutAsync(member, "k", 500_000, new Call())));
+            cluster.Run(() => member.Member!.Alarms.IsActive(AlarmType.Nospace));
+        }
+
+        cluster.Network.Isolate(member.Url, cluster.Members.Select(static other => other.Url));
+        cluster.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.InRange(SecondsUntilTimeout(cluster, member, waitedSeconds: 5), 2, 2.3);
+    }
+
+    [Theory]
+    [InlineData(5, 6, 6.3)]
+    [InlineData(60, 1, 5)]
+    public void Only_the_wait_before_an_election_counts_toward_the_timeout(int waitedSeconds, double least, double most)
+    {
+        (TestCluster cluster, TestMember member) = StartAndIsolate();
+        cluster.Network.HealAll();
+        cluster.RunFor(TimeSpan.FromSeconds(10));
+        member.Member!.Scheduler.Writes.Enter(int.MaxValue);
+
+        Assert.InRange(SecondsUntilTimeout(cluster, member, waitedSeconds), least, most);
+    }
+
     [Fact]
     public void Upload_that_waits_for_memory_times_out_without_a_quorum()
     {
@@ -102,6 +135,14 @@ public sealed class WriteOutcomeTests
         return (cluster, member);
     }
 
+    private static double SecondsUntilTimeout(TestCluster cluster, TestMember member, int waitedSeconds)
+    {
+        long sent = cluster.Schedule.Now;
+        var call = new Call { Waited = TimeSpan.FromSeconds(waitedSeconds) };
+        Assert.Equal(EtcdError.Timeout, cluster.Do(() => PutAsync(member, "k", 100_000, call)));
+        return TimeSpan.FromTicks(cluster.Schedule.Now - sent).TotalSeconds;
+    }
+
     private static async Task<EtcdError> PutAsync(TestMember member, string key, int bytes, Call call)
     {
         var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(new byte[bytes]) };
@@ -112,6 +153,10 @@ public sealed class WriteOutcomeTests
     private sealed class Call : ICallInspector
     {
         public bool HasLeft { get; set; }
+
+        public TimeSpan Waited { get; init; }
+
+        public TimeSpan WaitOf(object call) => Waited;
 
         public Flow FlowOf(object call) => new("client", "", "");
 

@@ -31,39 +31,6 @@ public sealed class UploadTests
     }
 
     [Theory]
-    [InlineData("timeout", EtcdError.Timeout)]
-    [InlineData("election", EtcdError.None)]
-    [InlineData("stop", EtcdError.None)]
-    public async Task Waiting_upload_does_not_begin_a_second_timeout_without_a_leader(string end, EtcdError expected)
-    {
-        TimeSpan limit = TimeSpan.FromSeconds(6);
-        _scheduler.Expire(limit, hasLeader: false);
-        Upload first = await Soon.Async(BeginAsync("client", 2 * Size));
-        using Upload second = Create("client", "");
-        Task<EtcdError> waiting = second.BeginAsync(Size).AsTask();
-
-        // A worker of the queue would be posted to this context, and run before the call returns.
-        SynchronizationContext? original = SynchronizationContext.Current;
-        SynchronizationContext.SetSynchronizationContext(new InlineContext());
-        first.Dispose();
-        SynchronizationContext.SetSynchronizationContext(original);
-
-        (await Soon.Async(BeginAsync("newcomer"))).Dispose();
-        Assert.Equal(1, _scheduler.Uploads.Waiting);
-        _world.ManualClock.Advance(2 * limit);
-        if (end == "stop")
-        {
-            _scheduler.Stop();
-        }
-        else
-        {
-            _scheduler.Expire(limit, hasLeader: end == "election");
-        }
-
-        Assert.Equal(expected, await Soon.Async(waiting));
-    }
-
-    [Theory]
     [InlineData(0)]
     [InlineData(3 * Size)]
     public async Task Slow_upload_that_has_arrived_runs_before_those_that_have_not_begun(int copies)
@@ -227,10 +194,5 @@ public sealed class UploadTests
         Upload upload = Create(client, connection);
         Assert.Equal(EtcdError.None, await upload.BeginAsync(bytes));
         return upload;
-    }
-
-    private sealed class InlineContext : SynchronizationContext
-    {
-        public override void Post(SendOrPostCallback d, object? state) => d(state);
     }
 }
