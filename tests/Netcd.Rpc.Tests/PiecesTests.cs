@@ -88,13 +88,15 @@ public sealed class PiecesTests
         }
     }
 
-    [Fact]
-    public async Task Compressor_is_charged_for_its_own_memory_even_for_a_short_message()
+    [Theory]
+    [InlineData(30_000, false)]
+    [InlineData(100_000, true)]
+    public async Task Compressor_is_charged_only_for_a_message_that_needs_several_steps(int size, bool expected)
     {
         Func<bool> isCharged = null!;
         bool wasCharged = false;
         await using TestServer server = await TestServer.StartAsync(t => t.Unary(Path, (call, _) =>
-            call.WriteInPiecesAsync(1000, new TestPieces(new byte[1000]) { Making = _ => wasCharged = isCharged() })));
+            call.WriteInPiecesAsync(size, new TestPieces(new byte[size]) { Making = _ => wasCharged = isCharged() })));
         isCharged = () =>
         {
             server.Server.Calls.Output.Limit = static () => 256 << 10;
@@ -104,7 +106,7 @@ public sealed class PiecesTests
 
         await client.CallAsync(RawHttp2Client.Post(Path, ("grpc-encoding", "gzip")), RawHttp2Client.Message("x"u8));
 
-        Assert.Equal((true, false), (wasCharged, isCharged()));
+        Assert.Equal((expected, false), (wasCharged, isCharged()));
     }
 
     [Fact]

@@ -157,10 +157,12 @@ public sealed class WireTests
         Assert.Equal(["hello"], Inflate(response.Data).Select(Encoding.ASCII.GetString));
     }
 
-    [Fact]
-    public async Task Many_messages_and_large_ones_are_compressed_too()
+    [Theory]
+    [InlineData(1_000)]
+    [InlineData(30_000)]
+    public async Task Many_messages_and_large_ones_are_compressed_too(int largestPiece)
     {
-        byte[][] pieces = TestPieces.Random(new Random(3), 40, 30_000);
+        byte[][] pieces = TestPieces.Random(new Random(3), 40, largestPiece);
         await using TestServer server = await TestServer.StartAsync(t => t.BidiStream(StreamPath, async call =>
         {
             "one"u8.CopyTo(call.BeginMessages(2, 3)[RpcCall.MessageGap..]);

@@ -12,15 +12,20 @@ internal sealed partial class ResponseWriter
     private const int MaxCompressedSize = 16 << 20;
     private const int PiecesPerSlice = 16;
 
+    // A compressor is much larger than such a message, so the message is collected and then compressed in one step.
+    private const int MaxCollectedSize = 64 << 10;
+
     /// <summary>Sends a message that is made while it is sent. On a call that ends meanwhile the rest is not made.</summary>
     /// <exception cref="RpcException">The message is above the send limit.</exception>
     public ValueTask WriteInPiecesAsync(long size, IMessagePieces pieces)
     {
         CheckSize(size);
-        return _state.IsCompressed && size <= MaxCompressedSize && settings.Output.TryAdd(size + GzipWriter.StateBytes)
+        return _state.IsCompressed && size <= MaxCompressedSize && settings.Output.TryAdd(CostOfCompressing(size))
             ? SendCompressedAsync((int)size, pieces)
             : SendAsync((int)size, pieces);
     }
+
+    private static long CostOfCompressing(long size) => size <= MaxCollectedSize ? size : size + GzipWriter.StateBytes;
 
     private async ValueTask SendAsync(int size, IMessagePieces pieces)
     {
@@ -85,12 +90,12 @@ internal sealed partial class ResponseWriter
     }
 
     /// <summary>
-    /// Compresses a whole message, because its size must be sent first. The budget has been charged the plain size
-    /// and the compressor, and is charged the memory that is really held while the client reads.
+    /// Compresses a whole message, because its size must be sent first. The budget has been charged the cost of
+    /// that, and is charged the memory that is really held while the client reads.
     /// </summary>
     private async ValueTask SendCompressedAsync(int size, IMessagePieces pieces)
     {
-        long charged = size + GzipWriter.StateBytes;
+        long charged = CostOfCompressing(size);
         try
         {
             if (await CompressAsync(size, pieces) is { } compressed)
@@ -110,8 +115,9 @@ internal sealed partial class ResponseWriter
     private async ValueTask<CompressedPieces?> CompressAsync(int size, IMessagePieces pieces)
     {
         using var gzip = new GzipWriter();
-        var piece = new ArrayBufferWriter<byte>();
-        for (int left = size; left > 0; left -= piece.WrittenCount)
+        var plain = new ArrayBufferWriter<byte>();
+        ReadOnlyMemory<byte> piece = default;
+        for (int left = size; left > 0; left -= piece.Length)
         {
             // Hundreds of streams can compress the same large value, and must leave threads to other calls.
             await settings.Compression.Yield();
@@ -120,13 +126,18 @@ internal sealed partial class ResponseWriter
                 return null;
             }
 
-            piece.ResetWrittenCount();
-            pieces.WriteNext(piece);
-            gzip.Write(piece.WrittenSpan);
-            CheckPiece(pieces, piece.WrittenCount, left, size);
+            int earlier = plain.WrittenCount;
+            pieces.WriteNext(plain);
+            piece = plain.WrittenMemory[earlier..];
+            CheckPiece(pieces, piece.Length, left, size);
+            if (size > MaxCollectedSize || piece.Length == left)
+            {
+                gzip.Write(plain.WrittenSpan);
+                plain.ResetWrittenCount();
+            }
         }
 
-        ReadOnlyMemory<byte> summary = pieces.Summary.IsEmpty ? piece.WrittenSpan.ToArray() : pieces.Summary;
+        ReadOnlyMemory<byte> summary = pieces.Summary.IsEmpty ? piece.ToArray() : pieces.Summary;
         return new CompressedPieces(call, gzip.Finish(), size, summary);
     }
 
