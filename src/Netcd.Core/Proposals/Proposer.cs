@@ -25,6 +25,8 @@ public sealed class Proposer
     /// </summary>
     internal const ulong FairApplyLag = 100_000;
 
+    private const int ShortName = 128;
+
     private readonly RaftLoop _raft;
     private readonly AppliedIndex _applied;
     private readonly PendingRequests _pending;
@@ -88,7 +90,7 @@ public sealed class Proposer
     internal ValueTask<ApplyResult> ProposeV2Async((ulong Id, byte[] Entry) write, in ProposalTerms terms)
     {
         (ulong id, byte[] entry) = write;
-        EtcdError error = Check(new ProposalRequest(InternalRequestKind.None, entry, default), entry, out _);
+        EtcdError error = Check(new ProposalRequest(InternalRequestKind.None, entry, default), entry.Length, out _);
         return error == EtcdError.None ? Propose(id, entry, terms: terms) : new(ApplyResult.Failed(error));
     }
 
@@ -109,7 +111,8 @@ public sealed class Proposer
         }
 
         ulong id = _ids.Next();
-        byte[] entry = Encode(kind, request.ToByteArray(), id, caller);
+        byte[] body = request.ToByteArray();
+        byte[] entry = InternalRequestWriter.Encode(kind, body, id, NameOf(caller, []), caller.Revision);
         ValueTask<ApplyResult> result = _pending.Register(id, kind);
         _raft.ProposeAsLeader(id, entry, view.Term);
         return result;
@@ -144,45 +147,38 @@ public sealed class Proposer
         in ProposalTerms terms)
     {
         ulong id = _ids.Next();
-        byte[] entry = Encode(kind, body, id, caller);
-        EtcdError error = Check(new ProposalRequest(kind, body, caller), entry, out bool isFinal);
-        return !isFinal && !isCaughtUp ? CatchUpAndProposeAsync(kind, body.ToArray(), caller, terms)
-            : error == EtcdError.None ? Propose(id, entry, kind, terms)
-            : new(ApplyResult.Failed(error));
+        ReadOnlySpan<byte> user = NameOf(caller, stackalloc byte[ShortName]);
+
+        // A request is copied only if it is proposed, because the write window does not slow a flood of refused ones.
+        int size = InternalRequestWriter.SizeOf(kind, body.Length, id, user, caller.Revision);
+        EtcdError error = Check(new ProposalRequest(kind, body, caller), size, out bool isFinal);
+        return !isFinal && !isCaughtUp ? CatchUpAndProposeAsync(kind, terms.Origin.Keep(body), caller, terms)
+            : error != EtcdError.None ? new(ApplyResult.Failed(error))
+            : Propose(id, InternalRequestWriter.Encode(kind, body, id, user, caller.Revision), kind, terms);
     }
 
     private async ValueTask<ApplyResult> CatchUpAndProposeAsync(
-        InternalRequestKind kind, byte[] body, AuthCaller caller, ProposalTerms terms)
+        InternalRequestKind kind, ReadOnlyMemory<byte> body, AuthCaller caller, ProposalTerms terms)
     {
         ValueTask<EtcdError> read =
             terms.Since is { } since ? _raft.Reads.WaitSinceAsync(since) : _raft.Reads.WaitAsync();
         terms = terms with { Since = terms.Since ?? _pending.Clock.GetTimestamp() };
         EtcdError error = await read;
-        return error == EtcdError.None
-            ? await CheckAndPropose(kind, body, caller, isCaughtUp: true, terms)
-            : ApplyResult.Failed(error);
+        return error != EtcdError.None ? ApplyResult.Failed(error)
+            : terms.Origin.IsGone ? ApplyResult.Failed(EtcdError.RequestCanceled)
+            : await CheckAndPropose(kind, body.Span, caller, isCaughtUp: true, terms);
     }
 
-    private EtcdError Check(in ProposalRequest request, byte[] entry, out bool isFinal)
+    private EtcdError Check(in ProposalRequest request, int entryBytes, out bool isFinal)
     {
         long lag = (long)_raft.CommitIndex - (long)_applied.Value;
-        return Rules.Check(request with { EntryBytes = entry.Length, ApplyLag = lag, Limits = _limits }, out isFinal);
+        return Rules.Check(request with { EntryBytes = entryBytes, ApplyLag = lag, Limits = _limits }, out isFinal);
     }
 
-    private static byte[] Encode(InternalRequestKind kind, ReadOnlySpan<byte> body, ulong id, in AuthCaller caller)
-    {
-        if (!caller.IsKnown)
-        {
-            return InternalRequestWriter.Encode(kind, body, id);
-        }
-
-        const int shortName = 256;
-        string name = caller.Name ?? "";
-        int length = Encoding.UTF8.GetByteCount(name);
-        Span<byte> username = length <= shortName ? stackalloc byte[length] : new byte[length];
-        Encoding.UTF8.GetBytes(name, username);
-        return InternalRequestWriter.Encode(kind, body, id, username, caller.Revision);
-    }
+    private static ReadOnlySpan<byte> NameOf(scoped in AuthCaller caller, Span<byte> buffer) =>
+        caller is not { IsKnown: true, Name: { } name } ? default
+        : Encoding.UTF8.TryGetBytes(name, buffer, out int length) ? buffer[..length]
+        : Encoding.UTF8.GetBytes(name).AsSpan();
 
     private ValueTask<ApplyResult> Propose(
         ulong id, byte[] entry, InternalRequestKind kind = InternalRequestKind.None, in ProposalTerms terms = default)

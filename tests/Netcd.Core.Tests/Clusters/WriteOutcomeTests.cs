@@ -44,16 +44,7 @@ public sealed class WriteOutcomeTests
     [InlineData(true)]
     public void Wait_for_memory_without_a_leader_counts_toward_the_timeout(bool hasAlarm)
     {
-        TestCluster cluster = new TestCluster(1, 3, static o => o with { QuotaBackendBytes = 300_000 }).Start();
-        TestMember member = cluster.Members.First(other => other != cluster.Leader);
-        if (hasAlarm)
-        {
-            // With an alarm, a write first waits for a linearizable read.
-            Assert.Equal(EtcdError.NoSpace, cluster.Do(() => PutAsync(member, "k", 500_000, new Call())));
-            cluster.Run(() => member.Member!.Alarms.IsActive(AlarmType.Nospace));
-        }
-
-        cluster.Network.Isolate(member.Url, cluster.Members.Select(static other => other.Url));
+        (TestCluster cluster, TestMember member) = StartAndIsolate(hasAlarm);
         cluster.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.InRange(SecondsUntilTimeout(cluster, member, waitedSeconds: 5), 2, 2.3);
@@ -101,6 +92,21 @@ public sealed class WriteOutcomeTests
         Assert.Null(cluster.Do(() => member.GetAsync("k")));
     }
 
+    [Fact]
+    public void Deletion_that_waits_during_an_alarm_is_dropped_when_its_client_leaves()
+    {
+        (TestCluster cluster, TestMember member) = StartAndIsolate(hasAlarm: true);
+        var call = new Call();
+        byte[] request = new DeleteRangeRequest { Key = ByteString.CopyFromUtf8("k") }.ToByteArray();
+        var deletion = cluster.Do(() => Task.FromResult(
+            member.Member!.Kv.DeleteRangeAsync(default, new(request), new RequestOrigin(call, call)).InStep()));
+
+        call.HasLeft = true;
+        cluster.Network.HealAll();
+
+        Assert.Equal(EtcdError.RequestCanceled, cluster.Do(() => deletion).Error);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
@@ -126,9 +132,34 @@ public sealed class WriteOutcomeTests
         cluster.Run(() => member.Member!.Alarms.IsActive(AlarmType.Nospace));
     }
 
-    private static (TestCluster Cluster, TestMember Member) StartAndIsolate()
+    [Fact]
+    public void Write_that_a_full_database_refuses_is_not_copied()
     {
-        TestCluster cluster = new TestCluster(1, 3).Start();
+        TestCluster cluster = StartWithFullDatabase();
+        TestMember member = cluster.Leader!;
+        byte[] put = new PutRequest { Key = ByteString.CopyFrom(1), Value = ByteString.CopyFrom(new byte[1_000_000]) }
+            .ToByteArray();
+        var origin = new RequestOrigin(new NamedCalls(put), "client");
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        var result = cluster.Do(() => member.Member!.Kv.PutAsync(default, new(put), origin).InStep());
+
+        Assert.Equal(EtcdError.NoSpace, result.Error);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, put.Length / 2);
+    }
+
+    // While an alarm is active, a write first waits for a linearizable read.
+    private static TestCluster StartWithFullDatabase()
+    {
+        TestCluster cluster = new TestCluster(1, 3, static o => o with { QuotaBackendBytes = 300_000 }).Start();
+        Assert.Equal(EtcdError.NoSpace, cluster.Do(() => PutAsync(cluster.Leader!, "k", 500_000, new Call())));
+        cluster.Run(() => cluster.Members.All(static each => each.Member!.Alarms.IsActive(AlarmType.Nospace)));
+        return cluster;
+    }
+
+    private static (TestCluster Cluster, TestMember Member) StartAndIsolate(bool hasAlarm = false)
+    {
+        TestCluster cluster = hasAlarm ? StartWithFullDatabase() : new TestCluster(1, 3).Start();
         TestMember member = cluster.Members.First(other => other != cluster.Leader);
         cluster.Network.Isolate(member.Url, cluster.Members.Select(static other => other.Url));
         cluster.RunFor(TimeSpan.FromSeconds(3));
