@@ -145,6 +145,31 @@ public sealed class TlsTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Queued_handshake_is_computed_only_if_its_client_is_still_there(bool leaves)
+    {
+        var queue = new HeldHandshakes();
+        await using TestServer server = await StartAsync(options: new RpcServerOptions { Resources = queue });
+        using Socket socket = await server.ConnectAsync();
+        await using var ssl = new SslStream(new NetworkStream(socket));
+        using var abandon = new CancellationTokenSource();
+        Task hello = ssl.AuthenticateAsClientAsync(Trusting, abandon.Token);
+        await Soon.In(queue.Entered.Task);
+        await abandon.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => hello);
+
+        if (leaves)
+        {
+            socket.Shutdown(SocketShutdown.Send);
+        }
+
+        queue.Released.SetResult();
+
+        Assert.Equal(leaves ? 0 : 1, await Soon.In(socket.ReceiveAsync(new byte[1])));
+    }
+
     private static Task<TestServer> StartAsync(bool allowClearText = false, RpcServerOptions? options = null) => TestServer.StartAsync(
         new RpcListener(new IPEndPoint(IPAddress.Loopback, 0))
         {
@@ -181,5 +206,22 @@ public sealed class TlsTests
     private sealed class Page : IHttpHandler
     {
         public ValueTask HandleAsync(HttpExchange exchange) => exchange.WriteAsync(200, "text/plain", $"{exchange.Protocol} {exchange.IsTls}");
+    }
+
+    private sealed class HeldHandshakes : IServerResources
+    {
+        public TaskCompletionSource Entered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public long MaxOutputBytes => long.MaxValue;
+
+        public ValueTask<IDisposable> ReserveUploadAsync(RpcCall call, int bytes) => new(Stream.Null);
+
+        public Task ScheduleHandshakeAsync(IPAddress? client, bool isFirstStep)
+        {
+            Entered.TrySetResult();
+            return Released.Task;
+        }
     }
 }

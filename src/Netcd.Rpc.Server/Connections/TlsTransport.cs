@@ -1,12 +1,17 @@
+using System.Net.Sockets;
+
 namespace Netcd.Rpc.Connections;
 
 /// <summary>What lies under a TLS stream. It can be exchanged after the handshake, which tells who serves the connection.</summary>
 /// <param name="socket">The connection.</param>
-/// <param name="schedule">Waits for a thread for the next step of the handshake, or null to use the thread pool.</param>
-internal sealed class TlsTransport(Stream socket, Func<Task>? schedule = null) : AsyncStream
+/// <param name="schedule">
+/// Waits for a thread for a step of the handshake, and is told whether that is the first. Null uses the thread pool.
+/// </param>
+internal sealed class TlsTransport(Socket socket, Func<bool, Task>? schedule) : AsyncStream
 {
-    private Stream _inner = socket;
+    private Stream _inner = new NetworkStream(socket, ownsSocket: false);
     private bool _isInHandshake = true;
+    private int _steps;
 
     /// <summary>The handshake is over. Nobody may read or write meanwhile.</summary>
     public void ContinueOn(Stream next)
@@ -38,7 +43,13 @@ internal sealed class TlsTransport(Stream socket, Func<Task>? schedule = null) :
         int count = await _inner.ReadAsync(buffer, token);
         if (count > 0 && schedule is not null)
         {
-            await schedule();
+            bool isFirstStep = _steps++ == 0;
+            await schedule(isFirstStep);
+
+            // Handshakes that can no longer succeed would keep the queue so long that the others are given up too.
+            // A client may close its side after a later step, when it has sent its request.
+            token.ThrowIfCancellationRequested();
+            count = isFirstStep && socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0 ? 0 : count;
         }
 
         if (!Thread.CurrentThread.IsThreadPoolThread)

@@ -262,7 +262,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
     /// <returns>Whether the connection is Kestrel's now.</returns>
     private async Task<bool> ServeTlsAsync(Socket socket)
     {
-        var transport = new TlsTransport(new NetworkStream(socket, ownsSocket: false), _handshake.ScheduleOf(socket));
+        var transport = new TlsTransport(socket, _handshake.ScheduleOf(socket));
         var ssl = new SslStream(transport);
         bool isPassed = false;
         try

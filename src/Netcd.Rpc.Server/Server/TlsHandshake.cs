@@ -15,13 +15,12 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the wait before each step of a connection's handshake, or null if there is none.</summary>
-    public Func<Task>? ScheduleOf(Socket socket)
+    public Func<bool, Task>? ScheduleOf(Socket socket)
     {
         // Members must be able to reconnect to each other however many clients do.
         IPAddress? client = (DualStack.Unmap(socket.RemoteEndPoint) as IPEndPoint)?.Address;
-        int steps = 0;
         return options.Resources is { } resources && listener.Purpose != "peer"
-            ? () => resources.ScheduleHandshakeAsync(client, isFirstStep: steps++ == 0)
+            ? isFirstStep => resources.ScheduleHandshakeAsync(client, isFirstStep)
             : null;
     }
 
