@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Network.Peers;
@@ -22,36 +23,64 @@ internal static class LeaseInternal
     }
 
     /// <summary>Unwraps a request; null when it is malformed or not there.</summary>
-    public static LeaseTimeToLiveRequest? ReadRequest(byte[] bytes) => Read<LeaseTimeToLiveRequest>(bytes);
+    public static LeaseTimeToLiveRequest? ReadRequest(byte[] bytes) =>
+        Read(bytes, static inner => LeaseTimeToLiveRequest.Parser.ParseFrom(inner.Span));
 
-    /// <summary>Unwraps a response; null when it is malformed or not there.</summary>
-    public static LeaseTimeToLiveResponse? ReadResponse(byte[] bytes) => Read<LeaseTimeToLiveResponse>(bytes);
+    /// <summary>Unwraps a response, or returns null if it is malformed or missing. Its keys share the bytes.</summary>
+    public static LeaseTimeToLiveResponse? ReadResponse(byte[] bytes) => Read(bytes, ParseResponse);
 
-    private static T? Read<T>(byte[] bytes)
-        where T : class, IMessage, new()
+    private static T? Read<T>(byte[] bytes, Func<ReadOnlyMemory<byte>, T?> parse)
+        where T : class
     {
         try
         {
             T? found = null;
-            using var input = new CodedInputStream(bytes);
-            while (input.ReadTag() is var tag and not 0)
+            var reader = new ProtoReader(bytes);
+            while (reader.Next())
             {
-                if (tag == FieldOne)
+                if (reader.Field == 1)
                 {
-                    found ??= new T();
-                    input.ReadMessage(found);
+                    found = parse(reader.BytesOf(bytes));
                 }
                 else
                 {
-                    input.SkipLastField();
+                    reader.Skip();
                 }
             }
 
-            return found;
+            return reader.IsMalformed ? null : found;
         }
         catch (InvalidProtocolBufferException)
         {
             return null;
         }
+    }
+
+    // The generated parser copies each key and grows the list by doubling, which needs over twice the memory.
+    private static LeaseTimeToLiveResponse? ParseResponse(ReadOnlyMemory<byte> message)
+    {
+        int keys = 0;
+        var reader = new ProtoReader(message.Span);
+        for (; reader.Next(); reader.Skip())
+        {
+            keys += reader.Field == LeaseTimeToLiveResponse.KeysFieldNumber ? 1 : 0;
+        }
+
+        var response = new LeaseTimeToLiveResponse { Keys = { Capacity = keys } };
+        reader = new ProtoReader(message.Span);
+        for (int start = 0; reader.Next(); start = reader.Position)
+        {
+            if (reader.Field == LeaseTimeToLiveResponse.KeysFieldNumber)
+            {
+                response.Keys.Add(UnsafeByteOperations.UnsafeWrap(reader.BytesOf(message)));
+            }
+            else
+            {
+                reader.Skip();
+                response.MergeFrom(message.Span[start..reader.Position]);
+            }
+        }
+
+        return reader.IsMalformed ? null : response;
     }
 }
