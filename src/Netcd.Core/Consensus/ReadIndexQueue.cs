@@ -81,14 +81,9 @@ public sealed class ReadIndexQueue
     {
         // The reads of a round time out together, so this one needs its own timer.
         TimeSpan left = _timeLimit - _clock.GetElapsedTime(since);
-        try
-        {
-            return left > TimeSpan.Zero ? await ReadAsync().WaitAsync(left, _clock) : EtcdError.Timeout;
-        }
-        catch (TimeoutException)
-        {
-            return EtcdError.Timeout;
-        }
+        Task<EtcdError> read = ReadAsync();
+        bool isDone = read.IsCompleted || (left > TimeSpan.Zero && await read.WaitAtMostAsync(left, _clock));
+        return isDone ? await read : EtcdError.Timeout;
 
         // AsTask would continue on the thread pool, which the simulator does not control.
         async Task<EtcdError> ReadAsync() => await WaitAsync();
