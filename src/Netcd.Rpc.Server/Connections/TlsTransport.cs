@@ -5,7 +5,7 @@ namespace Netcd.Rpc.Connections;
 /// <summary>What lies under a TLS stream. It can be exchanged after the handshake, which tells who serves the connection.</summary>
 /// <param name="socket">The connection.</param>
 /// <param name="schedule">
-/// Waits for a thread for a step of the handshake, and is told whether that is the first. Null uses the thread pool.
+/// Waits for a thread for a step of the handshake. Its argument is true for the first. Null uses the thread pool.
 /// </param>
 internal sealed class TlsTransport(Socket socket, Func<bool, Task>? schedule) : AsyncStream
 {
@@ -46,10 +46,13 @@ internal sealed class TlsTransport(Socket socket, Func<bool, Task>? schedule) : 
             bool isFirstStep = _steps++ == 0;
             await schedule(isFirstStep);
 
-            // Handshakes that can no longer succeed would keep the queue so long that the others are given up too.
-            // A client may close its side after a later step, when it has sent its request.
-            token.ThrowIfCancellationRequested();
-            count = isFirstStep && socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0 ? 0 : count;
+            // Handshakes that can no longer succeed would keep the queue so long that other clients leave too.
+            // A later step may be the last, and its client may have closed its side after sending a request.
+            if (isFirstStep)
+            {
+                token.ThrowIfCancellationRequested();
+                count = socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0 ? 0 : count;
+            }
         }
 
         if (!Thread.CurrentThread.IsThreadPoolThread)
