@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Google.Protobuf;
 using Netcd.Core.Apply;
 using Netcd.Core.Auth;
 using Netcd.Core.Consensus;
@@ -170,6 +169,14 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     internal async ValueTask<ApplyResult> TimeToLiveAsync(
         Credentials credentials, LeaseTimeToLiveRequest request, RequestOrigin origin, CancellationToken cancellation)
     {
+        ApplyResult result = await EncodeTimeToLiveAsync(credentials, request, origin, cancellation);
+        return result with { Response = ((EncodedLease?)result.Response)?.Decode() };
+    }
+
+    /// <summary>Returns a result whose response is an <see cref="EncodedLease"/>.</summary>
+    internal async ValueTask<ApplyResult> EncodeTimeToLiveAsync(
+        Credentials credentials, LeaseTimeToLiveRequest request, RequestOrigin origin, CancellationToken cancellation)
+    {
         EtcdError error = _auth.RequireUser(credentials, out AuthCaller caller);
         error = error == EtcdError.None && request.Keys ? MayRead(caller, request.ID) : error;
         if (error != EtcdError.None)
@@ -177,31 +184,34 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
             return ApplyResult.Failed(error);
         }
 
-        (error, LeaseTimeToLiveResponse? response) = await LookUpAsync(request, origin, cancellation);
+        (error, EncodedLease? response) = await LookUpAsync(request, origin, cancellation);
         if (error is not (EtcdError.None or EtcdError.LeaseNotFound))
         {
             return ApplyResult.Failed(error);
         }
 
         return request.Keys && _auth.IsStale(caller) ? ApplyResult.Failed(EtcdError.AuthOldRevision)
-            : new(EtcdError.None, _store.CurrentRevision, null, response ?? new LeaseTimeToLiveResponse { ID = request.ID, TTL = -1 });
+            : new(EtcdError.None, _store.CurrentRevision, null, response ?? EncodedLease.Of(request.ID, -1, 0, []));
     }
 
     /// <inheritdoc/>
-    public override ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> TimeToLiveAsync(
-        LeaseTimeToLiveRequest request, CancellationToken cancellation) =>
-        LookUpAsync(request, origin: default, cancellation);
+    public override async ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> TimeToLiveAsync(
+        LeaseTimeToLiveRequest request, CancellationToken cancellation)
+    {
+        (EtcdError error, EncodedLease? lease) = await LookUpAsync(request, origin: default, cancellation);
+        return (error, lease?.Decode());
+    }
 
-    private async ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> LookUpAsync(
+    private async ValueTask<(EtcdError Error, EncodedLease? Status)> LookUpAsync(
         LeaseTimeToLiveRequest request, RequestOrigin origin, CancellationToken cancellation)
     {
         Failpoint.Reach("beforeLookupWhenLeaseTimeToLive");
-        PeerResult<LeaseTimeToLiveResponse> result = await LookUpHereAsync(request);
+        PeerResult<EncodedLease> result = await LookUpAsLeaderAsync(request);
         if (!result.IsAnswered)
         {
             result = await _leader.AskAboutLeaseAsync(
-                () => LookUpHereAsync(request),
-                (url, timeout) => _peers.GetLeaseAsync(url, request, timeout, cancellation),
+                () => LookUpAsLeaderAsync(request),
+                (url, timeout) => _peers.GetEncodedLeaseAsync(url, request, timeout, cancellation),
                 origin,
                 cancellation);
         }
@@ -239,50 +249,42 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     }
 
     /// <inheritdoc/>
-    public override async ValueTask<PeerResult<LeaseTimeToLiveResponse>> LookUpHereAsync(LeaseTimeToLiveRequest request)
+    public override async ValueTask<PeerResult<LeaseTimeToLiveResponse>> LookUpHereAsync(
+        LeaseTimeToLiveRequest request) => (await LookUpAsLeaderAsync(request)).Select(static lease => lease.Decode());
+
+    private async ValueTask<PeerResult<EncodedLease>> LookUpAsLeaderAsync(LeaseTimeToLiveRequest request)
     {
         Failpoint.Reach("beforeLookupWhenForwardLeaseTimeToLive");
         if (!_raft.View.IsLeader)
         {
-            return PeerResult<LeaseTimeToLiveResponse>.NoAnswer("not primary lessor");
+            return PeerResult<EncodedLease>.NoAnswer("not primary lessor");
         }
 
         if (!IsCaughtUp && !await WaitForAppliedAsync())
         {
-            return PeerResult<LeaseTimeToLiveResponse>.Failed(EtcdError.TimeoutWaitAppliedIndex);
+            return PeerResult<EncodedLease>.Failed(EtcdError.TimeoutWaitAppliedIndex);
         }
 
         if (!Lessor.TryGet(request.ID, out LeaseTimeToLive status))
         {
             if (!await CatchUpWithClusterAsync())
             {
-                return PeerResult<LeaseTimeToLiveResponse>.NoAnswer("not primary lessor");
+                return PeerResult<EncodedLease>.NoAnswer("not primary lessor");
             }
 
             if (!Lessor.TryGet(request.ID, out status))
             {
-                return PeerResult<LeaseTimeToLiveResponse>.Failed(EtcdError.LeaseNotFound);
+                return PeerResult<EncodedLease>.Failed(EtcdError.LeaseNotFound);
             }
         }
 
         if (!status.IsPrimary)
         {
-            return PeerResult<LeaseTimeToLiveResponse>.NoAnswer("not primary lessor");
+            return PeerResult<EncodedLease>.NoAnswer("not primary lessor");
         }
 
-        var response = new LeaseTimeToLiveResponse { ID = status.Id, TTL = status.RemainingTtl, GrantedTTL = status.GrantedTtl };
-        if (request.Keys)
-        {
-            // An attached key never changes, so the response can share it.
-            ReadOnlyMemory<byte>[] keys = Lessor.Keys(request.ID);
-            response.Keys.Capacity = keys.Length;
-            foreach (ReadOnlyMemory<byte> key in keys)
-            {
-                response.Keys.Add(UnsafeByteOperations.UnsafeWrap(key));
-            }
-        }
-
-        return PeerResult<LeaseTimeToLiveResponse>.Of(response);
+        return PeerResult<EncodedLease>.Of(EncodedLease.Of(
+            status.Id, status.RemainingTtl, status.GrantedTtl, request.Keys ? Lessor.Keys(request.ID) : []));
     }
 
     /// <summary>Renews a lease for another member, which may have no link of its own to the leader.</summary>
@@ -292,10 +294,10 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
             (url, timeout) => _peers.RenewLeaseAsync(url, leaseId, timeout, cancellation));
 
     /// <summary>Looks a lease up for another member, which may have no link of its own to the leader.</summary>
-    internal ValueTask<PeerResult<LeaseTimeToLiveResponse>> LookUpForPeerAsync(LeaseTimeToLiveRequest request) =>
+    internal ValueTask<PeerResult<EncodedLease>> LookUpForPeerAsync(LeaseTimeToLiveRequest request) =>
         _leader.ServeOrRelayAsync(
-            () => LookUpHereAsync(request),
-            (url, timeout) => _peers.GetLeaseAsync(url, request, timeout, CancellationToken.None));
+            () => LookUpAsLeaderAsync(request),
+            (url, timeout) => _peers.GetEncodedLeaseAsync(url, request, timeout, CancellationToken.None));
 
     async ValueTask<bool> ILeaseProposer.RevokeAsync(long leaseId) =>
         (await _proposer.ProposeAsLeaderAsync(InternalRequestKind.LeaseRevoke, new LeaseRevokeRequest { ID = leaseId }, _auth.Self)).Error == EtcdError.None;

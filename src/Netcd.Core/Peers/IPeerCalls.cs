@@ -43,4 +43,9 @@ public interface IPeerCalls
     /// <summary>POST /leases/internal, of the leader: what is left of a lease. Errors as for <see cref="RenewLeaseAsync"/>.</summary>
     /// <returns>The answer without header.</returns>
     Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation);
+
+    /// <summary>Does the same as <see cref="GetLeaseAsync"/>, but leaves the response encoded.</summary>
+    internal async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
+        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
 }

@@ -90,4 +90,8 @@ public interface IPeerHandler
 
     /// <summary>Answers <see cref="IPeerCalls.GetLeaseAsync"/>.</summary>
     ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request);
+
+    /// <summary>Answers <see cref="IPeerCalls.GetEncodedLeaseAsync"/>.</summary>
+    internal async ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request) =>
+        (await GetLeaseAsync(request)).Select(EncodedLease.Of);
 }

@@ -1,15 +1,16 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Scheduling;
 
 namespace Netcd.Server.Grpc;
 
 /// <summary>A response that is in memory as a whole.</summary>
-/// <param name="message">The encoded response.</param>
+/// <param name="message">The encoded response without its header.</param>
 /// <param name="memory">Its reservation, which is released with this object, or null if it needs none.</param>
-internal sealed class EncodedBody(byte[] message, ResourcePool.Reservation? memory) : ILargeBody
+internal sealed class EncodedBody(ReadOnlyMemory<byte> message, ResourcePool.Reservation? memory) : ILargeBody
 {
-    private volatile byte[]? _message = message;
+    private volatile StrongBox<ReadOnlyMemory<byte>>? _message = new(message);
     private int _sent;
 
     /// <inheritdoc/>
@@ -18,10 +19,10 @@ internal sealed class EncodedBody(byte[] message, ResourcePool.Reservation? memo
     /// <inheritdoc/>
     public void WriteNext(IBufferWriter<byte> output, int limit)
     {
-        if (_message is { } bytes)
+        if (_message is { Value: var bytes })
         {
             int count = Math.Min(limit, bytes.Length - _sent);
-            bytes.AsSpan(_sent, count).CopyTo(output.GetSpan(count));
+            bytes.Span.Slice(_sent, count).CopyTo(output.GetSpan(count));
             output.Advance(count);
             _sent += count;
         }

@@ -23,7 +23,7 @@ internal sealed class LargeResponse : IMessagePieces, IDisposable
 
     /// <summary>Starts the checks. The caller keeps owning the parts.</summary>
     /// <param name="call">The call to end if its client is too slow.</param>
-    /// <param name="header">The encoded header, unless the rest has it.</param>
+    /// <param name="header">The encoded header.</param>
     /// <param name="start">The part of the body that is already encoded, if any.</param>
     /// <param name="rest">The prepared remainder.</param>
     /// <param name="clock">The source of the timer.</param>

@@ -34,7 +34,13 @@ internal sealed class LeaseService(
         responses.CompleteAsync<LeaseRevokeResponse>(call, leases.RevokeAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);
 
     private ValueTask<LeaseTimeToLiveResponse?> TimeToLive(RpcCall call, LeaseTimeToLiveRequest request) => request.Keys
-        ? lists.SendAsync(call, leases.Lessor.KeySize(request.ID), () => LookUp(call, request), asksLeader: true)
+        ? lists.SendAsync(
+            call,
+            leases.Lessor.KeySize(request.ID),
+            () => leases.EncodeTimeToLiveAsync(
+                callers.CredentialsOf(call), request, scheduling.OriginOf(call), call.Cancellation),
+            LeaseTimeToLiveResponse.Parser,
+            asksLeader: true)
         : LookUp(call, request);
 
     private ValueTask<LeaseTimeToLiveResponse?> LookUp(RpcCall call, LeaseTimeToLiveRequest request) =>
@@ -44,10 +50,11 @@ internal sealed class LeaseService(
             static (response, header) => response.Header = header);
 
     private ValueTask<LeaseLeasesResponse?> List(RpcCall call, LeaseLeasesRequest request) =>
-        lists.SendAsync(call, (leases.Lessor.Count, leases.Lessor.Count * BytesPerListedLease), () => ListAll(call));
-
-    private ValueTask<LeaseLeasesResponse?> ListAll(RpcCall call) =>
-        responses.CompleteAsync<LeaseLeasesResponse>(call, new(leases.List(callers.CredentialsOf(call))), static (response, header) => response.Header = header);
+        lists.SendAsync(
+            call,
+            (leases.Lessor.Count, leases.Lessor.Count * BytesPerListedLease),
+            () => new(leases.List(callers.CredentialsOf(call))),
+            LeaseLeasesResponse.Parser);
 
     /// <summary>Requests that have arrived together are answered together: answers leave when there is something to wait for.</summary>
     private async ValueTask KeepAlive(RpcCall call)

@@ -40,8 +40,11 @@ public sealed class LargeResponseTests : IAsyncLifetime
             await CallAsync("Lease/LeaseTimeToLive", new LeaseTimeToLiveRequest { ID = 2, Keys = true });
         }
 
-        Assert.Equal(count, LeaseTimeToLiveResponse.Parser.ParseFrom(await keys).Keys.Distinct().Count());
-        Assert.Equal(count, LeaseLeasesResponse.Parser.ParseFrom(await leases).Leases.Count);
+        LeaseTimeToLiveResponse lease = LeaseTimeToLiveResponse.Parser.ParseFrom(await keys);
+        LeaseLeasesResponse all = LeaseLeasesResponse.Parser.ParseFrom(await leases);
+        Assert.Equal((1, 3600, count), (lease.ID, lease.GrantedTTL, lease.Keys.Distinct().Count()));
+        Assert.Equal(count, all.Leases.Count);
+        Assert.Equal((count + 1, count + 1), (lease.Header.Revision, all.Header.Revision));
         await Soon.TrueAsync(() => pool.Used == 0);
     }
 

@@ -223,6 +223,22 @@ public class PeerEndpointsTests
         Assert.False((await node.Calls.GetMembersAsync(node.Url + "/x", limit, default)).IsAnswered);
     }
 
+    [Theory]
+    [InlineData(5, 0.2, "deadline exceeded")]
+    [InlineData(3_000_000_000, 30, "maximum buffer size")]
+    public async Task Incomplete_or_oversized_response_is_not_used(long length, double seconds, string reason)
+    {
+        await using PeerNode node = await StartAsync();
+        await using var peer =
+            new ScriptedServer(Encoding.ASCII.GetBytes($"HTTP/1.1 200 OK\r\nContent-Length: {length}\r\n\r\ntrue"));
+
+        PeerResult<bool> result =
+            await node.Calls.IsDowngradeEnabledAsync(peer.Url, TimeSpan.FromSeconds(seconds), default);
+
+        Assert.False(result.IsAnswered);
+        Assert.Contains(reason, result.Reason, StringComparison.Ordinal);
+    }
+
     private static async Task<PeerNode> StartAsync()
     {
         PeerNode node = await PeerNode.StartAsync(1);

@@ -109,17 +109,23 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
         });
 
     /// <inheritdoc/>
-    public Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+    public async Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(
+        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+        (await ((IPeerCalls)this).GetEncodedLeaseAsync(url, request, timeout, cancellation))
+        .Select(static lease => lease.Decode());
+
+    Task<PeerResult<EncodedLease>> IPeerCalls.GetEncodedLeaseAsync(
+        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, "/leases/internal", HttpMethod.Post, Message(LeaseInternal.Write(request)), timeout, cancellation, answer =>
         {
             if (answer.Status != HttpStatusCode.OK)
             {
-                return LeaseFailure<LeaseTimeToLiveResponse>(answer);
+                return LeaseFailure<EncodedLease>(answer);
             }
 
-            return LeaseInternal.ReadResponse(answer.Body) is { } response && response.ID == request.ID
-                ? PeerResult<LeaseTimeToLiveResponse>.Of(response)
-                : PeerResult<LeaseTimeToLiveResponse>.NoAnswer("lease: renew id mismatch");
+            return LeaseInternal.ReadResponse(answer.Body) is { } response && response.Id == request.ID
+                ? PeerResult<EncodedLease>.Of(response)
+                : PeerResult<EncodedLease>.NoAnswer("lease: renew id mismatch");
         });
 
     private static PeerResult<T> LeaseFailure<T>(PeerCallResponse answer) => answer.Status switch
@@ -130,6 +136,20 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
     };
 
     private static ByteArrayContent Message(byte[] bytes) => new(bytes) { Headers = { ContentType = Protobuf } };
+
+    private static async Task<byte[]> ReadBodyAsync(HttpContent content, CancellationToken cancellation)
+    {
+        if (content.Headers.ContentLength is not (<= MaxAnswerBytes and long length))
+        {
+            // This reads a chunked body and enforces the limit, but briefly holds the body twice.
+            await content.LoadIntoBufferAsync(MaxAnswerBytes, cancellation);
+            return await content.ReadAsByteArrayAsync(cancellation);
+        }
+
+        byte[] body = GC.AllocateUninitializedArray<byte>((int)length);
+        await (await content.ReadAsStreamAsync(cancellation)).ReadExactlyAsync(body, cancellation);
+        return body;
+    }
 
     private async Task<PeerResult<T>> AskAsync<T>(
         string url, string path, HttpMethod method, HttpContent? content, TimeSpan timeout, CancellationToken cancellation, Func<PeerCallResponse, PeerResult<T>> read, ulong? clusterId = null)
@@ -146,8 +166,7 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
             }
 
             using HttpResponseMessage response = await http.SendAsync(request, limit.Token);
-            await response.Content.LoadIntoBufferAsync(MaxAnswerBytes, limit.Token);
-            byte[] body = await response.Content.ReadAsByteArrayAsync(limit.Token);
+            byte[] body = await ReadBodyAsync(response.Content, limit.Token);
             if (body.Length > MaxInlineBytes)
             {
                 // This may be the thread that polls all sockets, including those that carry the leader's heartbeats.

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Core.Peers;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Rpc;
 
@@ -9,25 +10,30 @@ namespace Netcd.Network.Peers;
 /// </summary>
 internal static class LeaseInternal
 {
-    private const uint FieldOne = 0x0a;
+    // An etcd follower fills in this header for its client.
+    private static ReadOnlySpan<byte> EmptyHeader => [0x0a, 0];
 
-    /// <summary>Wraps a request or response.</summary>
-    public static byte[] Write(IMessage inner)
-    {
-        int size = inner.CalculateSize();
-        byte[] bytes = new byte[1 + CodedOutputStream.ComputeLengthSize(size) + size];
-        using var output = new CodedOutputStream(bytes);
-        output.WriteTag(FieldOne);
-        output.WriteMessage(inner);
-        return bytes;
-    }
+    /// <summary>Wraps a request.</summary>
+    public static byte[] Write(LeaseTimeToLiveRequest request) => Wrap(request.ToByteArray(), following: 0);
+
+    /// <summary>Returns the bytes that precede the lease's fields in a response.</summary>
+    public static byte[] StartOf(EncodedLease lease) => Wrap(EmptyHeader, lease.Fields.Length);
 
     /// <summary>Unwraps a request; null when it is malformed or not there.</summary>
     public static LeaseTimeToLiveRequest? ReadRequest(byte[] bytes) =>
         Read(bytes, static inner => LeaseTimeToLiveRequest.Parser.ParseFrom(inner.Span));
 
-    /// <summary>Unwraps a response, or returns null if it is malformed or missing. Its keys share the bytes.</summary>
-    public static LeaseTimeToLiveResponse? ReadResponse(byte[] bytes) => Read(bytes, ParseResponse);
+    /// <summary>Unwraps a response without copying it, or returns null if it is malformed or missing.</summary>
+    public static EncodedLease? ReadResponse(byte[] bytes) => Read(bytes, EncodedLease.Read);
+
+    private static byte[] Wrap(ReadOnlySpan<byte> start, int following)
+    {
+        byte[] bytes = new byte[ProtoSize.Message(1, start.Length + following) - following];
+        var writer = new ProtoWriter(bytes);
+        writer.MessageStart(1, start.Length + following);
+        writer.Raw(start);
+        return bytes;
+    }
 
     private static T? Read<T>(byte[] bytes, Func<ReadOnlyMemory<byte>, T?> parse)
         where T : class
@@ -54,33 +60,5 @@ internal static class LeaseInternal
         {
             return null;
         }
-    }
-
-    // The generated parser copies each key and grows the list by doubling, which needs over twice the memory.
-    private static LeaseTimeToLiveResponse? ParseResponse(ReadOnlyMemory<byte> message)
-    {
-        int keys = 0;
-        var reader = new ProtoReader(message.Span);
-        for (; reader.Next(); reader.Skip())
-        {
-            keys += reader.Field == LeaseTimeToLiveResponse.KeysFieldNumber ? 1 : 0;
-        }
-
-        var response = new LeaseTimeToLiveResponse { Keys = { Capacity = keys } };
-        reader = new ProtoReader(message.Span);
-        for (int start = 0; reader.Next(); start = reader.Position)
-        {
-            if (reader.Field == LeaseTimeToLiveResponse.KeysFieldNumber)
-            {
-                response.Keys.Add(UnsafeByteOperations.UnsafeWrap(reader.BytesOf(message)));
-            }
-            else
-            {
-                reader.Skip();
-                response.MergeFrom(message.Span[start..reader.Position]);
-            }
-        }
-
-        return reader.IsMalformed ? null : response;
     }
 }

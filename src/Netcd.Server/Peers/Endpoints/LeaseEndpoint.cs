@@ -1,3 +1,4 @@
+using System.Buffers;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using Netcd.Core.Peers;
@@ -18,6 +19,7 @@ internal sealed class LeaseEndpoint(HttpPeerTransport transport) : IHttpHandler
     private const string AppliedIndexTimeout = "waiting for node to catch up its applied index has timed out";
     private const string NotPrimary = "not a primary lessor";
     private const int MaxRequestBytes = 64 << 10;
+    private const int PieceBytes = 64 << 10;
 
     /// <inheritdoc/>
     public async ValueTask HandleAsync(HttpExchange exchange)
@@ -81,16 +83,29 @@ internal sealed class LeaseEndpoint(HttpPeerTransport transport) : IHttpHandler
             return;
         }
 
-        PeerResult<LeaseTimeToLiveResponse> result = await transport.Handler!.GetLeaseAsync(request);
+        PeerResult<EncodedLease> result = await transport.Handler!.GetEncodedLeaseAsync(request);
         if (result.Succeeded)
         {
-            LeaseTimeToLiveResponse response = result.Value!;
-            response.Header ??= new ResponseHeader();
-            await exchange.WriteAsync(200, "application/protobuf", LeaseInternal.Write(response));
+            await SendAsync(exchange, result.Value!);
             return;
         }
 
         await FailAsync(exchange, result.Error, otherStatus: 500);
+    }
+
+    // The connection copies what it is given, so a long list is sent in pieces.
+    private static async ValueTask SendAsync(HttpExchange exchange, EncodedLease lease)
+    {
+        (byte[] start, ReadOnlyMemory<byte> fields) = (LeaseInternal.StartOf(lease), lease.Fields);
+        exchange.ResponseHeaders.ContentType = "application/protobuf";
+        exchange.ResponseHeaders.ContentLength = start.Length + fields.Length;
+        await exchange.StartAsync();
+        exchange.ResponseBody.Write(start);
+        for (int sent = 0; sent < fields.Length; sent += PieceBytes)
+        {
+            exchange.ResponseBody.Write(fields.Span.Slice(sent, Math.Min(PieceBytes, fields.Length - sent)));
+            await exchange.FlushAsync();
+        }
     }
 
     private static ValueTask FailAsync(HttpExchange exchange, EtcdError error, int otherStatus) => error switch
