@@ -9,17 +9,20 @@ internal sealed class HeapOwner : IDisposable
     private readonly HeapShrinker _shrinker;
     private readonly MemoryLimitMonitor _monitor;
     private readonly ITimer _timer;
+    private readonly CancellationTokenSource _stop = new();
 
     public HeapOwner(TimeProvider clock, ILog log)
     {
         (_shrinker, _monitor) = (new HeapShrinker(clock), MemoryLimitMonitor.OfProcess(log));
         _timer = clock.CreateTimer(_ => CheckLimit(), null, MemoryLimitMonitor.Interval, MemoryLimitMonitor.Interval);
         ProcessHeap.Released += Shrink;
+        ResidentMemoryGuard.Start(clock, log, _stop.Token);
     }
 
     public void Dispose()
     {
         ProcessHeap.Released -= Shrink;
+        _stop.Cancel();
         _timer.Dispose();
         _shrinker.Dispose();
     }
