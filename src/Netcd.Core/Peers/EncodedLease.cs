@@ -65,7 +65,7 @@ internal sealed class EncodedLease
             }
         }
 
-        // Protobuf also allows unknown fields and any order, so the general parser has the last word.
+        // Protobuf also allows unknown fields and any order, so the general parser decides whether it is valid.
         return reader.IsMalformed
             ? Of(LeaseTimeToLiveResponse.Parser.ParseFrom(response.Span))
             : new EncodedLease(id, response[headerEnd..]);

@@ -23,7 +23,7 @@ internal static class LeaseInternal
     public static LeaseTimeToLiveRequest? ReadRequest(byte[] bytes) =>
         Read(bytes, static inner => LeaseTimeToLiveRequest.Parser.ParseFrom(inner.Span));
 
-    /// <summary>Unwraps a response without copying it, or returns null if it is malformed or missing.</summary>
+    /// <summary>Unwraps a response, or returns null if it is malformed or missing.</summary>
     public static EncodedLease? ReadResponse(byte[] bytes) => Read(bytes, EncodedLease.Read);
 
     private static byte[] Wrap(ReadOnlySpan<byte> start, int following)
