@@ -109,8 +109,10 @@ public sealed class PiecesTests
         Assert.Equal((expected, false), (wasCharged, isCharged()));
     }
 
-    [Fact]
-    public async Task Message_is_not_compressed_while_slow_clients_hold_the_memory_for_that()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Message_is_compressed_beside_a_slow_client_only_if_memory_is_spare(bool isSpare)
     {
         var pieces = TestPieces.Random(new Random(1), 100, 6_000);
         await using TestServer server = await TestServer.StartAsync(t => t.Unary(Path, (call, _) =>
@@ -119,11 +121,18 @@ public sealed class PiecesTests
             return call.WriteInPiecesAsync(message.Size, message);
         }));
         server.Server.Calls.Output.Limit = () => (3 * new TestPieces(pieces).Size) + (2 * GzipWriter.StateBytes);
+        if (isSpare)
+        {
+            // Other responses fill the ordinary half of the budget.
+            server.Server.Calls.Output.Limit = () => 16 << 20;
+            server.Server.Calls.Output.Add(8 << 20);
+        }
+
         using RawHttp2Client first = await RawHttp2Client.OpenAsync(server);
         using RawHttp2Client second = await RawHttp2Client.OpenAsync(server);
 
         Assert.True(await IsCompressedAsync(first));
-        Assert.False(await IsCompressedAsync(second));
+        Assert.Equal(isSpare, await IsCompressedAsync(second));
 
         static async Task<bool> IsCompressedAsync(RawHttp2Client client)
         {

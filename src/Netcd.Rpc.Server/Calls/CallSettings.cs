@@ -37,6 +37,8 @@ internal sealed class CallSettings(HttpServerOptions options, int maxReceiveMess
     /// <summary>Compresses large responses. In <see cref="Bursts"/>, requests would wait for all of them.</summary>
     public BurstLane Compression { get; } = new(Math.Max(1, Environment.ProcessorCount / 2));
 
+    public SpareCompressor SpareCompressor { get; } = new();
+
     /// <summary>Completes the settings, before the first call.</summary>
     public void Open(RpcInterceptor[] interceptors, Func<RpcCall, ValueTask>? admission, IServerResources? resources = null)
     {

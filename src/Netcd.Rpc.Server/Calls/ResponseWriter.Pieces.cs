@@ -20,7 +20,7 @@ internal sealed partial class ResponseWriter
     public ValueTask WriteInPiecesAsync(long size, IMessagePieces pieces)
     {
         CheckSize(size);
-        return _state.IsCompressed && size <= MaxCompressedSize && settings.Output.TryAdd(CostOfCompressing(size))
+        return _state.IsCompressed && size <= MaxCompressedSize
             ? SendCompressedAsync((int)size, pieces)
             : SendAsync((int)size, pieces);
     }
@@ -90,24 +90,39 @@ internal sealed partial class ResponseWriter
     }
 
     /// <summary>
-    /// Compresses a whole message, because its size must be sent first. The budget has been charged the cost of
-    /// that, and is charged the memory that is really held while the client reads.
+    /// Compresses a whole message, because its size must be sent first. The budget is charged the cost of that,
+    /// and then the memory that is really held while the client reads. Without room, the message is sent as it is.
     /// </summary>
     private async ValueTask SendCompressedAsync(int size, IMessagePieces pieces)
     {
         long charged = CostOfCompressing(size);
+        SpareCompressor? spare = settings.Output.TryAdd(charged) ? null : settings.SpareCompressor;
+
+        // Only a call's first message waits, because the waits of a stream would add up.
+        bool mayWait = size > MaxCollectedSize && !_state.HasStarted;
+        TimeSpan? remaining = lifetime.HasDeadline ? lifetime.TimeRemaining : null;
+        if (spare is not null && !(mayWait
+            && await spare.TryTakeAsync(settings.Output, charged, remaining, settings.Clock, lifetime.Cancellation)))
+        {
+            await SendAsync(size, pieces);
+            return;
+        }
+
         try
         {
             if (await CompressAsync(size, pieces) is { } compressed)
             {
                 settings.Output.Add(compressed.HeldBytes - charged);
                 charged = compressed.HeldBytes;
+                spare?.Release();
+                spare = null;
                 await SendAsync(compressed.Size, compressed);
             }
         }
         finally
         {
             settings.Output.Add(-charged);
+            spare?.Release();
         }
     }
 

@@ -10,10 +10,13 @@ internal sealed class OutputBudget
 
     public bool IsExceeded => Volatile.Read(ref _bytes) > Limit();
 
-    /// <summary>Counts optional bytes, unless the total would exceed half of the limit.</summary>
-    public bool TryAdd(long bytes)
+    /// <summary>The room that is kept for the responses that have waited for a compressor.</summary>
+    public long Spare => Limit() / 4;
+
+    /// <summary>Counts optional bytes, if the total fits half of the limit, or that and the spare room.</summary>
+    public bool TryAdd(long bytes, bool usesSpare = false)
     {
-        bool fits = Interlocked.Add(ref _bytes, bytes) <= Limit() / 2;
+        bool fits = Interlocked.Add(ref _bytes, bytes) <= (Limit() / 2) + (usesSpare ? Spare : 0);
         Add(fits ? 0 : -bytes);
         return fits;
     }
