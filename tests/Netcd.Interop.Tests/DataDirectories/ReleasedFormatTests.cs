@@ -34,6 +34,7 @@ public sealed class ReleasedFormatTests
     [InlineData("format2")]
     [InlineData("format3")]
     [InlineData("format4")]
+    [InlineData("format5")]
     public async Task Directory_opens_with_its_saved_key_index(string format)
     {
         using var folder = new TempFolder();
@@ -50,6 +51,8 @@ public sealed class ReleasedFormatTests
     [InlineData("format3", "backup-encrypted", true)]
     [InlineData("format4", "backup-plain", false)]
     [InlineData("format4", "backup-encrypted", true)]
+    [InlineData("format5", "backup-plain", false)]
+    [InlineData("format5", "backup-encrypted", true)]
     public async Task Backups_restore_to_each_recorded_revision(string format, string name, bool isEncrypted)
     {
         using var folder = new TempFolder();
