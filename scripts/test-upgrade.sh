@@ -7,7 +7,7 @@
 #                                              uses the etcd in each directory, and the etcdctl in CURRENT
 set -euo pipefail
 cd "$(dirname "$0")/.."
-readonly previous_release=747d562d
+readonly previous_release=f9edbe56
 
 # The members get their own network, so their ports are free, and their own process tree, so they end with the test.
 if [[ -z ${UPGRADE_WORK:-} ]]; then
