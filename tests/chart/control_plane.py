@@ -4,6 +4,8 @@ import json
 import os
 import ssl
 import subprocess
+import sys
+import tempfile
 import time
 import urllib.request
 from pathlib import Path
@@ -14,6 +16,21 @@ KUBECTL = os.environ.get("KUBECTL", KUBE / "kubectl")
 ADDRESS = "192.0.2.1"
 PORT = 22443
 NAMESPACE = "data"
+
+
+def isolate(name):
+    """Restarts the script in its own namespaces, which needs root. Returns its new, temporary working directory."""
+    # As the first process of a PID namespace, the test takes all its programs with it when it ends.
+    if os.getpid() != 1:
+        isolated = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+        os.execvp("unshare", [*isolated, sys.executable, "-B", *sys.argv])
+    for variable in [variable for variable in os.environ if variable.lower().endswith("_proxy")]:
+        del os.environ[variable]
+    work = os.environ["HOME"] = tempfile.mkdtemp(prefix=f"netcd-{name}-")
+    os.chmod(work, 0o711)
+    os.chdir(work)
+    print(f"The logs are in {work}, which is kept after a failure.", flush=True)
+    return work
 
 
 def run(*command, **options):
@@ -43,28 +60,23 @@ def wait_for(what, condition, seconds=300):
     raise TimeoutError(f"timed out waiting until {what}")
 
 
-class ControlPlane:
-    """The control plane, with RBAC and a namespace that enforces PodSecurity's restricted level."""
+class ApiServer:
+    """An API server with RBAC. The flags must include --etcd-servers."""
 
-    def __init__(self):
+    def __init__(self, *flags):
         self.ca_file = Path("intermediate.crt").absolute()
-        store, peer = "http://127.0.0.1:22379", "http://127.0.0.1:22380"
         run("openssl", "genrsa", "-out", "sa.key", "2048")
         Path("tokens").write_text("admin,admin,1,system:masters\n")
         self._issue_certificates()
         self._write_kubeconfig()
-        spawn(
-            "store",
-            BIN / "etcd",
-            "--unsafe-no-fsync",
-            f"--listen-client-urls={store}",
-            f"--advertise-client-urls={store}",
-            f"--listen-peer-urls={peer}",
-        )
-        spawn(
+        self.start(*flags)
+
+    def start(self, *flags):
+        """Starts the server, also after stop(), and waits until it is ready."""
+        self._process = spawn(
             "apiserver",
             KUBE / "kube-apiserver",
-            f"--etcd-servers={store}",
+            *flags,
             f"--bind-address={ADDRESS}",
             f"--advertise-address={ADDRESS}",
             f"--secure-port={PORT}",
@@ -79,16 +91,10 @@ class ControlPlane:
             "--disable-admission-plugins=StorageObjectInUseProtection",
         )
         wait_for("the API server is ready", lambda: self.request("GET", "/readyz") == "ok")
-        spawn(
-            "controllers",
-            KUBE / "kube-controller-manager",
-            "--kubeconfig=kubeconfig",
-            "--secure-port=0",
-            "--leader-elect=false",
-            "--controllers=statefulset,disruption,job,garbagecollector",
-        )
-        metadata = {"name": NAMESPACE, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}
-        self.request("POST", "/api/v1/namespaces", {"metadata": metadata})
+
+    def stop(self):
+        self._process.kill()
+        self._process.wait()
 
     def request(self, method, path, body=None):
         """Calls the API. A path without a leading slash is a core resource in the namespace."""
@@ -144,3 +150,29 @@ class ControlPlane:
             "users": [{"name": "admin", "user": {"token": "admin"}}],
         }
         Path("kubeconfig").write_text(json.dumps(config))
+
+
+class ControlPlane(ApiServer):
+    """The control plane, with RBAC and a namespace that enforces PodSecurity's restricted level."""
+
+    def __init__(self):
+        store, peer = "http://127.0.0.1:22379", "http://127.0.0.1:22380"
+        spawn(
+            "store",
+            BIN / "etcd",
+            "--unsafe-no-fsync",
+            f"--listen-client-urls={store}",
+            f"--advertise-client-urls={store}",
+            f"--listen-peer-urls={peer}",
+        )
+        super().__init__(f"--etcd-servers={store}")
+        spawn(
+            "controllers",
+            KUBE / "kube-controller-manager",
+            "--kubeconfig=kubeconfig",
+            "--secure-port=0",
+            "--leader-elect=false",
+            "--controllers=statefulset,disruption,job,garbagecollector",
+        )
+        metadata = {"name": NAMESPACE, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}
+        self.request("POST", "/api/v1/namespaces", {"metadata": metadata})

@@ -7,17 +7,15 @@ etcdutl, KUBE the one with kube-apiserver, kube-controller-manager and kubectl, 
 programs, and HELM the helm program. The argument `examples` or `load` runs only that half of the test.
 """
 
-import os
 import pathlib
 import re
 import shutil
 import subprocess
 import sys
-import tempfile
 import time
 
 from charts import CHART, released_chart
-from control_plane import KUBECTL, NAMESPACE, PORT, ControlPlane, run, wait_for
+from control_plane import KUBECTL, NAMESPACE, PORT, ControlPlane, isolate, run, wait_for
 from examples import Examples
 from node import Node, create_network
 from workload import Workload, create_secrets
@@ -218,16 +216,7 @@ def run_under_load(test):
 def main():
     if sys.argv[1:] not in ([], ["examples"], ["load"]):
         sys.exit(__doc__)
-    # As the first process of a PID namespace, the test takes all its programs with it when it ends.
-    if os.getpid() != 1:
-        isolated = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
-        os.execvp("unshare", [*isolated, sys.executable, "-B", __file__, *sys.argv[1:]])
-    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
-        del os.environ[name]
-    work = os.environ["HOME"] = tempfile.mkdtemp(prefix="netcd-chart-")
-    os.chmod(work, 0o711)
-    os.chdir(work)
-    print(f"The logs are in {work}, which is kept after a failure.", flush=True)
+    work = isolate("chart")
     create_network()
     test = Lifecycle()
     for name, half in ("examples", run_examples), ("load", run_under_load):
