@@ -59,13 +59,6 @@ public sealed class MemberBootstrap
     /// <exception cref="IOException">A file is damaged or the disk fails.</exception>
     public async Task<BootstrappedMember> RunAsync(IPeerCalls calls, CancellationToken cancellation)
     {
-        if (!MemberIds.TryParseAll(_options.TakeOverFrom, out _))
-        {
-            throw new BootstrapException(
-                $"--take-over-from is \"{_options.TakeOverFrom}\", but it takes hexadecimal member IDs, not names. "
-                + "`etcdctl doctor` shows the IDs, and so does the log of a member that has no leader");
-        }
-
         if (_options.TakeOverFrom.Length > 0 && _options.ForceNewCluster)
         {
             throw new BootstrapException("--take-over-from and --force-new-cluster exclude each other; remove one");

@@ -12,6 +12,7 @@ namespace Netcd.Core.Bootstrap;
 internal sealed class RemovedData(IDisk disk, MemberOptions options, ILog log)
 {
     private const string FileName = "removed";
+    private const string KeepFileName = "keep";
 
     private readonly SideFile _mark = new(disk, options.DataDirectory, FileName);
     private readonly string _aside = options.DataDirectory + "/removed";
@@ -29,7 +30,14 @@ internal sealed class RemovedData(IDisk disk, MemberOptions options, ILog log)
         }
     }
 
-    /// <summary>Moves marked data aside, in place of the data of an earlier removal.</summary>
+    /// <summary>Records durably, and logs, that the data may be the only copy of acknowledged writes.</summary>
+    public void Keep(string reason)
+    {
+        new SideFile(disk, options.DataDirectory, KeepFileName).Write([reason]);
+        ReportKept(options.DataDirectory, reason);
+    }
+
+    /// <summary>Moves marked data aside. It replaces the data of an earlier removal that need not be kept.</summary>
     /// <exception cref="BootstrapException">The WAL is in a directory of its own.</exception>
     public void MoveAside()
     {
@@ -42,8 +50,14 @@ internal sealed class RemovedData(IDisk disk, MemberOptions options, ILog log)
         if (options.WalDirectory is { } wal)
         {
             throw new BootstrapException(
-                $"member {id} was removed from its cluster. To join as a new member, empty {options.DataDirectory} "
-                + $"and {wal}");
+                $"member {id} was removed from its cluster. To join as a new member, move the contents of "
+                + $"{options.DataDirectory} and {wal} elsewhere");
+        }
+
+        if (ReasonToKeepAside() is not null)
+        {
+            int number = Enumerable.Range(1, int.MaxValue).First(n => !disk.DirectoryExists($"{_aside}.{n}"));
+            disk.Rename(_aside, $"{_aside}.{number}");
         }
 
         disk.DeleteDirectory(_aside);
@@ -51,8 +65,20 @@ internal sealed class RemovedData(IDisk disk, MemberOptions options, ILog log)
         disk.Rename(options.DataDirectory + "/member", _aside + "/member");
         disk.SyncDirectory(_aside);
         disk.SyncDirectory(options.DataDirectory);
+        string? reason = ReasonToKeepAside();
         log.Warn(
-            "moved the data of a removed member aside; you can delete it once this member has joined again",
+            "moved the data of a removed member aside"
+            + (reason is null ? "; you can delete it once this member has joined again" : ""),
             [("removed-member-id", id), ("path", _aside)]);
+        if (reason is not null)
+        {
+            ReportKept(_aside, reason);
+        }
     }
+
+    private string? ReasonToKeepAside() => new SideFile(disk, _aside, KeepFileName).Read().FirstOrDefault();
+
+    private void ReportKept(string directory, string reason) => log.Error(
+        $"keep the data of this removed member, because {reason}",
+        [("path", directory), ("to-read-it", $"etcdutl recover {directory} --data-dir NEW")]);
 }

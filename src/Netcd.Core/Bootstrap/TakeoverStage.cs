@@ -17,4 +17,10 @@ internal enum TakeoverStage
 
     /// <summary>The next start raises the revision in the database.</summary>
     Skipping,
+
+    /// <summary>
+    /// As <see cref="Fenced"/>, but more members were given up during an unfinished takeover. One of those may have won
+    /// it, so this fence is never lifted.
+    /// </summary>
+    Extended,
 }

@@ -153,7 +153,7 @@ public sealed partial class EtcdMember
         var (options, world, files, _, _, _, log) = _environment;
         _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
         _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap, Fault) { Stopping = _stop.Token };
-        _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store);
+        _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store) { HasLeader = () => Members.HasLeader };
         Announcer = new MemberAnnouncer(options, Membership, Proposer, world.Clock, log)
         {
             Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),
@@ -197,7 +197,11 @@ public sealed partial class EtcdMember
             Members = Members,
             Leases = Leases,
             Outgoing = _outgoing,
-            SelfRemoval = new LostMemberReturn(_environment, _selfRemoval, Fault) { Stopping = _stop.Token },
+            SelfRemoval = new LostMemberReturn(_environment, _selfRemoval, Fault)
+            {
+                Stopping = _stop.Token,
+                CommitIndex = () => Raft.CommitIndex,
+            },
             Takeover = _takeover,
             Bootstrap = _bootstrap,
             LostData = _lostData,

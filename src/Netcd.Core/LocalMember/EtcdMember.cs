@@ -197,6 +197,15 @@ public sealed partial class EtcdMember
     /// <summary>The queues in which requests wait for this member's resources.</summary>
     internal RequestScheduler Scheduler { get; private set; }
 
+    /// <inheritdoc cref="Takeover.NeedsOperator"/>
+    internal Task NeedsOperator => _takeover.NeedsOperator;
+
+    /// <inheritdoc cref="LostMemberReturn.MustKeepData"/>
+    internal bool MustKeepData => _peerHandler.SelfRemoval.MustKeepData;
+
+    /// <summary>Canceled when the member stops.</summary>
+    internal CancellationToken Stopping => _stop.Token;
+
     /// <summary>Opens a watch stream for one client.</summary>
     public WatchStream OpenWatchStream() => Watches.Open();
 

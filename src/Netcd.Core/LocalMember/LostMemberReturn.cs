@@ -1,13 +1,14 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
+using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
 
 /// <summary>
-/// With <c>--auto-join</c>, restarts a member that a takeover has removed, so that it joins again. A member that an
-/// operator has removed stops instead. Thread-safe.
+/// Finds out whether a takeover has removed this member, and whether its data has writes that the cluster lacks. With
+/// <c>--auto-join</c>, such a member restarts to join again. Any other removed member stops. Thread-safe.
 /// </summary>
 internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemoval removal, Action<Exception> stop)
 {
@@ -16,10 +17,18 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
     /// <summary>Canceled when the member stops.</summary>
     public required CancellationToken Stopping { get; init; }
 
+    /// <summary>Returns this member's commit index.</summary>
+    public required Func<ulong> CommitIndex { get; init; }
+
+    /// <summary>Whether the data may have acknowledged writes that the cluster lacks.</summary>
+    public bool MustKeepData { get; private set; }
+
+    private MembershipView View => environment.Files.Membership.View;
+
     /// <summary>Takes the report of another member that this one was removed.</summary>
     public void OnReported(ulong by)
     {
-        if (!environment.Options.AutoJoin)
+        if (View.IsRemoved(environment.Files.MemberId))
         {
             removal.OnReported(by);
         }
@@ -29,17 +38,43 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
         }
     }
 
+    private string? FindReasonToKeep(TakeoverReport? takeover, PeerMembers?[] lists)
+    {
+        if (takeover is null)
+        {
+            bool isConfirmed = lists.Length == 0 || lists.Any(list =>
+                list is not null && !list.Members.Any(member => member.Id == environment.Files.MemberId));
+            return isConfirmed ? null : "the members that removed it did not say whether they have all of its writes";
+        }
+
+        return new TakeoverPlan(View, [], takeover.Lost).IsComplete ? null
+            : takeover.WonAt > 0 && CommitIndex() is var commit && commit > takeover.WonAt
+                ? $"it has {commit - takeover.WonAt} committed entries that the members that took over lack"
+            : "it may have acknowledged writes that the members that took over lack";
+    }
+
     private async Task AskAsync(ulong by)
     {
         (MemberOptions options, _, BootstrappedMember files, _, IPeerCalls calls, _, ILog log) = environment;
         try
         {
-            var others = files.Membership.View.Members.RemoveAll(member => member.Id == files.MemberId);
+            var others = View.Members.RemoveAll(member => member.Id == files.MemberId);
             PeerMembers?[] lists = await new PeerSurvey(calls, NullLog.Instance)
-                .MembersAsync(others, options.ElectionTimeout, Stopping);
-            if (lists.Any(list => list?.Takeover?.Lost.Contains(files.MemberId) == true))
+                .MembersAsync(others, PeerSurvey.TimeoutFor(options.ElectionTimeout), Stopping);
+            Stopping.ThrowIfCancellationRequested();
+            TakeoverReport? takeover = lists.Select(static list => list?.Takeover)
+                .Where(report => report is { IsFenced: true } && report.Lost.Contains(files.MemberId))
+                .MaxBy(static report => report!.WonAt);
+            var data = new RemovedData(environment.World.Disk, options, log);
+            if (!MustKeepData && FindReasonToKeep(takeover, lists) is { } reason)
             {
-                new RemovedData(environment.World.Disk, options, log).Mark(files.Wal.Metadata, others);
+                data.Keep(reason);
+                MustKeepData = true;
+            }
+
+            if (takeover is not null && options.AutoJoin)
+            {
+                data.Mark(files.Wal.Metadata, others);
                 stop(new RepairRestartException("the other members have taken over, so this one joins them anew"));
                 return;
             }

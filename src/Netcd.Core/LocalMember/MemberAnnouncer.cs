@@ -34,12 +34,9 @@ public sealed class MemberAnnouncer(MemberOptions options, ClusterMembership mem
     /// <exception cref="OperationCanceledException">The member stops.</exception>
     public async Task PublishAttributesAsync(CancellationToken cancellation)
     {
-        if (!Permission.IsCompleted)
-        {
-            using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Stopping);
-            await Permission.WaitOrCancelAsync(ending.Token);
-        }
-
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Stopping);
+        cancellation = ending.Token;
+        await Permission.WaitOrCancelAsync(cancellation);
         Failpoint.Reach("beforePublishing");
         string path = MembershipPaths.Attributes(membership.LocalId);
         for (TimeSpan pause = FirstRetry; ; pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry)

@@ -85,9 +85,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     /// <inheritdoc/>
     public PeerMembers ListMembers()
     {
-        // The standing is read first, so that it never vouches for an older list.
-        PeerStanding standing = LostData.Standing;
-        return new PeerMembers(ClusterId, Membership.Members) { Standing = standing, Takeover = Takeover.Report };
+        // These are read first, so that they never vouch for an older list.
+        (PeerStanding standing, TakeoverReport? takeover) = (LostData.Standing, Takeover.Report);
+        return new PeerMembers(ClusterId, Membership.Members) { Standing = standing, Takeover = takeover };
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Globalization;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
 using Netcd.Core.Maintenance;
@@ -8,6 +8,7 @@ using Netcd.Core.Peers;
 using Netcd.Core.World;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
+using static Netcd.Core.LocalMember.TakeoverIds;
 
 namespace Netcd.Core.LocalMember;
 
@@ -21,6 +22,9 @@ namespace Netcd.Core.LocalMember;
 /// <item>The winner sees that, and restarts to commit its log and the removal of the lost members. The others receive
 /// those entries through Raft.</item>
 /// </list>
+/// A survivor that sees a lost member before the last step refuses. If it has a fence, it stops reporting it, and lifts
+/// it once no other survivor reports one either. That is safe because a winner reports its fence from before it reads
+/// the others' reports: either it sees the withdrawal and does not win, or the withdrawing member sees its fence.
 /// </remarks>
 internal sealed class Takeover
 {
@@ -29,6 +33,7 @@ internal sealed class Takeover
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(30);
 
     private readonly MemberEnvironment _environment;
     private readonly AppliedIndex _applied;
@@ -37,13 +42,20 @@ internal sealed class Takeover
     private readonly bool _hasNoHistory;
     private readonly (ulong Term, ulong Index) _last;
     private readonly Entry[] _changes = [];
+    private readonly TaskCompletionSource _needsOperator = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly SideFile _wonAtFile;
+    private readonly ulong _wonAt;
     private volatile TakeoverPlan? _plan;
+    private volatile bool _isWithdrawing;
+    private long _warnedAt;
 
     /// <summary>Reads the end of the log. Create the object before the member starts.</summary>
     public Takeover(MemberEnvironment environment, AppliedIndex applied, SnapshotTaker snapshots, MvccStore store)
     {
         (_environment, _applied, _snapshots, _store) = (environment, applied, snapshots, store);
         Fence = new TakeoverFence(environment);
+        _wonAtFile = new SideFile(environment.World.Disk, environment.Options.DataDirectory, "takeover-index");
+        _ = ulong.TryParse(_wonAtFile.Read().FirstOrDefault(), CultureInfo.InvariantCulture, out _wonAt);
         MemoryStorage log = Files.Log;
         log.Term(log.LastIndex, out ulong term);
         (_last, _hasNoHistory) = ((term, log.LastIndex), Files.HasNoHistory);
@@ -62,14 +74,20 @@ internal sealed class Takeover
     /// <summary>Decides which messages Raft may see.</summary>
     public TakeoverFence Fence { get; }
 
+    /// <summary>Completes when the member cannot serve until the operator has done something else.</summary>
+    public Task NeedsOperator => _needsOperator.Task;
+
+    /// <summary>Returns whether the member knows a leader.</summary>
+    public required Func<bool> HasLeader { get; init; }
+
     /// <summary>What other members are told, or null if this one has no part in a takeover. Thread-safe.</summary>
     public TakeoverReport? Report => _plan is { } plan && Fence.IsPending
-        ? new TakeoverReport(Fence.Lost, IsFenced)
+        ? new TakeoverReport(Fence.Lost, Fence.IsRecorded)
         {
             Survivors = [.. plan.Survivors.Select(static member => member.Id)],
             Rank = (_last.Term, _last.Index, View.Find(Files.MemberId) is { IsLearner: false }),
         }
-        : Fence.Recorded.IsEmpty ? null : new TakeoverReport(Fence.Recorded, IsFenced: true);
+        : Fence.Recorded.IsEmpty ? null : new TakeoverReport(Fence.Recorded, !_isWithdrawing) { WonAt = _wonAt };
 
     private BootstrappedMember Files => _environment.Files;
 
@@ -77,17 +95,34 @@ internal sealed class Takeover
 
     private ILog Log => _environment.Log;
 
-    private bool IsFenced => Fence.Recorded.Count == Fence.Lost.Count;
+    private string Flag => _environment.Options.TakeOverFrom;
 
-    /// <summary>Takes part in the takeover, if there is one. A refusal or a due restart stops the member.</summary>
+    /// <summary>Takes part in the takeover, if there is one. A disk error or a due restart stops the member.</summary>
     public async Task RunAsync(Action<Exception> stop, CancellationToken stopping)
     {
         try
         {
-            if (!Fence.Lost.IsEmpty)
+            if (Flag.Length == 0 && Fence is { Lost.IsEmpty: true, Refusal: null })
             {
-                await WaitAsync(() => _applied.Value >= Files.CommitIndex, stopping);
-                await (Fence.IsIsolated ? PrepareSkipAsync(stopping) : NegotiateAsync(stopping));
+                return;
+            }
+
+            await WaitAsync(() => _applied.Value >= Files.CommitIndex, stopping);
+            _warnedAt = _environment.Clock.GetTimestamp();
+            if (Fence.IsIsolated)
+            {
+                await PrepareSkipAsync(stopping);
+            }
+
+            if (Fence.Refusal is null && await NegotiateAsync(stopping) is { } reason)
+            {
+                _plan = null;
+                await Fence.RefuseAsync(reason);
+            }
+
+            if (Fence.Refusal is not null)
+            {
+                await ContinueWithoutTakeoverAsync(stopping);
             }
         }
         catch (Exception e)
@@ -99,11 +134,6 @@ internal sealed class Takeover
         }
     }
 
-    private static BootstrapException Refusal(string reason) => new($"cannot take over: {reason}");
-
-    private static string Describe(IEnumerable<Member> members) => string.Join(", ", members.Select(static member =>
-        $"{MemberIds.ToText(member.Id)} ({(member.Name.Length > 0 ? member.Name : member.PeerUrls[0])})"));
-
     private async Task PrepareSkipAsync(CancellationToken stopping)
     {
         await WaitAsync(() => _snapshots.Durable.Index >= Files.CommitIndex, stopping);
@@ -111,130 +141,104 @@ internal sealed class Takeover
         throw new RepairRestartException("the takeover continues by raising the revision");
     }
 
-    private async Task NegotiateAsync(CancellationToken stopping)
+    /// <returns>The reason for a refusal, or null if the lost members are removed.</returns>
+    private async Task<string?> NegotiateAsync(CancellationToken stopping)
     {
         var plan = new TakeoverPlan(View, _changes, Fence.Lost);
-        if (!plan.Unknown.IsEmpty)
+        if (FindOwnObjection(plan) is { } objection)
         {
-            Log.Warn(
-                "--take-over-from names IDs that this member does not know",
-                [("unknown", MemberIds.ToList(plan.Unknown)), ("members", Describe(View.Members))]);
+            return objection;
         }
 
-        // A member that has joined since the takeover finds the lost members while it catches up.
-        if (!Fence.IsPending || View.Find(Files.MemberId) is null)
-        {
-            return;
-        }
-
-        CheckSelf(plan);
         _plan = plan;
-        long warned = _environment.Clock.GetTimestamp();
         while (Fence.IsPending)
         {
-            Member[] missing = await RunRoundAsync(plan, stopping);
-            if (_environment.Clock.GetElapsedTime(warned) > WarningInterval)
+            TakeoverRound round = await TakeoverRound.AskAsync(_environment, plan, stopping);
+            if (round.IsDecided)
             {
-                warned = _environment.Clock.GetTimestamp();
-                Log.Warn(
-                    "the takeover is waiting for other members; restart them with the same --take-over-from and check "
-                    + "their logs, or add their IDs to it if they are lost too",
-                    [("waiting-for", Describe(missing.Length > 0 ? missing : plan.Survivors))]);
+                Fence.OnDecided();
+            }
+            else if ((FindObjection(plan, round) ?? await AdvanceAsync(plan, round)) is { } reason)
+            {
+                return reason;
             }
 
+            ReportWait(plan, round);
             await _environment.Clock.DelayAsync(Pause, stopping);
         }
 
-        Log.Info("the takeover is complete", [("removed-members", Describe(plan.Lost))]);
+        Fence.OnDecided();
+        if (!Fence.CanBeLifted)
+        {
+            await Fence.RecordAsync(TakeoverStage.Fenced);
+        }
+
+        if (!plan.Lost.IsEmpty)
+        {
+            Log.Info("the takeover is complete", [("removed-members", Describe(plan.Lost))]);
+        }
+
+        return null;
     }
 
-    private void CheckSelf(TakeoverPlan plan)
+    private string? FindOwnObjection(TakeoverPlan plan)
     {
-        if (_hasNoHistory || Files.IsRepairing)
+        if (_hasNoHistory || View.Find(Files.MemberId) is null || (Files.IsRepairing && Fence.IsPending))
         {
-            throw Refusal(
-                "this member has no usable data. Start it without --take-over-from, or leave it stopped and add its ID "
-                + $"{MemberIds.ToText(Files.MemberId)} to that flag on the other members");
+            return "this member is new, was restored or is being repaired, so it has no data to take over with. If "
+                + $"the quorum is lost, stop it and add its ID {MemberIds.ToText(Files.MemberId)} to --take-over-from "
+                + "on the other members";
         }
 
-        // A log that lacks some of the lost members is too old to tell.
-        if (!IsFenced && plan.HasQuorum && plan.Unknown.IsEmpty)
-        {
-            throw Refusal(
-                $"the cluster has a quorum without {Describe(plan.Lost)}. Remove --take-over-from, start the other "
-                + "members, and use `etcdctl member remove` or `etcdctl member replace`");
-        }
+        return FindMistake(Flag, View, Files.MemberId)
+            ?? (Fence.IsRecorded || Fence.IsFlagSpent ? null
+                : !Fence.IsPending ? DescribeUnknown(Fence.Lost.Where(id => !View.IsRemoved(id)), View)
+
+                // A log that lacks some of the lost members is too old to tell.
+                : plan.IsQuorum(plan.Survivors) && plan.Unknown.IsEmpty
+                    ? $"the cluster has a quorum without {Describe(plan.Lost)} if {Describe(plan.Survivors)} are "
+                      + "running. If some of those are lost too, add their IDs to --take-over-from. Otherwise, use "
+                      + "`etcdctl member remove` or `etcdctl member replace`"
+                : null);
     }
 
-    /// <returns>The survivors that do not agree to the plan yet.</returns>
-    private async Task<Member[]> RunRoundAsync(TakeoverPlan plan, CancellationToken stopping)
+    private string? FindObjection(TakeoverPlan plan, TakeoverRound round) =>
+        !Fence.IsPending || (Fence.IsRecorded && !Fence.CanBeLifted) ? null
+        : round.Returned.Length > 0 ? $"{Describe(round.Returned)} still responds"
+        : round.AreLostGone ? $"another member does not list {Describe(plan.Lost)} as members"
+        : !Fence.IsRecorded && round.Unknown.Length > 0
+            && plan.IsQuorum([.. round.Responding, View.Find(Files.MemberId)!]) ? DescribeUnknown(round.Unknown, View)
+        : null;
+
+    /// <summary>Takes the next step if the round allows it.</summary>
+    /// <returns>The reason why this member cannot be the winner, or null.</returns>
+    private async Task<string?> AdvanceAsync(TakeoverPlan plan, TakeoverRound round)
     {
-        ImmutableArray<Member> others = plan.Survivors.RemoveAll(member => member.Id == Files.MemberId);
-        ImmutableArray<Member> asked = IsFenced ? others : others.AddRange(plan.Lost);
-        PeerMembers?[] responses = await new PeerSurvey(_environment.Calls, NullLog.Instance)
-            .MembersAsync(asked, _environment.Options.ElectionTimeout, stopping);
-        var lists = asked.Zip(responses, (member, list) =>
-            (Member: member, List: list?.ClusterId == Files.ClusterId ? list : null)).ToArray();
-        var reports =
-            lists[..others.Length].Select(static peer => (peer.Member, Report: peer.List?.Takeover)).ToArray();
-        if (!IsFenced && reports.Any(peer => peer.Report is { IsFenced: true } report && NamesLost(report, plan)))
+        bool isElected = !round.IsAnyReturning && Report is { Survivors.IsEmpty: false } own && round.Elects(own);
+        if (isElected && plan.Removes(Files.MemberId))
         {
-            await FenceAsync(plan);
+            return "this member has the most complete log, but that log removes it. Stop the remaining members and use "
+                + "`etcdutl recover`";
         }
 
-        Member[] running = [.. lists[others.Length..].Where(static peer => IsRunning(peer.Member, peer.List))
-            .Select(static peer => peer.Member)];
-        if (!IsFenced && running.Length > 0)
+        if (isElected && !plan.IsComplete && !_environment.Options.TakeOverAcceptsLoss)
         {
-            throw Refusal(
-                $"{Describe(running)} still responds. Remove --take-over-from and restart this member, or stop the "
-                + "members that you want to give up");
+            return $"{Describe(plan.Lost)} could form a quorum alone, so acknowledged writes may be lost. Bring one of "
+                + "them back, or make sure that they stay stopped and add --take-over-accept-loss";
         }
 
-        Member[] missing = [.. reports.Where(peer => !Agrees(peer.Report, plan)).Select(static peer => peer.Member)];
-        if (missing.Length == 0 && Report is { Survivors.IsEmpty: false } own
-            && reports.All(peer => (own.Rank, Files.MemberId).CompareTo((peer.Report!.Rank, peer.Member.Id)) > 0))
+        if (!Fence.IsRecorded && (isElected || round.IsAnyFenced))
         {
-            await WinAsync(plan, areAllFenced: reports.All(static peer => peer.Report!.IsFenced));
+            await Fence.RaiseAsync();
+            Log.Warn(
+                "this member has durably left the old configuration, so the takeover can no longer be canceled by "
+                + "removing the flag",
+                [("lost-members", Describe(plan.Lost))]);
         }
-
-        return missing;
-    }
-
-    // After a takeover, a new member runs at the URL of a lost one, and no longer lists that one.
-    private static bool IsRunning(Member lost, PeerMembers? list) =>
-        FirstStartRule.IsRunning(list) && list.Members.Any(member => member.Id == lost.Id);
-
-    private static bool NamesLost(TakeoverReport report, TakeoverPlan plan) =>
-        plan.Lost.All(member => report.Lost.Contains(member.Id));
-
-    private bool Agrees(TakeoverReport? report, TakeoverPlan plan) =>
-        report is not null && NamesLost(report, plan) && report.Survivors.Contains(Files.MemberId)
-        && !plan.Survivors.Any(member => report.Lost.Contains(member.Id));
-
-    private async Task WinAsync(TakeoverPlan plan, bool areAllFenced)
-    {
-        if (plan.Removes(Files.MemberId))
+        else if (isElected && round.AreAllFenced)
         {
-            throw Refusal(
-                "this member has the most complete log, but that log removes it. Stop the remaining members and use "
-                + "`etcdutl recover`");
-        }
-
-        if (!plan.IsComplete && !_environment.Options.TakeOverAcceptsLoss)
-        {
-            throw Refusal(
-                $"{Describe(plan.Lost)} could form a quorum alone, so acknowledged writes may be lost. Bring one of "
-                + "them back, or make sure that they stay stopped and add --take-over-accept-loss");
-        }
-
-        if (!IsFenced)
-        {
-            await FenceAsync(plan);
-        }
-
-        if (areAllFenced)
-        {
+            await _environment.World.RunAsync(
+                "takeover", () => _wonAtFile.Write([_last.Index.ToString(CultureInfo.InvariantCulture)]));
             await Fence.RecordAsync(plan.IsComplete ? TakeoverStage.Won : TakeoverStage.WonWithLoss);
             Log.Warn(
                 plan.IsComplete
@@ -243,14 +247,98 @@ internal sealed class Takeover
                 [("lost-members", Describe(plan.Lost)), ("last-index", _last.Index)]);
             throw new RepairRestartException("the takeover continues by removing the lost members");
         }
+
+        return null;
     }
 
-    private async Task FenceAsync(TakeoverPlan plan)
+    private void ReportWait(TakeoverPlan plan, TakeoverRound round)
     {
-        await Fence.RecordAsync(TakeoverStage.Fenced);
-        Log.Warn(
-            "this member has durably left the old configuration, so the takeover can no longer be canceled",
-            [("lost-members", Describe(plan.Lost))]);
+        if (!Fence.IsRecorded && round.Missing.Length > 0)
+        {
+            _needsOperator.TrySetResult();
+        }
+
+        if (IsWarningDue())
+        {
+            Log.Warn(
+                "the takeover is waiting for other members; restart them with the same --take-over-from and check "
+                + "their logs, or add their IDs to it if they are lost too"
+                + (round.Unknown.Length > 0 ? $". Check the flag, because {DescribeUnknown(round.Unknown, View)}" : ""),
+                [("waiting-for", Describe(round.Missing.Length > 0 ? round.Missing : plan.Survivors))]);
+        }
+    }
+
+    private async Task ContinueWithoutTakeoverAsync(CancellationToken stopping)
+    {
+        if (Fence.IsPending || (Flag.Length > 0 && !Fence.IsFlagSpent))
+        {
+            ReportRefusal();
+        }
+
+        await WithdrawAsync(stopping);
+        if (Flag.Length == 0)
+        {
+            await Fence.ForgetRefusalAsync();
+            return;
+        }
+
+        // In a later outage, the operator would otherwise rely on a flag that has no effect.
+        for (TimeSpan pause = WarningInterval; !Fence.IsFlagSpent; pause = ReminderInterval)
+        {
+            await _environment.Clock.DelayAsync(pause, stopping);
+            if (!HasLeader() && !Fence.IsFlagSpent)
+            {
+                ReportRefusal();
+                _needsOperator.TrySetResult();
+            }
+        }
+    }
+
+    /// <summary>Waits until the fence is lifted, or until a takeover that was won after all has completed.</summary>
+    private async Task WithdrawAsync(CancellationToken stopping)
+    {
+        var plan = new TakeoverPlan(View, _changes, Fence.Lost);
+        while (Fence.IsPending)
+        {
+            _isWithdrawing = true;
+            if ((await TakeoverRound.AskAsync(_environment, plan, stopping)).HasNoWinner && Fence.CanBeLifted)
+            {
+                await Fence.LiftAsync();
+                Log.Info("the takeover is canceled, and this member has returned to the old configuration");
+                break;
+            }
+
+            if (IsWarningDue())
+            {
+                ReportRefusal();
+                Log.Warn(
+                    "waiting for the other remaining members to confirm that none of them has taken over; start them",
+                    [("waiting-for", Describe(plan.Survivors.Where(member => member.Id != Files.MemberId)))]);
+            }
+
+            await _environment.Clock.DelayAsync(Pause, stopping);
+        }
+
+        _isWithdrawing = false;
+    }
+
+    private void ReportRefusal() => Log.Warn(
+        "ignoring --take-over-from and continuing as an ordinary member; remove the flag unless the quorum is lost",
+        [
+            ("error", $"cannot take over: {Fence.Refusal!.Reason}"),
+            ("to-try-again", $"correct the flags or delete {Fence.RefusalPath}, and restart this member"),
+        ]);
+
+    private bool IsWarningDue()
+    {
+        if (_environment.Clock.GetElapsedTime(_warnedAt) <= WarningInterval)
+        {
+            return false;
+        }
+
+        _warnedAt = _environment.Clock.GetTimestamp();
+        _needsOperator.TrySetResult();
+        return true;
     }
 
     private async Task WaitAsync(Func<bool> isDone, CancellationToken stopping)

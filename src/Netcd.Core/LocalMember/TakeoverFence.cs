@@ -9,52 +9,110 @@ namespace Netcd.Core.LocalMember;
 
 /// <summary>Keeps a member out of the old configuration during and after a takeover. Thread-safe.</summary>
 /// <remarks>
-/// Invariant: until a survivor has applied the removal of the lost members, it hears none of them and wins no election.
-/// The only leader that it can follow is therefore one that has applied that removal, and its log stays as it was at
-/// startup until then.
+/// Invariant: while a survivor negotiates, it hears no member, so its log stays as it was at startup. Until it has
+/// applied the removal of the lost members, it hears none of those and wins no election. Calls that write must not
+/// overlap.
 /// </remarks>
 internal sealed class TakeoverFence
 {
     private readonly MemberEnvironment _environment;
+    private readonly SideFile _refusalFile;
+    private readonly ImmutableSortedSet<ulong> _named;
     private volatile TakeoverRecord _record;
+    private volatile TakeoverRefusal? _refusal;
+    private volatile ImmutableSortedSet<ulong> _lost;
+    private volatile bool _isDecided;
 
-    /// <summary>Combines the record with <c>--take-over-from</c>.</summary>
+    /// <summary>Combines the records with <c>--take-over-from</c>.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
     public TakeoverFence(MemberEnvironment environment)
     {
         (_environment, _record) = (environment, environment.Files.Takeover);
-        MemberIds.TryParseAll(environment.Options.TakeOverFrom, out ImmutableSortedSet<ulong> named);
+        MemberOptions options = environment.Options;
+        _refusalFile = new SideFile(environment.World.Disk, options.DataDirectory, "takeover-refused");
+        _refusal = TakeoverRefusal.Read(_refusalFile, options);
+        if (options.TakeOverFrom.Length > 0 && _refusal?.Request != TakeoverRefusal.RequestOf(options))
+        {
+            _refusalFile.Delete();
+            _refusal = null;
+        }
 
-        // Both sites may share one configuration, and a lost member must still be able to return with it.
-        Lost = named.Contains(environment.Files.MemberId) ? _record.Lost : _record.Lost.Union(named);
+        MemberIds.TryParseAll(options.TakeOverFrom, out _named);
+        _lost = _refusal is null ? _record.Lost.Union(_named) : _record.Lost;
         IsIsolated = _record.Stage == TakeoverStage.Snapshotting;
     }
 
     /// <summary>The members whose messages are dropped.</summary>
-    public ImmutableSortedSet<ulong> Lost { get; }
+    public ImmutableSortedSet<ulong> Lost => _lost;
 
     /// <summary>The lost members that are recorded durably.</summary>
     public ImmutableSortedSet<ulong> Recorded => _record.Lost;
+
+    /// <summary>Whether all lost members are recorded durably.</summary>
+    public bool IsRecorded => Recorded.Count == Lost.Count;
+
+    /// <summary>Whether the recorded fence may still be lifted if no survivor has won.</summary>
+    public bool CanBeLifted => _record.Stage == TakeoverStage.Fenced;
+
+    /// <summary>The refusal that applies to the current settings, or null.</summary>
+    public TakeoverRefusal? Refusal => _refusal;
+
+    /// <summary>The file that the operator deletes to ask for the same takeover again.</summary>
+    public string RefusalPath => _refusalFile.Path;
 
     /// <summary>Whether the member must serve neither clients nor members, because its revision will jump.</summary>
     public bool IsIsolated { get; }
 
     /// <summary>Whether a lost member is still a member.</summary>
-    public bool IsPending => Lost.Any(id => _environment.Files.Membership.View.Find(id) is not null);
+    public bool IsPending => Lost.Any(IsMember);
+
+    /// <summary>Whether the flag names only members that were removed, as it does after a takeover.</summary>
+    public bool IsFlagSpent => !_named.IsEmpty && _named.All(View.IsRemoved);
+
+    private MembershipView View => _environment.Files.Membership.View;
 
     /// <summary>Returns whether Raft must not see a message.</summary>
     public bool Drops(in Message message) => !Lost.IsEmpty
         && (IsIsolated || Lost.Contains(message.From) || Lost.Contains(MessageHints.OriginOf(message))
-            || (message.Type is MessageType.MsgVoteResp or MessageType.MsgPreVoteResp && IsPending));
+            || ((message.Type is MessageType.MsgVoteResp or MessageType.MsgPreVoteResp
+                || (!_isDecided && _refusal is null)) && IsPending));
 
-    /// <summary>Records the lost members and the next stage durably. Calls must not overlap.</summary>
-    public async Task RecordAsync(TakeoverStage stage, long revision = 0)
+    /// <summary>Lets Raft hear the other survivors, because the negotiation is over.</summary>
+    public void OnDecided() => _isDecided = true;
+
+    /// <summary>Records the lost members durably.</summary>
+    public Task RaiseAsync() => WriteAsync(
+        new TakeoverRecord(Lost, Recorded.Any(IsMember) ? TakeoverStage.Extended : TakeoverStage.Fenced));
+
+    /// <summary>Records the next stage durably.</summary>
+    public Task RecordAsync(TakeoverStage stage, long revision = 0) => WriteAsync(new(Recorded, stage, revision));
+
+    /// <summary>Records durably that the current settings are refused, and then ignores them.</summary>
+    public async Task RefuseAsync(string reason)
     {
-        var record = new TakeoverRecord(Lost, stage, revision);
-        SideFile file = TakeoverRecord.FileIn(_environment.World.Disk, _environment.Options.DataDirectory);
-        _record = await _environment.World.RunAsync("takeover", () =>
-        {
-            record.Write(file);
-            return record;
-        });
+        var refusal = new TakeoverRefusal(TakeoverRefusal.RequestOf(_environment.Options), reason);
+        await RunAsync(() => refusal.Write(_refusalFile));
+        (_refusal, _lost) = (refusal, Recorded);
     }
+
+    /// <summary>Deletes the refusal, so that the same settings are a new request at a later start.</summary>
+    public Task ForgetRefusalAsync() => RunAsync(_refusalFile.Delete);
+
+    /// <summary>Returns to the old configuration. Members that earlier takeovers have removed stay ignored.</summary>
+    public async Task LiftAsync()
+    {
+        await WriteAsync(new TakeoverRecord([.. Recorded.Where(View.IsRemoved)], TakeoverStage.Fenced));
+        _lost = Recorded;
+    }
+
+    private bool IsMember(ulong id) => View.Find(id) is not null;
+
+    private async Task WriteAsync(TakeoverRecord record)
+    {
+        SideFile file = TakeoverRecord.FileIn(_environment.World.Disk, _environment.Options.DataDirectory);
+        await RunAsync(record.Lost.IsEmpty ? file.Delete : () => record.Write(file));
+        _record = record;
+    }
+
+    private Task RunAsync(Action write) => _environment.World.RunAsync("takeover", write);
 }

@@ -38,11 +38,11 @@ internal sealed class TakeoverPlan
     /// <summary>The IDs that are mistyped, or that belong to members added after the end of this log.</summary>
     public ImmutableArray<ulong> Unknown { get; }
 
-    /// <summary>Whether the survivors are a quorum, and so need no takeover.</summary>
-    public bool HasQuorum => _configurations.All(c => IsQuorum(Survivors, c));
-
     /// <summary>Whether every quorum includes a survivor, so that the best log has every acknowledged write.</summary>
     public bool IsComplete => !_configurations.Any(c => IsQuorum(Lost, c));
+
+    /// <summary>Returns whether some members are a quorum, and so need no takeover.</summary>
+    public bool IsQuorum(ImmutableArray<Member> members) => _configurations.All(c => IsQuorum(members, c));
 
     /// <summary>Returns whether the rest of the log removes a member.</summary>
     public bool Removes(ulong id) => _configurations[^1].HasLeft(id);

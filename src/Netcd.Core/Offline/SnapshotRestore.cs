@@ -201,6 +201,14 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
     {
         BoltCursor cursor = transaction.GetOrCreateBucket(BucketNames.Of(BucketId.Key)).OpenCursor();
         long newest = cursor.Last() && RevisionKey.TryRead(cursor.Key, out Revision last, out bool _) ? last.Main : 0;
+
+        // A store continues at its last compaction if it has no later record, as after a takeover with loss.
+        if (transaction.GetOrCreateBucket(BucketNames.Of(BucketId.Meta)).TryGet(CompactionMeta.Scheduled, out var mark)
+            && RevisionKey.TryRead(mark, out Revision compacted, out bool _))
+        {
+            newest = Math.Max(newest, compacted.Main);
+        }
+
         if (options.BumpRevision > (ulong)(long.MaxValue - newest))
         {
             throw new OfflineException($"revision {newest} cannot be bumped by {options.BumpRevision}");

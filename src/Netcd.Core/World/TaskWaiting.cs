@@ -50,6 +50,13 @@ internal static class TaskWaiting
         }
     }
 
+    /// <summary>Runs blocking work in the background, and passes its exception on.</summary>
+    public static Task RunAsync(this IWorld world, string name, Action work) => world.RunAsync(name, () =>
+    {
+        work();
+        return true;
+    });
+
     /// <summary>Runs blocking work in the background, and returns its result or exception.</summary>
     public static Task<T> RunAsync<T>(this IWorld world, string name, Func<T> work)
     {

@@ -198,8 +198,7 @@ public sealed class EtcdServer : IAsyncDisposable
         await PublishAsync(cancellation);
         if (_options.Auth.RootPassword is { } password)
         {
-            Task enabled = RootAccount.EnableAsync(Member.Auth, Member.Members, password(), _log, cancellation);
-            await WaitAsync(enabled, cancellation);
+            await WaitAsync(EnableRootAsync(password(), cancellation), cancellation);
             _listeners.Peers.Open();
         }
 
@@ -289,6 +288,12 @@ public sealed class EtcdServer : IAsyncDisposable
         _listeners.ConsoleHttp.Close();
         Member.Start();
         throw new MemberFaultedException(await Member.Faulted.WaitAsync(cancellation));
+    }
+
+    private async Task EnableRootAsync(string password, CancellationToken cancellation)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Member.Stopping);
+        await RootAccount.EnableAsync(Member.Auth, Member.Members, password, _log, ending.Token);
     }
 
     private Task PublishAsync(CancellationToken cancellation) =>

@@ -30,6 +30,7 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _needsOperator = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IReadOnlyList<MetricFamily> _hostMetrics = metrics.Families;
     private Task _start = Task.CompletedTask;
     private volatile EtcdServer? _server;
@@ -38,6 +39,9 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
 
     /// <inheritdoc/>
     public Task Stopped => _stopped.Task;
+
+    /// <inheritdoc cref="EtcdMember.NeedsOperator"/>
+    internal Task NeedsOperator => _needsOperator.Task;
 
     /// <summary>Whether the member stopped because it was removed from its cluster.</summary>
     internal bool WasRemoved { get; private set; }
@@ -148,12 +152,22 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
 
     private async Task WatchAsync(EtcdMember member, Task<bool> isServing)
     {
+        if (await Task.WhenAny(member.Faulted, member.Removed, member.NeedsOperator) == member.NeedsOperator)
+        {
+            _needsOperator.TrySetResult();
+        }
+
         if (await Task.WhenAny(member.Faulted, member.Removed) == member.Faulted)
         {
             Exception reason = await member.Faulted;
             if (reason is not RepairRestartException)
             {
                 _stopped.TrySetException(new MemberFaultedException(reason));
+                if (!await isServing)
+                {
+                    // The start has reported the fault, and its caller has no member whose Stopped it could await.
+                    _ = _stopped.Task.Exception;
+                }
             }
             else if (await isServing)
             {
@@ -169,7 +183,11 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
 
         log.Warn("server error", [("error", "the member has been permanently removed from the cluster")]);
         WasRemoved = true;
-        log.Warn("data-dir used by this member must be removed");
+        if (!member.MustKeepData)
+        {
+            log.Warn("data-dir used by this member must be removed");
+        }
+
         await StopAsync();
     }
 

@@ -71,6 +71,13 @@ public sealed class ServerProcess(
     private async Task<int> RunAsync(IMember member)
     {
         Task start = member.StartAsync();
+        if (member is HostedMember { NeedsOperator: var waiting }
+            && await Task.WhenAny(start, _firstSignal.Task, waiting) == waiting)
+        {
+            // `systemctl restart` must return, because a takeover waits for the operator to restart the next member.
+            SystemdNotifier.NotifyReady(notifySocket, log);
+        }
+
         if (await IsSignaledBeforeAsync(start))
         {
             return await StopBySignalAsync(member);

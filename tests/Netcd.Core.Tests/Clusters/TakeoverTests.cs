@@ -1,3 +1,4 @@
+using System.Text;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Errors;
@@ -11,6 +12,7 @@ namespace Netcd.Core.Tests.Clusters;
 public sealed class TakeoverTests
 {
     private const string Record = "/data/member/takeover";
+    private const string Refusal = "/data/member/takeover-refused";
 
     private TestCluster _cluster = null!;
     private TestMember[] _survivors = [];
@@ -72,11 +74,120 @@ public sealed class TakeoverTests
 
         TakeOver([_survivors[0]]);
 
-        Assert.Contains(reason, Assert.IsType<BootstrapException>(Fault(_survivors[0])).Message);
+        Assert.Null(Fault(_survivors[0]));
+        Assert.Contains(reason, ReasonOf(_survivors[0]));
         Assert.False(_survivors[0].Disk.FileExists(Record));
         _ids = "";
         TakeOver([.. _cluster.Members]);
         Assert.Equal(members, _cluster.Leader!.Member!.Membership.View.Members.Length);
+        Assert.False(_survivors[0].Disk.FileExists(Refusal));
+    }
+
+    [Fact]
+    public void Refused_takeover_is_tried_again_only_when_the_operator_asks()
+    {
+        Start(members: 3, survivors: 1);
+        TestMember member = _survivors[0];
+        Restart(member, acceptsLoss: true);
+        Pass(3);
+        Assert.Equal(EtcdError.None, _cluster.Do(() => member.PutAsync("k", "after the refusal")));
+
+        LoseSite();
+        _ids = _ids.ToLowerInvariant();
+        Restart(member, acceptsLoss: true);
+        Pass(10);
+        Assert.Null(_cluster.Leader);
+        Assert.True(member.Member!.NeedsOperator.IsCompleted);
+
+        member.Disk.Delete(Refusal);
+        Restart(member, acceptsLoss: true);
+        Pass(10);
+        Assert.Equal("after the refusal", _cluster.Do(() => member.GetAsync("k")));
+    }
+
+    [Fact]
+    public void Member_that_has_left_the_old_configuration_returns_to_it_with_the_link()
+    {
+        Start(members: 4, survivors: 2);
+        LoseSite();
+        Array.ForEach(_survivors, member => Restart(member));
+        _cluster.Run(() => _survivors.Any(static member => member.Disk.FileExists(Record)));
+        TestMember other = _survivors.Single(static member => !member.Disk.FileExists(Record));
+        other.Kill();
+
+        Array.ForEach(_lost, static member => member.Start());
+        Pass(5);
+        other.Start();
+        Pass(10);
+
+        _cluster.Agree();
+        Assert.All(_survivors, static member => Assert.False(member.Disk.FileExists(Record)));
+        Assert.All(_lost, static member => Assert.False(member.Disk.DirectoryExists("/data/removed")));
+    }
+
+    [Fact]
+    public void Flag_does_not_stop_a_new_cluster_that_has_the_same_member_IDs()
+    {
+        Start(members: 4, survivors: 2, joins: false);
+
+        _cluster = new TestCluster(7, 4, o => o with { TakeOverFrom = _ids }).Start();
+
+        Assert.All(_cluster.Members, static member => Assert.Contains("no data to take over", ReasonOf(member)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Returning_member_says_that_it_has_writes_that_the_winner_lacks(bool joins)
+    {
+        Start(members: 3, survivors: 1, joins);
+        WriteWithout(_survivors);
+        WriteWithout(_survivors);
+        LoseSite();
+        Restart(_survivors[0], acceptsLoss: true);
+        Pass(10);
+
+        _lost[0].Start();
+        Pass(10);
+
+        Assert.Contains(_lost[0].Log.Texts, static text => text.Contains("committed entries that the members"));
+        Assert.DoesNotContain(_lost[0].Log.Texts, static text => text.Contains("you can delete"));
+    }
+
+    [Fact]
+    public void Second_removal_does_not_replace_data_that_must_be_kept()
+    {
+        Start(members: 3, survivors: 1);
+        TestMember member = _lost[0];
+        member.Kill();
+        var data = new RemovedData(member.Disk, member.Options, member.Log);
+        data.Keep("it has more");
+
+        for (int removal = 0; removal < 3; removal++)
+        {
+            member.Disk.CreateDirectory("/data/member");
+            data.Mark(new(1, 1), member.Member!.Membership.View.Members);
+            data.MoveAside();
+        }
+
+        Assert.Equal(["removed", "removed.1"], member.Disk.List("/data"));
+        Assert.True(member.Disk.FileExists("/data/removed.1/member/snap/db"));
+    }
+
+    [Fact]
+    public void Stopped_member_leaves_no_task_behind()
+    {
+        Start(members: 4, survivors: 2);
+        LoseSite();
+        TakeOver([_survivors[0]]);
+        _survivors[1].Kill();
+
+        _survivors[0].Member!.Stop();
+
+        _cluster.RunFor(TimeSpan.FromMinutes(1));
+        long steps = _cluster.Schedule.Steps;
+        _cluster.RunFor(TimeSpan.FromMinutes(1));
+        Assert.Equal(steps + 1, _cluster.Schedule.Steps);
     }
 
     [Fact]
@@ -89,21 +200,40 @@ public sealed class TakeoverTests
 
         Assert.Null(_cluster.Leader);
         Assert.True(_survivors[0].Log.Has("the takeover is waiting for other members"));
+        Assert.True(_survivors[0].Member!.NeedsOperator.IsCompleted);
         Assert.False(_survivors[0].Disk.FileExists(Record));
     }
 
     [Theory]
-    [InlineData("n2,n3", "not names")]
-    [InlineData("abc", "--force-new-cluster")]
-    public void Unusable_flags_are_refused_before_anything_is_opened(string ids, string reason)
+    [InlineData("n2", "is a name")]
+    [InlineData("{0}", "is decimal")]
+    [InlineData("{1}", "only part of an ID")]
+    [InlineData("{2:x}", "own ID")]
+    [InlineData("site-b", "not a hexadecimal member ID")]
+    [InlineData("1234567890abcdef", "no member has the ID")]
+    [InlineData("{0:x},1234567890abcdef", "no member has the ID 1234567890abcdef")]
+    public void Wrong_IDs_are_explained_and_the_member_serves(string format, string reason)
+    {
+        Start(members: 3, survivors: 2);
+        LoseSite();
+        _ids = string.Format(null, format, _lost[0].Id, $"{_lost[0].Id:x}"[..8], _survivors[0].Id);
+
+        TakeOver([_survivors[0]]);
+
+        Assert.Contains(reason, ReasonOf(_survivors[0]));
+        Assert.Equal(EtcdError.None, _cluster.Do(() => _survivors[0].PutAsync("k", "v")));
+    }
+
+    [Fact]
+    public void Takeover_and_a_forced_new_cluster_exclude_each_other()
     {
         TestMember member = (_cluster = new TestCluster(1, 1)).Members[0];
-        member.Options = member.Options with { TakeOverFrom = ids, ForceNewCluster = true };
+        member.Options = member.Options with { TakeOverFrom = "abc", ForceNewCluster = true };
 
         member.Start();
         Pass(1);
 
-        Assert.Contains(reason, member.StartError!.Message);
+        Assert.Contains("--force-new-cluster", member.StartError!.Message);
     }
 
     [ExtendedTheory]
@@ -153,6 +283,8 @@ public sealed class TakeoverTests
 
         Assert.Equal(EtcdError.None, _cluster.Do(() => learner.PutAsync("k", "v")));
     }
+
+    private static string ReasonOf(TestMember member) => Encoding.UTF8.GetString(member.Disk.ReadFile(Refusal));
 
     private static Exception? Fault(TestMember member) =>
         member is { IsRunning: true, Member.Faulted.IsCompleted: true } ? member.Member.Faulted.Result : null;

@@ -30,7 +30,7 @@ public sealed partial class SimMachine
             _cluster.Releases.OnIncompatible(this, member.Membership.Release.Line, reason.Message);
         }
         else if ((!hadDiskFault || reason is not IOException) && !(_isWiped && reason is BootstrapException)
-            && !(_cluster.Settings.HasTwoSites && reason is RepairRestartException or BootstrapException)
+            && !(_cluster.Settings.HasTwoSites && reason is RepairRestartException)
             && !((MustHeal || LostFilesBefore) && reason is RepairRestartException))
         {
             _cluster.Violations.Add("member faulted", $"{Name}: {reason}");

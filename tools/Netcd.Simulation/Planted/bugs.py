@@ -157,7 +157,9 @@ BUGS = [
 
     # Takeover
     ("takeover-with-worst-log", "the survivor with the shortest log wins", "sites", [
-        (CORE + "LocalMember/Takeover.cs", "peer.Member.Id)) > 0))", "peer.Member.Id)) * ($BUG ? -1 : 1) > 0))")]),
+        (CORE + "LocalMember/TakeoverRound.cs", "peer.Member.Id)) > 0)", "peer.Member.Id)) * ($BUG ? -1 : 1) > 0)")]),
+    ("takeover-refusal-forgotten", "a restart tries a refused takeover again", "sites", [
+        (CORE + "LocalMember/TakeoverFence.cs", "_refusal = TakeoverRefusal.Read(", "_refusal = $BUG ? null : TakeoverRefusal.Read(")]),
     ("takeover-without-fence", "survivors still hear the lost members", "sites", [
         (CORE + "LocalMember/TakeoverFence.cs", "=> !Lost.IsEmpty", "=> !$BUG && !Lost.IsEmpty")]),
     ("takeover-drops-log-end", "the winner drops the entries that it does not know to be committed", "sites", [

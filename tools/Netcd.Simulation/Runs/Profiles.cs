@@ -82,7 +82,7 @@ public static class Profiles
         new("recovery", "new clusters are made from what a power failure leaves of some members", Many, [Isolate, Split, KillLeaders, PowerLossAtEffect, SlowDisk]) { ChecksRecovery = true, WatchClients = 0, Length = TimeSpan.FromSeconds(6) },
         new(
             "sites",
-            "one of two sites is lost, the other takes over despite crashes, and the first returns",
+            "one of two sites is lost, the other takes over despite crashes, and the first returns at any step",
             [4, 4, 4, 2, 6],
             [])
         {

@@ -158,7 +158,7 @@ public sealed class SimulationRun
         {
             var loss = new SiteLoss(_cluster, new Random(_cluster.Schedule.Random.Next()));
             loss.Begin();
-            Wait(() => loss.IsTakenOver, TimeSpan.FromMinutes(3), "the takeover");
+            Wait(() => loss.IsOver, TimeSpan.FromMinutes(3), "the takeover");
         }
 
         TimeSpan length = _options.Length ?? _progress?.Length ?? _length;
