@@ -171,7 +171,7 @@ public sealed class AuthApi
     {
         // Retry once after a leader change. etcd's client logs in when it reopens its watch stream, and cancels all its
         // watches if that login fails.
-        EtcdError error = await _raft.Reads.WaitAsync();
+        EtcdError error = _raft.Withdrawal is null ? await _raft.Reads.WaitAsync() : EtcdError.None;
         while (error == EtcdError.None)
         {
             AuthView view = View;
@@ -288,6 +288,17 @@ public sealed class AuthApi
     /// <returns>Neither a token nor an error if users or roles changed in the meantime.</returns>
     private async ValueTask<(EtcdError Error, long Revision, string? Token)> IssueAsync(AuthView view, string user)
     {
+        if (_raft.Withdrawal is not null)
+        {
+            // Saving the snapshot that rescues the data needs a login, but the log takes no more entries. The apply
+            // loop changes tokens under the same lock.
+            lock (_mvcc.Backend.Gate)
+            {
+                string assigned = _tokens.Assign(user, _tokens.NewSeed(), index: 0);
+                return (_tokens.TryIssue(assigned, user, view.Revision, out string own), _mvcc.CurrentRevision, own);
+            }
+        }
+
         ApplyResult result = await _proposer.ProposeAsync(InternalRequestKind.Authenticate, new InternalAuthenticateRequest { Name = user, SimpleToken = _tokens.NewSeed() });
         if (result.Error != EtcdError.None || view.Revision != View.Revision)
         {

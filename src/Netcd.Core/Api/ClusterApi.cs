@@ -51,6 +51,9 @@ public sealed class ClusterApi(
     /// <summary>Tells whether this member's disk has stalled.</summary>
     public DiskStallMonitor Disk => raft.Disk;
 
+    /// <summary>Whether this member has lost its data directory, and serves only the rescue of its data.</summary>
+    internal bool IsWithdrawn => raft.Withdrawal is not null;
+
     /// <summary>The leader, or null if none is known.</summary>
     public Member? Leader => membership.View.Find(raft.View.Leader);
 

@@ -51,8 +51,11 @@ public sealed class MaintenanceApi(
     /// <summary>The maximum size of the database in bytes, or a negative value if there is no limit.</summary>
     public long QuotaBytes => quota.LimitBytes;
 
-    /// <summary>A sentence that says that this member's database is damaged, or null if no damage is known.</summary>
-    public string? Damage => backend.Damage.IsFound ? "the database is damaged; see the member's log" : null;
+    /// <summary>A sentence that says that this member's data is damaged or lost, or null if neither is known.</summary>
+    public string? Damage =>
+        raft.Withdrawal is not null ? "the data directory was deleted or replaced; see the member's log"
+        : backend.Damage.IsFound ? "the database is damaged; see the member's log"
+        : null;
 
     /// <summary>Raised with true when defragmentation begins, and with false when it ends.</summary>
     public event Action<bool>? Defragmenting;

@@ -255,6 +255,9 @@ public sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     /// <summary>Same as <see cref="Stop()"/>.</summary>
     public void Dispose() => Stop();
 
+    /// <inheritdoc cref="DatabaseFile.IsMissing"/>
+    internal bool IsMissing() => _file.IsMissing();
+
     /// <summary>Closes the database without committing the buffered writes, which the WAL still has.</summary>
     internal void Discard()
     {

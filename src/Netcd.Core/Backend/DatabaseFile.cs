@@ -77,6 +77,21 @@ internal sealed class DatabaseFile : IDisposable
         Volatile.Write(ref _sizeInUse, _database.SizeInUse);
     }
 
+    /// <summary>Returns whether another program has deleted, moved or replaced the file.</summary>
+    public bool IsMissing()
+    {
+        if (!Database.IsMissingAt(_options.Path))
+        {
+            return false;
+        }
+
+        // The backend itself replaces the file only under this lock.
+        lock (WriteLock)
+        {
+            return !_isClosed && _database.IsMissingAt(_options.Path);
+        }
+    }
+
     /// <summary>Opens a received database, without switching to it.</summary>
     public BoltDatabase OpenReceived(string path) => Open(path, _options.ReceivedChecksumPath);
 

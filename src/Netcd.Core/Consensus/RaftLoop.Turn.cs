@@ -16,6 +16,19 @@ public sealed partial class RaftLoop
             return;
         }
 
+        if (Withdrawal is not null)
+        {
+            TakeCommands();
+            _views.PublishNoLeader();
+            Reads.Stop();
+            while (_inbox.Proposals.TryTake(out _))
+            {
+                // Their callers have already been told that the member has stopped.
+            }
+
+            return;
+        }
+
         _clock.BeginTurn();
         TakePersisted();
         TakeApplied();

@@ -45,6 +45,7 @@ public sealed partial class RaftLoop : ILogObserver
 
     private volatile bool _isRunning;
     private volatile bool _isHeld;
+    private volatile string? _withdrawal;
     private bool _campaignsOnRelease;
 
     /// <summary>Creates the loop. It does nothing before <see cref="Start"/>.</summary>
@@ -174,6 +175,9 @@ public sealed partial class RaftLoop : ILogObserver
     /// <summary>Whether the member only replays its log. It then neither campaigns, votes nor appends.</summary>
     internal bool IsHeld => _isHeld;
 
+    /// <summary>Why the member has left Raft for the rest of this run, or null if it has not.</summary>
+    internal string? Withdrawal => _withdrawal;
+
     /// <summary>Starts to tick and to handle the queued work.</summary>
     /// <param name="applier">Receives committed entries and snapshots.</param>
     public void Start(IApplier applier)
@@ -258,6 +262,13 @@ public sealed partial class RaftLoop : ILogObserver
 
     /// <summary>Keeps the member out of Raft until it is known that the member may use its ID.</summary>
     internal void Hold() => _isHeld = true;
+
+    /// <summary>Stops sending, receiving and committing for good. The member then reports no leader.</summary>
+    internal void Withdraw(string cause)
+    {
+        (_withdrawal, _isHeld) = (cause, true);
+        _loop.Wake();
+    }
 
     /// <summary>Lets the member take part in Raft.</summary>
     internal void Release()

@@ -77,6 +77,18 @@ internal sealed class RaftViewPublisher(
         return leaderChanged;
     }
 
+    /// <summary>Publishes that this member neither leads nor follows, whatever Raft last knew.</summary>
+    public void PublishNoLeader()
+    {
+        if (_view is { Leader: not RaftId.None } seen)
+        {
+            var view = new RaftView(seen.Term, RaftId.None, RaftRole.Follower, seen.LeaderSince);
+            Volatile.Write(ref _view, view);
+            metrics.OnView(seen, view);
+            Changed?.Invoke(view);
+        }
+    }
+
     /// <summary>Uses etcd's wording, which operators and tests search for.</summary>
     private void LogLeaderChange(ulong previous, RaftView view)
     {

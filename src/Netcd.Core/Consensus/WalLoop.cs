@@ -153,6 +153,12 @@ public sealed class WalLoop
         {
             lock (_writing)
             {
+                if (_isBroken && _wal.IsMissing)
+                {
+                    // No member starts from these files again, and a snapshot needs the commit to rescue the data.
+                    return;
+                }
+
                 WriteGroup();
             }
         }

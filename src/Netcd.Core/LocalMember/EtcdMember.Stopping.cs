@@ -6,6 +6,11 @@ namespace Netcd.Core.LocalMember;
 /// <content>Stops the member's parts and closes its files.</content>
 public sealed partial class EtcdMember
 {
+    private int _areTasksStopped;
+
+    /// <summary>Raised when the member has lost its data directory, and serves only the rescue of its data.</summary>
+    internal event Action? Withdrawn;
+
     /// <summary>
     /// Stops accepting proposals, flushes the WAL and commits the database, in that order. Waiting requests fail with
     /// "server stopped".
@@ -18,10 +23,10 @@ public sealed partial class EtcdMember
             return;
         }
 
-        _stop.Cancel();
-        _selfRemoval.Dispose();
-        Array.ForEach(_duties, static duty => duty.Dispose());
-        _purger.Dispose();
+        // Whatever is at the path of a lost directory belongs to something else, such as a restore.
+        bool ownsDirectory = _directory.FindLoss() is null;
+        _directory.Dispose();
+        StopTasks();
         _watchHub.Dispose();
         Raft.Stop();
         _environment.Peers.Stop();
@@ -40,13 +45,40 @@ public sealed partial class EtcdMember
         finally
         {
             // A database that stayed open would keep a restart in this process waiting for its lock.
-            StopDatabase(commits: isLogFlushed);
+            StopDatabase(commits: isLogFlushed && ownsDirectory);
         }
 
-        if (_environment.Options.AutoJoin && Removed.IsCompleted)
+        if (_environment.Options.AutoJoin && Removed.IsCompleted && ownsDirectory)
         {
             new RemovedData(_environment.World.Disk, _environment.Options, _environment.Log)
                 .Mark(_environment.Files.Wal.Metadata, Membership.View.Members);
+        }
+    }
+
+    /// <summary>Leaves the cluster, but keeps the database open so that a client can save a snapshot of it.</summary>
+    private void Withdraw(string cause)
+    {
+        if (!Announcer.HasPublished)
+        {
+            Fault(new IOException(cause));
+            return;
+        }
+
+        Raft.Withdraw(cause);
+        _pending.Stop();
+        StopTasks();
+        _environment.Peers.Stop();
+        Withdrawn?.Invoke();
+    }
+
+    private void StopTasks()
+    {
+        if (Interlocked.Exchange(ref _areTasksStopped, 1) == 0)
+        {
+            _stop.Cancel();
+            _selfRemoval.Dispose();
+            Array.ForEach(_duties, static duty => duty.Dispose());
+            _purger.Dispose();
         }
     }
 

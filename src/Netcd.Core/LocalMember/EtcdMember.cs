@@ -36,6 +36,7 @@ public sealed partial class EtcdMember
     private readonly MemberFaults _faults;
     private readonly IntegrityTasks _integrity;
     private readonly IDisposable[] _duties;
+    private readonly DataDirectoryMonitor _directory;
     private WalLoop _walLoop;
     private ApplyLoop _applyLoop;
     private SnapshotTaker _snapshots;
@@ -69,6 +70,8 @@ public sealed partial class EtcdMember
         _duties = IsRepairing ? [] : StartDuties(shared, applier);
         _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, shared.Divergent);
         faults.Explain = _integrity.Explain;
+        _directory = new DataDirectoryMonitor(environment, Withdraw);
+        faults.HoldsLastCopy = () => Announcer.HasPublished && _directory.FindLoss() is not null;
         _peerHandler = NewPeerHandler(_integrity.Repair);
     }
 
@@ -228,6 +231,7 @@ public sealed partial class EtcdMember
         _peerSynchronizer.Start(AppliedIndex.Value, _environment.Files.Remotes);
         _walLoop.Start(Raft);
         _purger.Start();
+        _directory.Start();
         Raft.Start(_bootstrap);
         if (Membership.View.IsRemoved(MemberId) && Membership.View.Find(MemberId) is null)
         {

@@ -30,6 +30,9 @@ public sealed class MemberAnnouncer(MemberOptions options, ClusterMembership mem
     /// <summary>Cancelled when the member stops.</summary>
     internal CancellationToken Stopping { get; init; }
 
+    /// <summary>Whether this run of the member has published its attributes, and so may serve clients.</summary>
+    internal bool HasPublished { get; private set; }
+
     /// <summary>Publishes name and client URLs; tries until it worked. Afterwards the member may serve clients.</summary>
     /// <exception cref="OperationCanceledException">The member stops.</exception>
     public async Task PublishAttributesAsync(CancellationToken cancellation)
@@ -46,6 +49,7 @@ public sealed class MemberAnnouncer(MemberOptions options, ClusterMembership mem
             cancellation.ThrowIfCancellationRequested();
             if (result.Error == EtcdError.None)
             {
+                HasPublished = true;
                 log.Info("published local member to cluster through raft", [
                     ("local-member-id", MemberIds.ToText(membership.LocalId)),
                     ("local-member-attributes", $"{{Name:{options.Name} ClientURLs:[{string.Join(' ', options.ClientUrls)}]}}"),

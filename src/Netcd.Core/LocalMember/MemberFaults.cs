@@ -11,6 +11,15 @@ internal sealed class MemberFaults
     /// <summary>Turns a failure into the reason that the host sees.</summary>
     public Func<Exception, Exception> Explain { get; set; } = static reason => reason;
 
+    /// <summary>Returns whether the process holds the only copy of the data, so that no failure may end it.</summary>
+    public Func<bool> HoldsLastCopy { get; set; } = static () => false;
+
     /// <summary>Reports a failure.</summary>
-    public void Report(Exception reason) => _first.TrySetResult(Explain(reason));
+    public void Report(Exception reason)
+    {
+        if (!HoldsLastCopy())
+        {
+            _first.TrySetResult(Explain(reason));
+        }
+    }
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Netcd.Core.Api;
 using Netcd.Protocol.Errors;
+using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 
 namespace Netcd.Server.Grpc;
@@ -36,6 +37,14 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)
     {
+        if (_cluster.IsWithdrawn && !IsServedWithoutDirectory(call.Method))
+        {
+            call.Fail(
+                RpcStatusCode.Unavailable,
+                "etcdserver: the member's data directory was deleted or replaced; see the member's log");
+            return;
+        }
+
         if (_cluster.IsLearner && !IsServedByLearner(call.Method))
         {
             _errors.Fail(call, EtcdError.NotSupportedForLearner);
@@ -82,6 +91,9 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     /// <summary>Of the ranges only the serializable ones are; who serves them looks at that.</summary>
     private static bool IsServedByLearner(RpcMethod method) => method.Path is Range or "/etcdserverpb.Maintenance/Status" or "/etcdserverpb.Maintenance/Snapshot"
         || method.Service == "netcd.Sharing";
+
+    private static bool IsServedWithoutDirectory(RpcMethod method) => IsServedByLearner(method)
+        || method.Path is "/etcdserverpb.Auth/Authenticate" or "/etcdserverpb.Cluster/MemberList";
 
     private async ValueTask HoldAsync(RpcCall call, Func<RpcCall, ValueTask> next)
     {

@@ -21,6 +21,12 @@ public interface IDiskFile : IDisposable
     /// <summary>Writes all of <paramref name="data"/>. Not durable before a sync.</summary>
     void Write(ReadOnlySpan<byte> data, long offset);
 
+    /// <summary>
+    /// Returns whether a path is known to lead to no file, or to another file than this one. Thread-safe, also while
+    /// the file is being closed.
+    /// </summary>
+    bool IsMissingAt(string location) => false;
+
     /// <summary>Hints that a range will be read soon. It does not wait for the read.</summary>
     void Prefetch(long offset, long length)
     {

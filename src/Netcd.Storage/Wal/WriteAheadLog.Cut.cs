@@ -64,6 +64,7 @@ public sealed partial class WriteAheadLog
         WritePending();
         Sync();
         _disk.Rename(file.Path, path);
+        _namedTail = Tail;
         if (!_options.UnsafeNoSync)
         {
             long began = _options.Clock.GetTimestamp();

@@ -39,6 +39,7 @@ public sealed partial class WriteAheadLog : IDisposable
     private readonly RecordEncoder _encoder;
     private readonly SegmentPipeline _pipeline;
     private readonly byte[] _zeros;
+    private volatile WalSegment _namedTail;
     private long _offset;
     private long _zeroedTo;
     private int _batchesUntilZeros;
@@ -53,6 +54,7 @@ public sealed partial class WriteAheadLog : IDisposable
         _log = log;
         _metadata = metadata;
         _segments = segments;
+        _namedTail = segments[^1];
         _encoder = new RecordEncoder();
         _zeros = new byte[Math.Min(options.ZeroAheadBytes, ZeroPieceBytes)];
         _pipeline = new SegmentPipeline(disk, directory, options.SegmentBytes, log);
@@ -64,6 +66,10 @@ public sealed partial class WriteAheadLog : IDisposable
 
     /// <summary>Index of the last entry appended, or of a snapshot beyond it.</summary>
     public ulong LastIndex { get; private set; }
+
+    /// <summary>Whether the segment that is being written was deleted, moved or replaced. Thread-safe.</summary>
+    public bool IsMissing => _namedTail is var tail
+        && tail.File.IsMissingAt(Path.Combine(_directory, tail.Name.ToString())) && tail == _namedTail;
 
     /// <summary>The newest hard state appended.</summary>
     public WalHardState State { get; private set; }

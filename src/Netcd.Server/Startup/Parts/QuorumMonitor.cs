@@ -36,7 +36,7 @@ internal sealed class QuorumMonitor : IDisposable
 
     private void Look()
     {
-        if (_cluster.HasLeader)
+        if (_cluster.HasLeader || _cluster.IsWithdrawn)
         {
             _looks = 0;
             return;

@@ -51,6 +51,12 @@ internal sealed class ServerApi : IAsyncDisposable
         var stages = new SlowStages(metrics, TimeProvider.System);
         member.Raft.ViewChanged += stages.OnViewChanged;
         member.Raft.Disk.RefusingChanged += refuses => listeners.Clients.RefuseHttp2(refuses || member.IsRepairing);
+        member.Withdrawn += () =>
+        {
+            // Open watches would stay silent, so their connections end. New connections are needed for the snapshot.
+            listeners.Clients.RefuseHttp2(true);
+            listeners.Clients.RefuseHttp2(false);
+        };
         MemberServices.Register(listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log);
         _sharing = new SharingService(member, options, callers, scheduling, network.Http, audit, metrics, log);
         _sharing.Register(listeners.Services);

@@ -29,6 +29,8 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
         }
     }
 
+    public bool IsMissingAt(string location) => LinuxInode.IsMissingAt(handle, location);
+
     public int Read(Span<byte> buffer, long offset)
     {
         if (IsDirect)

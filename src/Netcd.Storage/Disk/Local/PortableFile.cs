@@ -34,6 +34,8 @@ internal sealed class PortableFile : IDiskFile
 
     private SafeFileHandle Handle => _stream.SafeFileHandle;
 
+    public bool IsMissingAt(string location) => !File.Exists(location);
+
     public int Read(Span<byte> buffer, long offset)
     {
         try

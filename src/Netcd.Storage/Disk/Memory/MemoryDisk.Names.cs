@@ -133,6 +133,8 @@ public sealed partial class MemoryDisk
         }
     }
 
+    internal bool IsOtherNode(string path, MemoryNode node, int boot) => boot == _boot && Find(path) != node;
+
     private static IEnumerable<string> Parts(string path) =>
         path.Split([Path.AltDirectorySeparatorChar, Path.DirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries).Where(p => p != ".");
 

@@ -26,6 +26,14 @@ internal sealed class MemoryFile(MemoryDisk disk, MemoryInode inode, string path
         }
     }
 
+    public bool IsMissingAt(string location)
+    {
+        lock (disk.Gate)
+        {
+            return !_disposed && disk.IsOtherNode(location, inode, boot);
+        }
+    }
+
     public int Read(Span<byte> buffer, long offset)
     {
         lock (disk.Gate)

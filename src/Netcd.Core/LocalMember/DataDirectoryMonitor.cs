@@ -1,0 +1,89 @@
+using Netcd.Core.Bootstrap;
+using Netcd.Core.Membership;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.LocalMember;
+
+/// <summary>
+/// Notices that the WAL or the database was deleted, moved or replaced while it is open. Writes to such a file still
+/// succeed, but no restart would find them. Thread-safe.
+/// </summary>
+internal sealed class DataDirectoryMonitor : IDisposable
+{
+    private const int ChecksPerReport = 60;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly MemberEnvironment _environment;
+    private readonly Action<string> _onLoss;
+    private readonly ITimer _timer;
+    private volatile string? _loss;
+    private int _isChecking;
+    private int _checksSinceLoss;
+
+    /// <summary>Creates the monitor, which calls <paramref name="onLoss"/> once, with the cause.</summary>
+    public DataDirectoryMonitor(MemberEnvironment environment, Action<string> onLoss)
+    {
+        (_environment, _onLoss) = (environment, onLoss);
+        _timer = environment.Clock.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        environment.Metrics.GaugeFrom(
+            "netcd_data_directory_lost",
+            "1 if the WAL or the database was deleted or replaced under the running member, otherwise 0.",
+            () => _loss is null ? 0 : 1);
+    }
+
+    /// <summary>Starts the periodic checks.</summary>
+    public void Start() => _timer.Change(Interval, Interval);
+
+    /// <summary>Checks the files now, and returns a sentence about the loss or null. A loss is final.</summary>
+    public string? FindLoss()
+    {
+        BootstrappedMember files = _environment.Files;
+        string? path = _loss is not null ? null
+            : files.Wal.IsMissing ? files.WalPath
+            : files.Backend.IsMissing() ? files.SnapshotPath + "/db"
+            : null;
+        return path is null ? _loss : _loss = $"{path} was deleted or replaced while the member was running";
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _timer.Dispose();
+
+    private void Check()
+    {
+        // A file system that hangs must not collect one blocked thread each second.
+        if (Interlocked.Exchange(ref _isChecking, 1) != 0)
+        {
+            return;
+        }
+
+        if (FindLoss() is { } loss && _checksSinceLoss++ % ChecksPerReport == 0)
+        {
+            Report(loss);
+            if (_checksSinceLoss == 1)
+            {
+                _onLoss(loss);
+            }
+        }
+
+        Volatile.Write(ref _isChecking, 0);
+    }
+
+    private void Report(string loss)
+    {
+        const string Restore = "stop all members and restore the snapshot with `etcdutl snapshot restore`";
+        BootstrappedMember files = _environment.Files;
+        string endpoint = _environment.Options.ClientUrls.FirstOrDefault() ?? "URL";
+        _environment.Log.Error(
+            "the data directory is lost, so this member has stopped voting and accepting writes. Its data lasts only "
+            + "as long as this process, so save a snapshot before you stop it",
+            [
+                ("error", loss),
+                ("save-command", $"etcdctl --endpoints={endpoint} snapshot save rescued.db"),
+                ("then", files.Membership.HasOtherVoters
+                    ? "if the other members serve, stop this one and run `etcdctl member replace "
+                      + $"{MemberIds.ToText(files.MemberId)}`; if they have lost their data too, {Restore}"
+                    : Restore),
+            ]);
+    }
+}
