@@ -62,6 +62,16 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
         SnapshotSearch found = files.Snapshots.Search(marks);
         bool mayRepair = options.RepairsDatabase && !options.ForceNewCluster;
         StoredDatabase database = ReadDatabase(mayRepair, out InvalidDatabaseException? damage);
+        if (damage is null && FindEarlierStart(marks, found.Snapshot, database) is { } earlier)
+        {
+            marks = [.. marks.Where(mark => mark.Index <= earlier.Index)];
+            found = files.Snapshots.Search(marks);
+            log.Warn(
+                "the database is missing or older than the last snapshot, so the WAL is replayed from an earlier "
+                + "entry; check that the storage honors fsync",
+                [("path", files.DatabasePath), ("applied-index", database.AppliedIndex)]);
+        }
+
         V2Store v2 = files.NewV2Store();
         if (found.Snapshot is { } snapshot)
         {
@@ -106,6 +116,16 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             wal.Dispose();
             throw;
         }
+    }
+
+    private WalSnapshotMark? FindEarlierStart(
+        IReadOnlyList<WalSnapshotMark> marks, RaftSnapshot? snapshot, StoredDatabase database)
+    {
+        ulong newest = snapshot?.Index ?? marks.Select(static mark => mark.Index).DefaultIfEmpty().Max();
+        return database.AppliedIndex >= newest || world.Disk.FileExists(files.Snapshots.DatabasePath(newest))
+            || HasLegacyKeys || _repair.EarlierCause is not null
+                ? null
+                : new ReplayStart(world.Disk, options.DataDirectory, files.WalPath).Find(marks, database);
     }
 
     private StoredDatabase ReadDatabase(bool mayRepair, out InvalidDatabaseException? damage)

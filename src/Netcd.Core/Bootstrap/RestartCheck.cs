@@ -170,11 +170,12 @@ internal sealed class RestartCheck
             Database.AppliedIndex >= Snapshot.Index || HasDatabaseOfSnapshot || (Database.IsBlank && IsFromBeforeDatabases()),
             Database.IsBlank
                 ? $"failed to find database snapshot file (snap: snapshot file doesn't exist): {DatabasePath} is "
-                  + $"missing or empty, but the snapshot next to it is at entry {Snapshot.Index} and the WAL begins "
-                  + $"after that entry. {wayOn}"
+                  + $"missing or empty, but the snapshot next to it is at entry {Snapshot.Index} and the WAL does not "
+                  + $"hold its whole history. {wayOn}"
                 : $"failed to find database snapshot file (snap: snapshot file doesn't exist): {DatabasePath} has "
                   + $"applied entry {Database.AppliedIndex}, but the snapshot next to it is at entry {Snapshot.Index} "
-                  + $"and the WAL begins after that entry. {wayOn}");
+                  + "and the WAL cannot be replayed from the database's entry. A restore from this database loses all "
+                  + $"later writes, so prefer a newer backup. {wayOn}");
     }
 
     /// <summary>

@@ -1,0 +1,58 @@
+using Netcd.Raft;
+using Netcd.Storage.Disk;
+using Netcd.Storage.Snapshots;
+using Netcd.Storage.Wal;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Bootstrap;
+
+/// <summary>
+/// Finds an earlier snapshot from which the WAL can bring an outdated or missing database up to date. Storage that
+/// ignores syncs leaves such a database behind after a power cut. It changes no file.
+/// </summary>
+internal sealed class ReplayStart(IDisk disk, string dataDirectory, string walPath)
+{
+    /// <summary>Returns the snapshot record, or null unless the WAL provably has all that the database lacks.</summary>
+    /// <param name="marks">The snapshot records of the WAL.</param>
+    /// <param name="database">A database that is behind the newest of them.</param>
+    public WalSnapshotMark? Find(IReadOnlyList<WalSnapshotMark> marks, StoredDatabase database)
+    {
+        // No leader ever has the first term, so a snapshot of that term holds restored or imported data.
+        if ((database.AppliedIndex == 0 && database.HoldsKeys)
+            || marks.Any(mark => mark.Index > database.AppliedIndex && mark.Term <= StoredBootstrap.Term))
+        {
+            return null;
+        }
+
+        WalSnapshotMark[] covered =
+            [.. marks.Where(mark => mark.Index <= database.AppliedIndex).OrderBy(static mark => mark.Index)];
+        WalSnapshotMark start = SnapshotDirectory.FindNewest(disk, dataDirectory + "/member/snap", covered) is { } file
+            ? new(file.Index, file.Term)
+            : database.IsComplete ? covered.LastOrDefault() : default;
+        IReadOnlyList<WalEntry> entries;
+        try
+        {
+            entries = WalReader.ReadAll(disk, walPath, start, NullLog.Instance).Entries;
+        }
+        catch (WalException)
+        {
+            return null;
+        }
+
+        // Before a received snapshot, the WAL can hold entries that were never committed. Raft's log matching property
+        // rules that out if the entry at the snapshot's index has the snapshot's term.
+        bool isComplete = marks.Where(mark => mark.Index > start.Index).All(mark =>
+            mark.Index - start.Index <= (ulong)entries.Count
+            && entries[(int)(mark.Index - start.Index) - 1].Term == mark.Term);
+        return isComplete && !HasTakeover(entries.Where(entry => entry.Index >= database.AppliedIndex)) ? start : null;
+    }
+
+    /// <summary>A takeover may have raised the revision, which only the database records.</summary>
+    private bool HasTakeover(IEnumerable<WalEntry> entries)
+    {
+        TakeoverRecord takeover = TakeoverRecord.Read(TakeoverRecord.FileIn(disk, dataDirectory));
+        return entries.Any(entry => entry.Type == (int)EntryType.ConfChange
+            && RaftCodec.TryDecodeConfChange(entry.Data, out ConfChange change)
+            && change.Type == ConfChangeType.RemoveNode && takeover.Lost.Contains(change.NodeId));
+    }
+}
