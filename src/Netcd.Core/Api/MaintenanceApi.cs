@@ -57,6 +57,11 @@ public sealed class MaintenanceApi(
         : backend.Damage.IsFound ? "the database is damaged; see the member's log"
         : null;
 
+    /// <summary>A sentence that says that a majority disagrees with this member's keys, or null.</summary>
+    internal string? Divergence => raft.IsDivergent(membership.LocalId)
+        ? "this member has different keys than the majority; replace it with `etcdctl member replace`"
+        : null;
+
     /// <summary>Raised with true when defragmentation begins, and with false when it ends.</summary>
     public event Action<bool>? Defragmenting;
 

@@ -144,7 +144,7 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     public RepairRestartException Reject(string cause, string objection)
     {
         Record(cause, SkipsDatabase ? _found!.Step : RepairStep.FetchOrWait);
-        return new($"the received database was discarded because {objection}");
+        return new($"the received database was not used because {objection}");
     }
 
     /// <summary>Durably records that a received database is verified and that the WAL reaches its index.</summary>

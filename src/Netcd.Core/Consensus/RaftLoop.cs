@@ -131,6 +131,7 @@ public sealed partial class RaftLoop : ILogObserver
     /// <inheritdoc cref="RepairSnapshots.IsDivergent"/>
     internal Func<ulong, bool> IsDivergent
     {
+        get => _repairs.IsDivergent;
         init => _repairs.IsDivergent = value;
     }
 

@@ -25,6 +25,8 @@ internal sealed class DatabaseRepair(
     // A comparison fails if a compaction runs meanwhile, or if a witness is behind.
     private const int SourceAttempts = 3;
 
+    private const string Unconfirmed = "no member with an intact database could confirm it";
+
     // A leader whose data differs would send the same again, and each attempt is expensive.
     private static readonly TimeSpan PauseAfterMismatch = TimeSpan.FromMinutes(1);
 
@@ -97,7 +99,7 @@ internal sealed class DatabaseRepair(
 
         if (objection is not null)
         {
-            world.Disk.Delete(files.Snapshots.DatabasePath(received.Index));
+            Discard(files.Snapshots.DatabasePath(received.Index), objection == Unconfirmed || !raft.HasIntactLeader);
             return Context.Policy.Reject(files.RepairCause!, objection);
         }
 
@@ -133,6 +135,21 @@ internal sealed class DatabaseRepair(
                 return reason;
             }
         }
+    }
+
+    private void Discard(string path, bool mayBeLastCopy)
+    {
+        if (!mayBeLastCopy || !world.Disk.FileExists(path))
+        {
+            world.Disk.Delete(path);
+            return;
+        }
+
+        string aside = DamagedFiles.SetAside(world.Disk, options, path);
+        log.Warn(
+            "set the received database aside, because it is not confirmed and its sender is gone. It may be the only "
+            + "intact copy, so keep it until this member is repaired",
+            [("path", aside), ("if-no-member-returns", new RecoveryAdvice(aside).AsNewCluster)]);
     }
 
     private bool TryDecide(ReceivedDatabase? examined)
@@ -212,7 +229,7 @@ internal sealed class DatabaseRepair(
             roundsWithoutSource = raft.HasIntactLeader ? 0 : roundsWithoutSource + 1;
             if (roundsWithoutSource > ObstacleLimit && Context.Policy.CanTakeBack)
             {
-                return "no member with an intact database could confirm it";
+                return Unconfirmed;
             }
 
             log.Warn("waiting for another member to confirm the received database", [("revision", own.HashRevision)]);

@@ -44,7 +44,9 @@ public sealed class HealthCheckEndpoint : IHttpHandler
         var alive = new HealthCheck(serializable.Name, () => health.IsStarting ? new((string?)null) : serializable.RunAsync());
         HealthCheck[] ready =
         [
-            new("data_corruption", () => ValueTask.FromResult(health.Alarms.Any(a => AlarmNames.Of(a.Alarm) == "CORRUPT") ? "alarm activated: CORRUPT" : null)),
+            new("data_corruption", () => ValueTask.FromResult(health.Alarms.Any(a => AlarmNames.Of(a.Alarm) == "CORRUPT")
+                ? "alarm activated: CORRUPT"
+                : health.Divergence)),
             serializable,
             new("linearizable_read", () => health.ReadAsync(isSerializable: false)),
             new("non_learner", () => ValueTask.FromResult(health.IsLearner ? "not supported for learner" : null)),

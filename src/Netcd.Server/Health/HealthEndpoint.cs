@@ -35,7 +35,7 @@ public sealed class HealthEndpoint(IMemberHealth health, MetricRegistry registry
         string reason = AlarmReason(query.All("exclude"));
 
         // Liveness probes ask for a serializable check, and a restart would not repair a single member.
-        reason = reason.Length > 0 || isSerializable ? reason : health.Damage ?? "";
+        reason = reason.Length > 0 || isSerializable ? reason : health.Damage ?? health.Divergence ?? "";
         reason = reason.Length > 0 ? reason : LeaderReason(isSerializable);
         reason = reason.Length > 0 ? reason : await ReadReasonAsync(isSerializable);
         (reason.Length > 0 ? _failures : _successes).Add();

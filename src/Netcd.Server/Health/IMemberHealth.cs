@@ -19,6 +19,9 @@ public interface IMemberHealth
     /// <summary>A sentence that says that the member's database is damaged, or null if no damage is known.</summary>
     string? Damage => null;
 
+    /// <summary>A sentence that says that a majority disagrees with the member's keys, or null.</summary>
+    internal string? Divergence => null;
+
     /// <summary>Whether the member is a learner.</summary>
     bool IsLearner { get; }
 

@@ -25,6 +25,9 @@ public sealed class MemberHealth(ClusterApi cluster, MaintenanceApi maintenance)
     string? IMemberHealth.Damage => maintenance.Damage;
 
     /// <inheritdoc/>
+    string? IMemberHealth.Divergence => maintenance.Divergence;
+
+    /// <inheritdoc/>
     ValueTask IMemberHealth.WaitForElectionAsync() => cluster.WaitForElectionAsync();
 
     /// <inheritdoc/>

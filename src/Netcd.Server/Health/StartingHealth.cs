@@ -29,6 +29,9 @@ internal sealed class StartingHealth : IMemberHealth
     public string? Damage => _member?.Damage ?? Repair?.Invoke();
 
     /// <inheritdoc/>
+    public string? Divergence => _member?.Divergence;
+
+    /// <inheritdoc/>
     public ValueTask WaitForElectionAsync() => _member?.WaitForElectionAsync() ?? default;
 
     /// <summary>The member is there and answers for itself from now on.</summary>
