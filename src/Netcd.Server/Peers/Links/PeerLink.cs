@@ -35,6 +35,8 @@ internal sealed class PeerLink : IPeerLink
         _snapshots = new SnapshotSender(context);
         _msgAppReader = new PeerStreamReader(StreamKind.MsgApp, context);
         _messageReader = new PeerStreamReader(StreamKind.Message, context);
+        context.Status.HasAllStreams =
+            () => _msgAppWriter.IsOpen && _messageWriter.IsOpen && _msgAppReader.IsOpen && _messageReader.IsOpen;
         _postProber = new Prober(Prober.Snapshots, context);
         _streamProber = new Prober(Prober.RaftMessages, context);
         context.Log.Info("started remote peer", [("remote-peer-id", context.PeerText)]);

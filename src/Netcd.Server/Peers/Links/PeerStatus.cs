@@ -25,6 +25,9 @@ internal sealed class PeerStatus(LinkContext context)
     /// <summary>Whether it is active.</summary>
     public bool IsActive => ActiveSince is not null;
 
+    /// <summary>Returns whether all streams to and from the peer are open.</summary>
+    public Func<bool> HasAllStreams { get; set; } = static () => false;
+
     /// <summary>A link works.</summary>
     public void Activate()
     {
@@ -54,6 +57,13 @@ internal sealed class PeerStatus(LinkContext context)
             if (_since is null)
             {
                 context.Log.Debug("peer deactivated again", [("peer-id", context.PeerText), ("error", error)]);
+                return;
+            }
+
+            // A request from before the peer's restart can fail late. Open streams would never undo that verdict,
+            // and they report their own failures.
+            if (HasAllStreams())
+            {
                 return;
             }
 

@@ -23,6 +23,7 @@ internal sealed class PeerStreamReader
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _reading;
     private bool _wasConnected;
+    private volatile bool _isOpen;
 
     /// <summary>Begins to open the stream.</summary>
     public PeerStreamReader(StreamKind kind, LinkContext context)
@@ -32,6 +33,9 @@ internal sealed class PeerStreamReader
         _limiter = new DialLimiter(context.Clock);
         _reading = Task.Run(RunAsync).Observe(_context.Log, "peer stream reader");
     }
+
+    /// <summary>Whether the stream is being read.</summary>
+    public bool IsOpen => _isOpen;
 
     /// <summary>Ends the stream and waits for its end.</summary>
     public async Task StopAsync()
@@ -71,15 +75,17 @@ internal sealed class PeerStreamReader
             }
 
             action = "read";
-            _wasConnected = true;
+            _wasConnected = _isOpen = true;
             _context.Status.Activate();
             _context.Log.Info("established TCP streaming connection with remote peer", Fields());
             await using Stream body = await response.Content.ReadAsStreamAsync(_stop.Token);
             await ReadAsync(body);
+            _isOpen = false;
             LogLost("EOF");
         }
         catch (Exception e) when (!_stop.IsCancellationRequested)
         {
+            _isOpen = false;
             string reason = FailureText.Of(e);
             if (action == "read")
             {

@@ -12,6 +12,9 @@ internal sealed class PeerStreamWriter(StreamKind kind, LinkContext context)
     private OutgoingStream? _current;
     private bool _stopped;
 
+    /// <summary>Whether the peer has a stream open.</summary>
+    public bool IsOpen => Volatile.Read(ref _current) is not null;
+
     /// <summary>Queues a message on the open stream.</summary>
     public SendResult TrySend(in Message message) => Volatile.Read(ref _current)?.TrySend(message) ?? SendResult.Detached;
 
