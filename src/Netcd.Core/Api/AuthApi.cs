@@ -208,18 +208,22 @@ public sealed class AuthApi
     /// <summary>
     /// Proposes a new user. If the cluster version is 3.5 or later, the Raft log contains only the password's hash.
     /// </summary>
-    public async ValueTask<ApplyResult> AddUserAsync(AuthUserAddRequest request, AuthCaller caller)
+    public ValueTask<ApplyResult> AddUserAsync(AuthUserAddRequest request, AuthCaller caller) =>
+        AddUserAsync(request, caller, origin: default);
+
+    private async ValueTask<ApplyResult> AddUserAsync(
+        AuthUserAddRequest request, AuthCaller caller, RequestOrigin origin)
     {
         request.HashedPassword = "";
         if (request.Options is { NoPassword: true } || !StoresHashes)
         {
-            return await _proposer.ProposeAsync(InternalRequestKind.AuthUserAdd, request, caller);
+            return await _proposer.ProposeAsync(InternalRequestKind.AuthUserAdd, request, caller, origin);
         }
 
         (EtcdError error, request.HashedPassword) = await HashAsync(request.Password);
         request.Password = "";
         return error == EtcdError.None
-            ? await _proposer.ProposeAsync(InternalRequestKind.AuthUserAdd, request, caller)
+            ? await _proposer.ProposeAsync(InternalRequestKind.AuthUserAdd, request, caller, origin)
             : ApplyResult.Failed(error);
     }
 
@@ -231,18 +235,22 @@ public sealed class AuthApi
     }
 
     /// <summary>Proposes a new password. As in etcd, an empty password prevents the user from logging in.</summary>
-    public async ValueTask<ApplyResult> ChangePasswordAsync(AuthUserChangePasswordRequest request, AuthCaller caller)
+    public ValueTask<ApplyResult> ChangePasswordAsync(AuthUserChangePasswordRequest request, AuthCaller caller) =>
+        ChangePasswordAsync(request, caller, origin: default);
+
+    private async ValueTask<ApplyResult> ChangePasswordAsync(
+        AuthUserChangePasswordRequest request, AuthCaller caller, RequestOrigin origin)
     {
         request.HashedPassword = "";
         if (request.Password.Length == 0 || !StoresHashes)
         {
-            return await _proposer.ProposeAsync(InternalRequestKind.AuthUserChangePassword, request, caller);
+            return await _proposer.ProposeAsync(InternalRequestKind.AuthUserChangePassword, request, caller, origin);
         }
 
         (EtcdError error, request.HashedPassword) = await HashAsync(request.Password);
         request.Password = "";
         return error == EtcdError.None
-            ? await _proposer.ProposeAsync(InternalRequestKind.AuthUserChangePassword, request, caller)
+            ? await _proposer.ProposeAsync(InternalRequestKind.AuthUserChangePassword, request, caller, origin)
             : ApplyResult.Failed(error);
     }
 
@@ -276,6 +284,19 @@ public sealed class AuthApi
     {
         EtcdError error = Identify(credentials, out AuthCaller caller);
         return error == EtcdError.None ? ProposeAsync(kind, request, caller) : new(ApplyResult.Failed(error));
+    }
+
+    /// <summary>Proposes any request about users and roles for a client, and hashes its password.</summary>
+    internal ValueTask<ApplyResult> ChangeAsync(
+        in Credentials credentials, InternalRequestKind kind, Google.Protobuf.IMessage request, in RequestOrigin origin)
+    {
+        EtcdError error = Identify(credentials, out AuthCaller caller);
+        return error != EtcdError.None ? new(ApplyResult.Failed(error)) : request switch
+        {
+            AuthUserAddRequest add => AddUserAsync(add, caller, origin),
+            AuthUserChangePasswordRequest change => ChangePasswordAsync(change, caller, origin),
+            _ => _proposer.ProposeAsync(kind, request, caller, origin),
+        };
     }
 
     /// <summary>Proposes an auth request for a caller that is already identified.</summary>

@@ -107,10 +107,17 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     }
 
     /// <summary>Revokes a lease and deletes its keys.</summary>
-    public ValueTask<ApplyResult> RevokeAsync(in Credentials credentials, LeaseRevokeRequest request)
+    public ValueTask<ApplyResult> RevokeAsync(in Credentials credentials, LeaseRevokeRequest request) =>
+        RevokeAsync(credentials, request, origin: default);
+
+    /// <summary>Revokes a lease for a client connection.</summary>
+    internal ValueTask<ApplyResult> RevokeAsync(
+        in Credentials credentials, LeaseRevokeRequest request, in RequestOrigin origin)
     {
         EtcdError error = _auth.RequireUser(credentials, out AuthCaller caller);
-        return error == EtcdError.None ? RevokeAsync(request, caller) : Refused(error);
+        return error == EtcdError.None
+            ? _proposer.ProposeAsync(InternalRequestKind.LeaseRevoke, request, caller, origin)
+            : Refused(error);
     }
 
     /// <inheritdoc/>

@@ -6,6 +6,7 @@ using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
 using Netcd.Core.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -97,6 +98,11 @@ public sealed class Proposer
     /// <summary>Proposes a message.</summary>
     public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, IMessage request, in AuthCaller caller = default) =>
         ProposeAsync(kind, request.ToByteArray(), caller);
+
+    /// <summary>Proposes a message, and drops it if its client leaves while it waits for a leader.</summary>
+    internal ValueTask<ApplyResult> ProposeAsync(
+        InternalRequestKind kind, IMessage request, in AuthCaller caller, in RequestOrigin origin) =>
+        ProposeDeferredAsync(kind, request.ToByteArray(), caller, new ProposalTerms(0, origin) { IsExempt = true });
 
     /// <summary>
     /// Proposes what only the present leader may ask for, such as the end of a lease by the clock: a leader that was replaced must

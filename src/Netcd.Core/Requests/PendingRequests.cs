@@ -47,7 +47,7 @@ public sealed class PendingRequests(IWorld world)
         request.Tag = (int)kind;
         request.TimeoutSince = terms.Since ?? request.StartedAt;
         request.Cost = WriteWindow.CostOf(bytes + terms.Weight);
-        request.IsExempt = terms.Origin.IsLocal;
+        request.IsExempt = terms.IsExempt || terms.Origin.IsLocal;
         Window?.Enter(request.Cost, request.IsExempt);
         ValueTask<ApplyResult> task = request.Task;
         _waiting.Add(id, request);

@@ -9,7 +9,7 @@ namespace Netcd.Server.Gateway;
 /// </remarks>
 /// <param name="call">Cancels the call. It must outlive this object.</param>
 /// <param name="closed">Signals that the client has closed its side.</param>
-/// <param name="isWrite">Whether the call changes keys.</param>
+/// <param name="isWrite">Whether the call changes keys, leases or users.</param>
 /// <param name="queued">
 /// The time for which the request has waited. It counts, because a close cannot be seen behind an unread body.
 /// </param>

@@ -21,7 +21,7 @@ internal sealed record GatewayRoute(
     private const string Authenticate = "/etcdserverpb.Auth/Authenticate";
 
     /// <summary>Whether the call may wait in a queue or scan many keys, and so should end with its caller.</summary>
-    public bool MayQueue => Method is "/etcdserverpb.KV/Range" or Put or DeleteRange or Txn
+    public bool MayQueue => AlwaysWrites || Method is "/etcdserverpb.KV/Range" or Txn
         or "/etcdserverpb.Lease/LeaseTimeToLive" or "/etcdserverpb.Lease/LeaseLeases"
         or "/etcdserverpb.Maintenance/Hash" or "/etcdserverpb.Maintenance/HashKV"
         or Authenticate or "/v3electionpb.Election/Leader";
@@ -31,12 +31,18 @@ internal sealed record GatewayRoute(
     /// <summary>Whether the call can be a read of keys with one large response.</summary>
     public bool MayRead => Method is "/etcdserverpb.KV/Range" or Txn;
 
-    /// <summary>Returns whether an encoded request of this route can change keys.</summary>
+    /// <summary>Whether each call becomes an entry. That includes the queries about users and roles.</summary>
+    private bool AlwaysWrites => Method is Put or DeleteRange
+        or "/etcdserverpb.Lease/LeaseGrant" or "/etcdserverpb.Lease/LeaseRevoke" or "/v3lockpb.Lock/Unlock"
+        or "/v3electionpb.Election/Proclaim" or "/v3electionpb.Election/Resign"
+        || (Method.StartsWith("/etcdserverpb.Auth/", StringComparison.Ordinal) && !IsLogin);
+
+    /// <summary>Returns whether an encoded request of this route can change keys, leases or users.</summary>
     public bool IsWrite(byte[] request)
     {
         if (Method != Txn || !TxnRequestView.TryParse(request, out TxnRequestView txn))
         {
-            return Method is Put or DeleteRange;
+            return AlwaysWrites;
         }
 
         using (txn)

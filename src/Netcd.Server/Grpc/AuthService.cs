@@ -1,7 +1,5 @@
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
-using Netcd.Core.Requests;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
@@ -17,9 +15,11 @@ internal sealed class AuthService(
         table.Unary("/etcdserverpb.Auth/Authenticate", AuthenticateRequest.Parser, (call, request) =>
             responses.CompleteAsync<AuthenticateResponse>(
                 call, auth.LogInAsync(request, scheduling.OriginOf(call)), static (r, h) => r.Header = h));
-        Add<AuthStatusRequest, AuthStatusResponse>(table, "AuthStatus", AuthStatusRequest.Parser, (credentials, _) => auth.StatusAsync(credentials), static (r, h) => r.Header = h);
-        Add<AuthUserAddRequest, AuthUserAddResponse>(table, "UserAdd", AuthUserAddRequest.Parser, (credentials, request) => auth.AddUserAsync(credentials, request), static (r, h) => r.Header = h);
-        Add<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>(table, "UserChangePassword", AuthUserChangePasswordRequest.Parser, (credentials, request) => auth.ChangePasswordAsync(credentials, request), static (r, h) => r.Header = h);
+        table.Unary("/etcdserverpb.Auth/AuthStatus", AuthStatusRequest.Parser, (call, _) =>
+            responses.CompleteAsync<AuthStatusResponse>(
+                call, auth.StatusAsync(callers.CredentialsOf(call)), static (r, h) => r.Header = h));
+        Add<AuthUserAddRequest, AuthUserAddResponse>(table, "UserAdd", InternalRequestKind.AuthUserAdd, AuthUserAddRequest.Parser, static (r, h) => r.Header = h);
+        Add<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>(table, "UserChangePassword", InternalRequestKind.AuthUserChangePassword, AuthUserChangePasswordRequest.Parser, static (r, h) => r.Header = h);
 
         Add<AuthEnableRequest, AuthEnableResponse>(table, "AuthEnable", InternalRequestKind.AuthEnable, AuthEnableRequest.Parser, static (r, h) => r.Header = h);
         Add<AuthDisableRequest, AuthDisableResponse>(table, "AuthDisable", InternalRequestKind.AuthDisable, AuthDisableRequest.Parser, static (r, h) => r.Header = h);
@@ -39,11 +39,6 @@ internal sealed class AuthService(
     private void Add<TRequest, TResponse>(RpcServiceTable table, string method, InternalRequestKind kind, MessageParser<TRequest> parser, Action<TResponse, ResponseHeader> setHeader)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse>, new() =>
-        Add(table, method, parser, (credentials, request) => auth.ChangeAsync(credentials, kind, request), setHeader);
-
-    private void Add<TRequest, TResponse>(
-        RpcServiceTable table, string method, MessageParser<TRequest> parser, Func<Credentials, TRequest, ValueTask<ApplyResult>> ask, Action<TResponse, ResponseHeader> setHeader)
-        where TRequest : class, IMessage<TRequest>
-        where TResponse : class, IMessage<TResponse>, new() =>
-        table.Unary("/etcdserverpb.Auth/" + method, parser, (call, request) => responses.CompleteAsync(call, ask(callers.CredentialsOf(call), request), setHeader));
+        table.Unary("/etcdserverpb.Auth/" + method, parser, (call, request) => responses.CompleteAsync(
+            call, auth.ChangeAsync(callers.CredentialsOf(call), kind, request, scheduling.OriginOf(call)), setHeader));
 }

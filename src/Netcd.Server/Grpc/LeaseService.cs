@@ -12,8 +12,9 @@ internal sealed class LeaseService(
     LeaseApi leases, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling,
     LeaseListSender lists)
 {
-    private const int ResponsesPerFlush = 1024;
     private const long BytesPerListedLease = 12;
+
+    private readonly RenewalStreams _renewals = new();
 
     public void Register(RpcServiceTable table)
     {
@@ -31,7 +32,10 @@ internal sealed class LeaseService(
             static (response, header) => response.Header = header);
 
     private ValueTask<LeaseRevokeResponse?> Revoke(RpcCall call, LeaseRevokeRequest request) =>
-        responses.CompleteAsync<LeaseRevokeResponse>(call, leases.RevokeAsync(callers.CredentialsOf(call), request), static (response, header) => response.Header = header);
+        responses.CompleteAsync<LeaseRevokeResponse>(
+            call,
+            leases.RevokeAsync(callers.CredentialsOf(call), request, scheduling.OriginOf(call)),
+            static (response, header) => response.Header = header);
 
     private ValueTask<LeaseTimeToLiveResponse?> TimeToLive(RpcCall call, LeaseTimeToLiveRequest request) => request.Keys
         ? lists.SendAsync(
@@ -56,50 +60,18 @@ internal sealed class LeaseService(
             () => new(leases.List(callers.CredentialsOf(call))),
             LeaseLeasesResponse.Parser);
 
-    /// <summary>Requests that have arrived together are answered together: answers leave when there is something to wait for.</summary>
     private async ValueTask KeepAlive(RpcCall call)
     {
         using IDisposable? token = callers.HoldToken(call);
         Credentials credentials = callers.CredentialsOf(call);
-        int unsent = 0;
-        while (true)
+        await _renewals.ServeAsync(call, async id =>
         {
-            ValueTask<RpcMessage> next = call.ReadAsync();
-            if (!next.IsCompleted || unsent == ResponsesPerFlush)
-            {
-                await FlushAsync();
-            }
-
-            if (await next is not { IsEnd: false } message)
-            {
-                return;
-            }
-
-            LeaseKeepAliveRequest request = LeaseKeepAliveRequest.Parser.ParseFrom(message.Payload);
-            var response = new LeaseKeepAliveResponse { ID = request.ID, Header = responses.Header() };
-            ValueTask<(EtcdError, long)> renewal =
-                leases.KeepAliveAsync(credentials, request.ID, scheduling.OriginOf(call), call.Cancellation);
-            if (!renewal.IsCompleted)
-            {
-                await FlushAsync();
-            }
-
-            (EtcdError error, response.TTL) = await renewal;
-            if (error != EtcdError.None)
-            {
-                responses.Fail(call, error);
-                return;
-            }
-
-            call.Write(response);
-            unsent++;
-        }
-
-        ValueTask FlushAsync()
-        {
-            bool isNeeded = unsent > 0;
-            unsent = 0;
-            return isNeeded ? call.FlushAsync() : default;
-        }
+            var response = new LeaseKeepAliveResponse { ID = id, Header = responses.Header() };
+            (EtcdError error, response.TTL) =
+                await leases.KeepAliveAsync(credentials, id, scheduling.OriginOf(call), call.Cancellation);
+            return error == EtcdError.None
+                ? response
+                : throw new RpcException((RpcStatusCode)error.Code(), error.Message());
+        });
     }
 }

@@ -11,14 +11,17 @@ namespace Netcd.Server.Tests.Gateway;
 public sealed class AbandonedCallTests
 {
     [Theory]
-    [InlineData("put", """{"key":"YQ=="}""")]
-    [InlineData("deleterange", """{"key":"YQ=="}""")]
-    [InlineData("txn", """{"success":[{"request_put":{"key":"YQ=="}}]}""")]
+    [InlineData("kv/put", """{"key":"YQ=="}""")]
+    [InlineData("kv/deleterange", """{"key":"YQ=="}""")]
+    [InlineData("kv/txn", """{"success":[{"request_put":{"key":"YQ=="}}]}""")]
+    [InlineData("lease/grant", """{"TTL":60}""")]
+    [InlineData("lock/unlock", """{"key":"YQ=="}""")]
+    [InlineData("election/proclaim", """{"leader":{"name":"YQ==","key":"YQ==","rev":1,"lease":1}}""")]
     public async Task Half_closed_client_gets_a_prompt_response_but_its_stalled_write_is_dropped(
         string call, string body)
     {
         await using RunningServer server = await RunningServer.StartAsync(EtcdRelease.Parse("3.6")!);
-        Assert.Contains("\"revision\":\"1\"", await Soon.Async(SendAndCloseAsync(server, "txn", "{}")));
+        Assert.Contains("\"revision\":\"1\"", await Soon.Async(SendAndCloseAsync(server, "kv/txn", "{}")));
 
         server.Scheduler.Writes.Enter(int.MaxValue);
         Assert.Contains("context canceled", await Soon.Async(SendAndCloseAsync(server, call, body)));
@@ -44,7 +47,7 @@ public sealed class AbandonedCallTests
         await client.ConnectAsync(IPAddress.Loopback, server.Http.BaseAddress!.Port);
         using var response = new StreamReader(client.GetStream());
         await client.Client.SendAsync(Encoding.ASCII.GetBytes(
-            $"POST /v3/kv/{call} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
+            $"POST /v3/{call} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
         client.Client.Shutdown(SocketShutdown.Send);
         return await response.ReadToEndAsync();
     }

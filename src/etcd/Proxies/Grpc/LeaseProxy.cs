@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Grpc;
 
 namespace Netcd.Etcd.Proxies.Grpc;
 
@@ -11,6 +12,7 @@ namespace Netcd.Etcd.Proxies.Grpc;
 internal sealed class LeaseProxy(CallerViews views, LeaderMonitor leader, CancellationToken stopping)
 {
     private readonly Lock _gate = new();
+    private readonly RenewalStreams _streams = new();
     private readonly Dictionary<(string Token, long Id), Task<LeaseKeepAliveResponse>> _renewals = [];
 
     public void Register(RpcServiceTable table)
@@ -31,9 +33,8 @@ internal sealed class LeaseProxy(CallerViews views, LeaderMonitor leader, Cancel
         using IDisposable? guard = leader.Guard(call);
         string token = CallerViews.TokenOf(call);
         EtcdClient cluster = views.For(token);
-        while (await call.ReadAsync() is { IsEnd: false } message)
+        await _streams.ServeAsync(call, async id =>
         {
-            long id = LeaseKeepAliveRequest.Parser.ParseFrom(message.Payload).ID;
             LeaseKeepAliveResponse response = await RenewAsync(cluster, token, id).WaitAsync(call.Cancellation);
             if (response.TTL <= 0)
             {
@@ -42,9 +43,8 @@ internal sealed class LeaseProxy(CallerViews views, LeaderMonitor leader, Cancel
                 response = new LeaseKeepAliveResponse { Header = state.Header, ID = state.ID, TTL = state.TTL };
             }
 
-            call.Write(response);
-            await call.FlushAsync();
-        }
+            return response;
+        });
     }
 
     private Task<LeaseKeepAliveResponse> RenewAsync(EtcdClient cluster, string token, long id)
