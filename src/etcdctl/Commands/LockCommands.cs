@@ -26,7 +26,8 @@ internal static class LockCommands
             ETCD_LOCK_REV. etcdctl exits with the command's exit status. It passes SIGTERM, SIGINT, SIGHUP and SIGQUIT
             to the command and its child processes, and holds the lock until they have exited.
 
-            If the lock is lost, they get SIGTERM, and SIGKILL 5 seconds later. etcdctl then exits with status 1.
+            If the lock cannot be renewed, they get SIGTERM in the last third of --ttl, and SIGKILL before it runs out.
+            If it is taken away, they get SIGTERM, and SIGKILL 5 seconds later. etcdctl then exits with status 1.
             """,
         Flags = [Flag.Number("ttl", "seconds after which the lock is released if this process dies", 10)],
         Run = LockAsync,
@@ -55,25 +56,37 @@ internal static class LockCommands
         string[] command = [.. invocation.Arguments.Skip(1)];
         return await RunAsync(async () =>
         {
-            Task<HeldLock> turn = session.Client.Locks.AcquireAsync(
-                KvArguments.BytesOf(name), invocation.Flags.Int64("ttl"), interrupted.Token);
+            Task<LeaseHandle> grant = session.Client.Leases.HoldAsync(invocation.Flags.Int64("ttl"), interrupted.Token);
+            await session.Outages.DuringAsync(grant, session.Client);
+
+            // Revoking the lease releases the lock.
+            await using LeaseHandle lease = await grant;
+            Task<HeldLock> turn =
+                session.Client.Locks.AcquireAsync(KvArguments.BytesOf(name), lease, interrupted.Token);
             await session.Outages.DuringAsync(turn, session.Client);
-            await using HeldLock held = await turn;
+            HeldLock held = await turn;
             return command.Length > 0
-                ? await RunWithAsync(context, session, held, command, interrupted.Token)
+                ? await RunWithAsync(new GuardedCommand(context, lease), session, held, command, interrupted.Token)
                 : await HoldAsync(session, held.Key, held.Lost, "session expired", interrupted.Token);
         });
     }
 
     private static async Task<int> RunWithAsync(
-        CtlContext context, CtlSession session, HeldLock held, string[] command, CancellationToken interrupted)
+        GuardedCommand guard, CtlSession session, HeldLock held, string[] command, CancellationToken interrupted)
     {
         var variables = new Dictionary<string, string>
         {
             ["ETCD_LOCK_KEY"] = held.Key.ToString(),
             ["ETCD_LOCK_REV"] = $"{held.HeaderRevision}",
         };
-        ChildResult result = await new GuardedCommand(context).RunAsync(command, variables, held.Lost, interrupted);
+        ChildResult result = await guard.RunAsync(command, variables, held.Lost, interrupted);
+        if (guard.WasStoppedEarly)
+        {
+            throw new CommandException(ExitCode.Error,
+                "the command was stopped before the lock was lost, because its lease could not be renewed; check the "
+                + "connection to the cluster, or raise --ttl to ride out longer outages");
+        }
+
         if (held.Lost.IsCancellationRequested || await IsGoneAsync(session, held))
         {
             throw new CommandException(ExitCode.Error,

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Netcd.CommandLine.Commands;
-using Netcd.Primitives.GoText;
 
 namespace Netcd.Etcdctl.Session;
 
@@ -10,6 +9,8 @@ namespace Netcd.Etcdctl.Session;
 internal static class ChildProcess
 {
     private const int FirstSignal = 128;
+    private const int LastSignal = FirstSignal + 64;
+    private const int BrokenPipe = 13;
 
     /// <summary>Runs a command to its end.</summary>
     /// <param name="command">The program and its arguments.</param>
@@ -25,9 +26,14 @@ internal static class ChildProcess
     public static Process? Start(
         IReadOnlyList<string> command, IReadOnlyDictionary<string, string> variables, out string problem)
     {
-        problem = "";
         ArgumentBytes.RequireText(command);
-        var start = new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardInput = true, UseShellExecute = false };
+        if (ProgramPath.Find(command[0], out problem) is not { } program)
+        {
+            return null;
+        }
+
+        StopIgnoringBrokenPipes();
+        var start = new ProcessStartInfo(program, command.Skip(1)) { RedirectStandardInput = true, UseShellExecute = false };
         foreach ((string name, string value) in variables)
         {
             start.Environment[name] = value;
@@ -41,7 +47,7 @@ internal static class ChildProcess
         }
         catch (Win32Exception e)
         {
-            problem = command[0].Contains('/') ? $"fork/exec {command[0]}: {Marshal.GetPInvokeErrorMessage(e.NativeErrorCode).ToLowerInvariant()}" : $"exec: {GoQuote.Quote(command[0])}: executable file not found in $PATH";
+            problem = $"fork/exec {command[0]}: {Marshal.GetPInvokeErrorMessage(e.NativeErrorCode).ToLowerInvariant()}";
             return null;
         }
     }
@@ -50,7 +56,23 @@ internal static class ChildProcess
     public static ChildResult Describe(int code) => code switch
     {
         0 => new ChildResult(0, ""),
-        > FirstSignal => new ChildResult(code, $"signal: {code - FirstSignal}"),
+        > FirstSignal and <= LastSignal => new ChildResult(code, $"signal: {code - FirstSignal}"),
         _ => new ChildResult(code, $"exit status {code}"),
     };
+
+    /// <summary>
+    /// .NET ignores SIGPIPE, and a child inherits that, so a pipeline in it would never end. A handler is not
+    /// inherited. Any harmless C function therefore gives children the default, and keeps this process alive.
+    /// </summary>
+    private static void StopIgnoringBrokenPipes()
+    {
+        if (!OperatingSystem.IsWindows()
+            && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "getpid", out nint harmless))
+        {
+            _ = SetHandler(BrokenPipe, harmless);
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "signal")]
+    private static extern nint SetHandler(int number, nint handler);
 }

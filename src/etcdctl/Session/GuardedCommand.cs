@@ -1,19 +1,34 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Threading.Channels;
+using Netcd.Client.Leases;
 
 namespace Netcd.Etcdctl.Session;
 
 /// <summary>Runs a command that must not outlive a lock, and passes this process's signals on to it.</summary>
-internal sealed class GuardedCommand(CtlContext context)
+internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
 {
+    private const int Interrupt = 2;
+    private const int Quit = 3;
+
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan SignalDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
     private static readonly (PosixSignal Signal, int Number)[] Forwarded =
-        [(PosixSignal.SIGHUP, 1), (PosixSignal.SIGINT, 2), (PosixSignal.SIGQUIT, 3), (PosixSignal.SIGTERM, 15)];
+    [
+        (PosixSignal.SIGHUP, 1), (PosixSignal.SIGINT, Interrupt), (PosixSignal.SIGQUIT, Quit),
+        (PosixSignal.SIGTERM, ProcessTree.Terminate),
+    ];
 
     private readonly Channel<int> _signals = Channel.CreateBounded<int>(16);
+
+    /// <summary>Whether the command was stopped while the lock was still held, because renewals had failed.</summary>
+    public bool WasStoppedEarly { get; private set; }
+
+    /// <summary>The time until the command must begin to stop, if it is to end before the next holder starts.</summary>
+    private TimeSpan SafeTime => lease.TimeLeft - Min(lease.TimeToLive / 3, Grace + SignalDelay);
 
     /// <summary>Runs a command. After a signal or a loss, it also waits for the command's child processes.</summary>
     /// <param name="command">The program and its arguments.</param>
@@ -28,15 +43,17 @@ internal sealed class GuardedCommand(CtlContext context)
         try
         {
             interrupted.ThrowIfCancellationRequested();
+            using var keyboard = new KeyboardSignals();
             using Process? process = ChildProcess.Start(command, variables, out string problem);
             if (process is null)
             {
                 return new ChildResult(null, problem);
             }
 
-            var tree = new ProcessTree(process);
-            if (!await WaitAsync(process, tree, lost))
+            var tree = new ProcessTree(process, variables);
+            if (!await WaitAsync(process, tree, keyboard, lost))
             {
+                WasStoppedEarly = !lost.IsCancellationRequested;
                 await StopAsync(tree);
             }
 
@@ -49,46 +66,67 @@ internal sealed class GuardedCommand(CtlContext context)
         }
     }
 
+    private static TimeSpan Min(TimeSpan x, TimeSpan y) => x < y ? x : y;
+
     private PosixSignalRegistration Catch(PosixSignal signal, int number) =>
         PosixSignalRegistration.Create(signal, received =>
         {
-            // The terminal has already sent its signals to the command, and many programs abort at a second Ctrl-C.
             received.Cancel = true;
-            bool hasArrived = signal is PosixSignal.SIGINT or PosixSignal.SIGQUIT && ProcessTree.IsInForeground;
-            _signals.Writer.TryWrite(hasArrived ? 0 : number);
+            _signals.Writer.TryWrite(number);
         });
 
-    /// <summary>Returns false if the lock is lost before the processes have exited.</summary>
-    private async Task<bool> WaitAsync(Process process, ProcessTree tree, CancellationToken lost)
+    /// <summary>Returns false if the lock is lost, or is about to be, before the processes have exited.</summary>
+    private async Task<bool> WaitAsync(
+        Process process, ProcessTree tree, KeyboardSignals keyboard, CancellationToken lost)
     {
         Task exit = process.WaitForExitAsync(lost);
+        Task signal = Task.CompletedTask;
         bool isSignaled = false;
         while (!exit.IsCompleted)
         {
-            await Task.WhenAny(exit, _signals.Reader.WaitToReadAsync(CancellationToken.None).AsTask());
-            isSignaled |= Forward(tree);
+            if (SafeTime is not { Ticks: > 0 } rest)
+            {
+                return false;
+            }
+
+            signal = signal.IsCompleted ? _signals.Reader.WaitToReadAsync(CancellationToken.None).AsTask() : signal;
+            await Task.WhenAny(exit, signal, Task.Delay(Min(rest, LongestWait), context.Clock, lost));
+            isSignaled |= Forward(tree, keyboard);
+        }
+
+        if (!isSignaled && !lost.IsCancellationRequested && tree.IsRunning)
+        {
+            // Ctrl-C can end the command before this process has seen the signal.
+            await Task.Delay(SignalDelay, context.Clock, CancellationToken.None);
+            isSignaled = Forward(tree, keyboard);
         }
 
         if (isSignaled && !lost.IsCancellationRequested && tree.IsRunning)
         {
             // A shell starts its background jobs with SIGINT ignored.
             tree.Signal(ProcessTree.Terminate);
-            while (!lost.IsCancellationRequested && tree.IsRunning)
+            while (tree.IsRunning)
             {
+                if (lost.IsCancellationRequested || SafeTime <= TimeSpan.Zero)
+                {
+                    return false;
+                }
+
                 await Task.Delay(PollInterval, context.Clock, CancellationToken.None);
-                Forward(tree);
+                Forward(tree, keyboard);
             }
         }
 
         return !lost.IsCancellationRequested;
     }
 
-    private bool Forward(ProcessTree tree)
+    private bool Forward(ProcessTree tree, KeyboardSignals keyboard)
     {
         bool any = false;
         for (; _signals.Reader.TryRead(out int number); any = true)
         {
-            tree.Signal(number);
+            // The terminal has already sent its signals to the command, and many programs abort at a second Ctrl-C.
+            tree.Signal(number is Interrupt or Quit && keyboard.HasReachedChildren() ? 0 : number);
         }
 
         return any;
@@ -98,7 +136,8 @@ internal sealed class GuardedCommand(CtlContext context)
     {
         tree.Signal(ProcessTree.Terminate);
         long started = context.Clock.GetTimestamp();
-        while (tree.IsRunning && context.Clock.GetElapsedTime(started) < Grace)
+        while (tree.IsRunning && context.Clock.GetElapsedTime(started) < Grace
+            && !(WasStoppedEarly && lease.TimeLeft < SignalDelay))
         {
             await Task.Delay(PollInterval, context.Clock);
         }

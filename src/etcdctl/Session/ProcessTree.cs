@@ -9,7 +9,11 @@ namespace Netcd.Etcdctl.Session;
 /// the real job running. A process group would not do either, because it would cut the job off from the terminal.
 /// Descendants are known only on Linux. Thread-safe.
 /// </summary>
-internal sealed class ProcessTree(Process root)
+/// <param name="root">The child.</param>
+/// <param name="marks">
+/// Environment variables that only this child was given. They identify descendants whose parent has already exited.
+/// </param>
+internal sealed class ProcessTree(Process root, IReadOnlyDictionary<string, string> marks)
 {
     /// <summary>The number of SIGKILL.</summary>
     public const int Kill = 9;
@@ -21,13 +25,14 @@ internal sealed class ProcessTree(Process root)
 
     // The start time tells a process from a later one that has the same ID.
     private readonly HashSet<(int Id, string Started)> _descendants = [];
+    private readonly HashSet<(int Id, string Started)> _examined = [];
 
     /// <summary>Whether the terminal sends its signals, such as Ctrl-C, to this process and its children.</summary>
     public static bool IsInForeground => OperatingSystem.IsLinux()
         ? Read(Environment.ProcessId) is { IsInForeground: true }
         : !Console.IsInputRedirected;
 
-    /// <summary>Whether the child, or a descendant that an earlier call has found, is still running.</summary>
+    /// <summary>Whether the child or a descendant is still running.</summary>
     public bool IsRunning => Find().Count > 0;
 
     /// <summary>Sends a signal to all processes. Signal 0 only finds them. On Windows, any other kills them.</summary>
@@ -63,6 +68,19 @@ internal sealed class ProcessTree(Process root)
     [DllImport("libc", EntryPoint = "kill")]
     private static extern int SendSignal(int id, int number);
 
+    private bool IsMarked(int id)
+    {
+        try
+        {
+            string[] environment = File.ReadAllText($"/proc/{id}/environ").Split('\0');
+            return marks.Count > 0 && marks.All(mark => environment.Contains($"{mark.Key}={mark.Value}"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Returns the running processes, parents first, so that no shell starts its next command.</summary>
     private List<int> Find()
     {
@@ -76,6 +94,8 @@ internal sealed class ProcessTree(Process root)
             ];
             List<int> found = root.HasExited ? [] : [root.Id];
             found.AddRange(all.Where(p => _descendants.Contains((p.Id, p.Started))).Select(static p => p.Id));
+            found.AddRange(all.Where(p => p.Id != root.Id && _examined.Add((p.Id, p.Started)) && IsMarked(p.Id)
+                && _descendants.Add((p.Id, p.Started))).Select(static p => p.Id));
             for (int i = 0; i < found.Count; i++)
             {
                 foreach (Status child in all.Where(p => p.Parent == found[i] && _descendants.Add((p.Id, p.Started))))

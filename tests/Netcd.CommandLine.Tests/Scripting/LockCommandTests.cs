@@ -57,6 +57,61 @@ public sealed class LockCommandTests(SharedServer server)
         Assert.Equal("", (await RunAsync("get", "--prefix", "signal/")).Output);
     }
 
+    [LinuxFact]
+    public async Task A_signal_ends_a_job_whose_parent_has_already_exited()
+    {
+        using var directory = new TempFolder();
+        using Process holder = Process.Start(
+            NetcdServer.Tools.Etcdctl,
+            [
+                .. server.Flags, "lock", "orphan", "--", "sh", "-c", $"( ({Job}) & ); touch $1/alone; sleep 60", "sh",
+                directory.Path, "touch $1/end; exit",
+            ]);
+        await Soon.TrueAsync(() => File.Exists(directory["key"]) && File.Exists(directory["alone"]));
+
+        using Process kill = Process.Start("sh", ["-c", $"kill {holder.Id}"]);
+        await Soon.Async(holder.WaitForExitAsync());
+
+        Assert.True(File.Exists(directory["end"]));
+    }
+
+    [ExtendedFact]
+    public async Task A_command_is_stopped_before_a_lock_that_cannot_be_renewed_expires()
+    {
+        await using EtcdProcess own = await EtcdProcess.StartAsync(NetcdServer.Path);
+
+        ToolRun holder = await new ToolRun().RunAsync(
+        [
+            "etcdctl", $"--endpoints={own.Endpoint}", "lock", "--ttl=9", "cut", "--", "sh", "-c",
+            $"trap 'kill -CONT {own.ProcessId}' TERM; kill -STOP {own.ProcessId}; sleep 60",
+        ]);
+
+        Assert.Equal(1, holder.ExitCode);
+        Assert.Contains("stopped before the lock was lost", holder.Error);
+    }
+
+    [LinuxFact]
+    public async Task A_file_in_the_working_directory_does_not_replace_the_program()
+    {
+        using var directory = new TempFolder();
+        File.Copy("/bin/false", directory["true"]);
+        using Process holder = Process.Start(
+            new ProcessStartInfo(NetcdServer.Tools.Etcdctl, [.. server.Flags, "lock", "path", "true"])
+            {
+                WorkingDirectory = directory.Path,
+            })!;
+
+        await Soon.Async(holder.WaitForExitAsync());
+
+        Assert.Equal(0, holder.ExitCode);
+    }
+
+    [LinuxTheory]
+    [InlineData("kill -PIPE $$", "signal: 13")]
+    [InlineData("exit 255", "exit status 255")]
+    public async Task The_end_of_a_command_is_reported(string script, string report) =>
+        Assert.Contains(report, (await RunAsync("lock", "end", "--", "sh", "-c", script)).Error);
+
     private async Task RevokeAsync(TempFolder directory)
     {
         await Soon.TrueAsync(() => File.Exists(directory["key"]));
