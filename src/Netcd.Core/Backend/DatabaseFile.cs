@@ -30,6 +30,9 @@ internal sealed class DatabaseFile : IDisposable
     private long _sizeInUse;
     private bool _isClosed;
 
+    // This stays set if a switch fails, which is a disk error and not the work of another program.
+    private bool _isSwitching;
+
     /// <summary>Opens or creates the database and creates any missing buckets.</summary>
     /// <exception cref="IOException">The file cannot be opened, is locked, or is not a valid database.</exception>
     public DatabaseFile(IWorld world, BackendOptions options, ILog log)
@@ -88,7 +91,7 @@ internal sealed class DatabaseFile : IDisposable
         // The backend itself replaces the file only under this lock.
         lock (WriteLock)
         {
-            return !_isClosed && _database.IsMissingAt(_options.Path);
+            return !_isClosed && !_isSwitching && _database.IsMissingAt(_options.Path);
         }
     }
 
@@ -99,9 +102,11 @@ internal sealed class DatabaseFile : IDisposable
     /// <returns>The previous database, which the caller must pass to <see cref="CloseReplaced"/>.</returns>
     public BoltDatabase SwitchTo(BoltDatabase next)
     {
+        _isSwitching = true;
         _world.Disk.SyncDirectory(Directory);
         BoltDatabase previous = _database;
         Volatile.Write(ref _database, next);
+        _isSwitching = false;
         if (_options.ChecksumPath is { } path)
         {
             next.KeepChecksumsIn(path);

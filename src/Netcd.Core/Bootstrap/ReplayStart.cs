@@ -1,3 +1,4 @@
+using Netcd.Protocol.Codec;
 using Netcd.Raft;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
@@ -39,6 +40,12 @@ internal sealed class ReplayStart(IDisk disk, string dataDirectory, string walPa
             return null;
         }
 
+        // etcd 2.x had no database, so nothing is missing without one.
+        if (database.IsBlank && !entries.Any(IsV3Request))
+        {
+            return null;
+        }
+
         // Before a received snapshot, the WAL can hold entries that were never committed. Raft's log matching property
         // rules that out if the entry at the snapshot's index has the snapshot's term.
         bool isComplete = marks.Where(mark => mark.Index > start.Index).All(mark =>
@@ -46,6 +53,9 @@ internal sealed class ReplayStart(IDisk disk, string dataDirectory, string walPa
             && entries[(int)(mark.Index - start.Index) - 1].Term == mark.Term);
         return isComplete && !HasTakeover(entries.Where(entry => entry.Index >= database.AppliedIndex)) ? start : null;
     }
+
+    private static bool IsV3Request(WalEntry entry) =>
+        entry.Type == (int)EntryType.Normal && InternalRequestView.TryParse(entry.Data.Span, out _);
 
     /// <summary>A takeover may have raised the revision, which only the database records.</summary>
     private bool HasTakeover(IEnumerable<WalEntry> entries)

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Netcd.Core.Backend;
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
@@ -140,9 +141,13 @@ public sealed record DirectoryReport
             bool isBehind = report.History is not null && report.ConsistentIndex > 0 && report.ConsistentIndex < report.SnapshotIndex;
             if (isBehind && !disk.FileExists(SnapshotDirectory.DatabasePath(snap, report.SnapshotIndex)))
             {
+                var database = StoredDatabase.Read(disk, OfflineDatabase.PathIn(dataDirectory), log);
+                string remedy = new ReplayStart(disk, dataDirectory, wal).Find(marks, database) is null
+                    ? ""
+                    : "; the WAL has the missing entries, so start the member once to replay them";
                 problems.Add(
                     $"database: it has applied entry {report.ConsistentIndex}, but the newest snapshot is at entry "
-                    + $"{report.SnapshotIndex}");
+                    + $"{report.SnapshotIndex}{remedy}");
             }
         }
         catch (IOException e)

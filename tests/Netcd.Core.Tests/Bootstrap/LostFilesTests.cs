@@ -51,6 +51,25 @@ public sealed class LostFilesTests
         Assert.InRange(refused, 1, FileLoss.All.Count() - 1);
     }
 
+    [Theory]
+    [InlineData("older", "there")]
+    [InlineData("missing", "there")]
+    [InlineData("missing", "missing")]
+    public void A_complete_log_restores_an_outdated_or_missing_database(string database, string snapshots)
+    {
+        (DirectoryImage before, DirectoryImage now) = Write(keepsWholeLog: true);
+        var loss = new FileLoss("there", database, snapshots);
+        Assert.Contains(loss, FileLoss.All);
+        var member = new SimMember(5, static o => Configure(o, true), loss.ApplyTo(now, before).ToDisk());
+
+        member.Start();
+        member.Crash();
+        member.Start();
+
+        Assert.All(Enumerable.Range(0, Late), i => Assert.Equal($"{i}", member.Get($"k{i}")));
+        Assert.Equal(Late + 1, member.Member.Store.CurrentRevision);
+    }
+
     [Fact]
     public void A_log_that_tells_of_no_snapshot_is_refused_with_a_reason()
     {

@@ -135,6 +135,7 @@ public sealed class DamageTests
         {
             Assert.True(member.Log.Has($"divergent-member-ids={wrong.Id:x}"), member.Log.ToString());
             Assert.Empty(member.Member!.Maintenance.Alarms);
+            Assert.Equal(member == wrong, member.Member.Maintenance.Divergence is not null);
         });
     }
 

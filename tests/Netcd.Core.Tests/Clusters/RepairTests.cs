@@ -20,6 +20,7 @@ public sealed class RepairTests
     private readonly TestMember _follower;
     private readonly TestMember _third;
     private readonly byte[] _earlyDatabase;
+    private readonly byte[] _unusableDatabase = [.. Enumerable.Repeat((byte)1, 1 << 20)];
 
     public RepairTests()
     {
@@ -75,9 +76,35 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public void A_received_database_is_kept_if_the_leader_is_lost_before_it_is_confirmed()
+    {
+        _third.Stop();
+        GiveUpDatabase(_follower);
+        Pass(5);
+        Assert.True(_follower.Log.Has("waiting for another member to confirm"));
+
+        _leader.Kill();
+        Pass(20);
+
+        Assert.Contains(".snap.db", Assert.Single(_follower.Disk.List("/data/damaged")));
+        Assert.True(_follower.Log.Has("may be the only intact copy"));
+    }
+
+    [Fact]
+    public void Members_whose_databases_are_all_outdated_replay_their_logs()
+    {
+        Assert.All(_cluster.Members, member => Swap(member, _earlyDatabase));
+
+        Pass(10);
+
+        Assert.All(_cluster.Members, static member => Assert.Equal(ValueOf("k39"), member.Local("k39")));
+        _cluster.Agree();
+    }
+
+    [Fact]
     public void The_cluster_serves_again_when_the_right_databases_are_put_back()
     {
-        byte[][] right = [.. _cluster.Members.Select(member => Swap(member, _earlyDatabase))];
+        byte[][] right = [.. _cluster.Members.Select(member => Swap(member, _unusableDatabase))];
         Pass(15);
         Assert.All(_cluster.Members, static member => Assert.True(member.Member!.IsRepairing));
 
@@ -134,7 +161,7 @@ public sealed class RepairTests
         Flip(_follower, "k10");
         if (!isDatabaseUsable)
         {
-            _follower.Disk.WriteFile(Database, _earlyDatabase.AsSpan(0, 1 << 20));
+            _follower.Disk.WriteFile(Database, _unusableDatabase);
         }
 
         if (!isWitnessUp)

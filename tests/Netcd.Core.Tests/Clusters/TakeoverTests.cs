@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Watch;
+using Netcd.Offline;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.TestSupport;
@@ -263,6 +264,33 @@ public sealed class TakeoverTests
                 Assert.Contains(ReadQueued(watch), static response => response.CompactRevision > 0);
             });
         }
+    }
+
+    [Fact]
+    public void Restore_after_an_accepted_loss_bumps_the_raised_revision()
+    {
+        Start(members: 3, survivors: 1);
+        TestMember member = _survivors[0];
+        LoseSite();
+        Restart(member, acceptsLoss: true);
+        Pass(10);
+        long raised = member.Member!.Store.CurrentRevision;
+        member.Stop();
+        var restore = new SnapshotRestoreOptions
+        {
+            SnapshotPath = "/data/member/snap/db",
+            DataDirectory = "/new",
+            SkipHashCheck = true,
+            BumpRevision = 100,
+            MarkCompacted = true,
+        };
+
+        new SnapshotRestore(restore, member.Disk, member.Clock, member.Log).Run();
+
+        member.Options = member.Options with { DataDirectory = "/new" };
+        member.Start();
+        _cluster.Run(() => member.IsAnnounced);
+        Assert.Equal(raised + 100, member.Member.Store.CurrentRevision);
     }
 
     [Fact]

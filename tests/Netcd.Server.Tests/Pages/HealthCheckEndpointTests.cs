@@ -27,6 +27,16 @@ public sealed class HealthCheckEndpointTests
     }
 
     [Fact]
+    public async Task A_divergent_member_is_alive_but_not_ready()
+    {
+        _health.Divergence = "other keys";
+
+        Assert.Equal((503, "[-]data_corruption failed: other keys\n\n"), await AskAsync("/readyz/data_corruption"));
+        Assert.Equal(503, (await AskAsync("/readyz")).Status);
+        Assert.Equal((200, "ok\n"), await AskAsync("/livez"));
+    }
+
+    [Fact]
     public async Task A_good_member_is_alive_and_ready_and_says_more_when_asked()
     {
         Assert.Equal((200, "ok\n"), await AskAsync("/livez"));

@@ -75,6 +75,21 @@ public sealed class SnapshotTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_request_does_not_disconnect_a_peer_whose_streams_are_open()
+    {
+        await using PeerNode left = await PeerNode.StartAsync(1);
+        await using PeerNode right = await PeerNode.StartAsync(2);
+        await PeerNode.ConnectAsync(left, right);
+        await Soon.TrueAsync(() => left.Log.Texts.Count(static line => line.Contains("established TCP")) >= 4);
+        right.Member.SnapshotFailure = new IOException("no space left on device");
+
+        left.Transport.SendSnapshot(await NewSnapshotAsync(to: 2));
+        await Soon.TrueAsync(() => left.Member.HasReport(2, succeeded: false), left.Log.ToString);
+
+        Assert.NotNull(left.Transport.ActiveSince(2));
+    }
+
+    [Fact]
     public async Task An_upload_that_breaks_off_leaves_nothing()
     {
         await using PeerNode node = await PeerNode.StartAsync(1);

@@ -12,6 +12,8 @@ internal sealed class FakeHealth : IMemberHealth
 
     public IReadOnlyList<AlarmRecord> Alarms { get; set; } = [];
 
+    public string? Divergence { get; set; }
+
     public string? DiskStall { get; set; }
 
     public string? LocalError { get; set; }

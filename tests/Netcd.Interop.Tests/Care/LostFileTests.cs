@@ -1,0 +1,38 @@
+using Netcd.Interop.Tests.Support;
+using Netcd.TestSupport;
+
+namespace Netcd.Interop.Tests.Care;
+
+public sealed class LostFileTests
+{
+    [ExtendedFact]
+    public async Task Snapshot_rescues_a_swapped_directory_and_the_restored_database_is_never_rebuilt()
+    {
+        using var folder = new TempFolder();
+        await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path);
+        string database = server.DataDirectory + "/member/snap/db";
+        Assert.Equal(0, Ctl("user", "add", "root:secret").ExitCode);
+        Assert.Equal(0, Ctl("auth", "enable").ExitCode);
+        Assert.Equal(0, Ctl("put", "k", "v").ExitCode);
+
+        File.Copy(database, database + ".copy");
+        File.Move(database + ".copy", database, overwrite: true);
+        await Soon.TrueAsync(() => server.Log.ToString().Contains("the data directory is lost"));
+        await Soon.TrueAsync(() => Ctl("put", "late", "v").StderrText.Contains("deleted or replaced"));
+        Assert.Equal(0, Ctl("snapshot", "save", folder["rescued"]).ExitCode);
+        await server.TerminateAsync();
+        Directory.Delete(server.DataDirectory, recursive: true);
+        string[] restore = ["snapshot", "restore", folder["rescued"], "--data-dir", server.DataDirectory];
+        Assert.Equal(0, OwnUtl.Run(restore).ExitCode);
+        await server.RestartAsync();
+        Assert.Equal("k\nv\n", Ctl("get", "k").StdoutText);
+
+        await server.TerminateAsync();
+        File.Delete(database);
+        await Assert.ThrowsAnyAsync<Exception>(() => server.RestartAsync());
+        Assert.Contains("does not hold its whole history", server.Log.ToString());
+
+        CommandResult Ctl(params string[] words) =>
+            OwnCtl.RunHere(["--user=root:secret", .. words], null, server.Endpoint, "3");
+    }
+}
