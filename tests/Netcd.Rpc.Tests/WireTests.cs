@@ -217,7 +217,6 @@ public sealed class WireTests
     public async Task A_gzip_request_is_refused_wherever_it_was_cut(bool isRandom)
     {
         await using TestServer server = await StartAsync();
-        using RawHttp2Client connection = await RawHttp2Client.OpenAsync(server);
         byte[] plain = new byte[60];
         new Random(1).NextBytes(isRandom ? plain : []);
         byte[] member = Compress(plain);
@@ -225,6 +224,7 @@ public sealed class WireTests
 
         for (int length = 1; length <= both.Length; length++)
         {
+            using RawHttp2Client connection = await RawHttp2Client.OpenAsync(server);
             Http2Response response = await connection.CallAsync(
                 RawHttp2Client.Post(Path, ("grpc-encoding", "gzip")), RawHttp2Client.Message(both[..length], 1));
             Assert.Equal((length, length % member.Length == 0 ? "0" : "13"), (length, response["grpc-status"]));

@@ -44,7 +44,7 @@ internal static class Gzip
                 int read = gzip.Read(inflated, length, (int)Math.Min(inflated.Length - length, allowed + 1 - length));
                 if (read == 0)
                 {
-                    bool isComplete = !payload.IsEmpty && inflated.AsSpan(0, length).EndsWith(EndMark);
+                    bool isComplete = inflated.AsSpan(0, length).EndsWith(EndMark);
                     length -= isComplete ? EndMark.Length : throw new InvalidDataException("unexpected EOF");
                     return null;
                 }
