@@ -148,7 +148,9 @@ public sealed class ClusterApi(
         ulong id = MemberIds.Compute(urls, "", clock.GetUtcNow().ToUnixTimeSeconds());
         added = new Member { Id = id, PeerUrls = [.. urls], IsLearner = isLearner };
         EtcdError error = MayAdd(isLearner);
-        return error == EtcdError.None ? ProposeAsync(MembershipChange.Add(added)) : Refuse(error);
+        return error != EtcdError.None ? Refuse(error)
+            : isLearner ? AddLearnerAsync(MembershipChange.AddLearner(added, membership.MaxLearners))
+            : ProposeAsync(MembershipChange.Add(added));
     }
 
     /// <inheritdoc/>
@@ -226,6 +228,16 @@ public sealed class ClusterApi(
 
         (error, MembershipView view) = await ProposeAsync(MembershipChange.Promote(id));
         return error == EtcdError.None ? PeerResult<ImmutableArray<Member>>.Of(view.Members) : PeerResult<ImmutableArray<Member>>.Failed(error);
+    }
+
+    /// <summary>Keeps a surplus learner out of the log, where a member of etcd would apply its own limit.</summary>
+    private async ValueTask<(EtcdError Error, MembershipView View)> AddLearnerAsync(MembershipChange change)
+    {
+        EtcdError error = IsSurplus() ? await raft.Reads.WaitAsync() : EtcdError.None;
+        error = error == EtcdError.None && IsSurplus() ? EtcdError.TooManyLearners : error;
+        return error == EtcdError.None ? await ProposeAsync(change) : (error, membership.View);
+
+        bool IsSurplus() => membership.Validate(change) == MembershipError.TooManyLearners;
     }
 
     private EtcdError MayAdd(bool isLearner)

@@ -49,6 +49,9 @@ internal sealed class ConfChangeApplier
     /// <summary>Stops this member when it is removed.</summary>
     public required SelfRemoval SelfRemoval { get; init; }
 
+    /// <summary>Is notified of changes whose result depends on this member's flags.</summary>
+    public required ForeignEntries Foreign { get; init; }
+
     /// <summary>Starts applying one change.</summary>
     /// <param name="entry">A conf change entry.</param>
     /// <param name="applyLoop">Woken when <see cref="TryFinish"/> can finish the change.</param>
@@ -58,7 +61,7 @@ internal sealed class ConfChangeApplier
         Invariant.That(entry.Type == EntryType.ConfChange, "etcd never proposes a version 2 conf change");
         Invariant.That(RaftCodec.TryDecodeConfChange(entry.Data, out ConfChange change), $"entry {entry.Index} is not a conf change");
         MembershipChange request = MembershipChange.Parse((int)change.Type, change.NodeId, change.Context.Span);
-        MembershipError error = _membership.Validate(request);
+        MembershipError error = _membership.Validate(WithKnownOutcome(request, entry.Index));
         _waiting = new Waiting(entry, change.Id, request, error, finished);
         Entry effective = error == MembershipError.None ? entry : OfNobody(entry, change);
         _wal.WhenDurable(() => _raft.Run(node =>
@@ -100,6 +103,30 @@ internal sealed class ConfChangeApplier
         Index = entry.Index,
         Data = RaftCodec.Encode(new ConfChange { Id = change.Id, Type = change.Type, NodeId = RaftId.None }),
     };
+
+    /// <summary>
+    /// Keeps today's <c>--max-learners</c> from deciding an addition again whose entry names no limit. The database has
+    /// the outcome of every entry that it has applied, and a member that joins was given the list of members.
+    /// </summary>
+    private MembershipChange WithKnownOutcome(MembershipChange change, ulong index)
+    {
+        if (change is not { Kind: MembershipChangeKind.AddLearner, MaxLearners: null })
+        {
+            return change;
+        }
+
+        if (_membership.Validate(MembershipChange.AddLearner(change.Member, 1)) == MembershipError.TooManyLearners)
+        {
+            Foreign.OnUnrepeatable(index);
+        }
+
+        // The placeholder of a member that repairs its database lists no members, and so proves nothing.
+        MembershipView stored = MembershipReader.FromBackend(_backend);
+        bool isDecided = index <= _backend.ConsistentIndex && !stored.Members.IsEmpty;
+        MembershipView known = isDecided ? stored : _membership.View;
+        bool wasAccepted = known.Find(change.Id) is not null || known.IsRemoved(change.Id);
+        return MembershipChange.AddLearner(change.Member, wasAccepted ? int.MaxValue : isDecided ? 0 : null);
+    }
 
     private void Store(Waiting waiting)
     {

@@ -18,13 +18,22 @@ public sealed class ForeignEntries(ClusterMembership membership, ulong unseen)
     private static readonly EtcdVersion FirstWithoutOldForm = EtcdVersion.Cluster(3, 5);
 
     private ulong _announced;
+    private ulong _unrepeatable;
     private ulong _lowered = unseen;
 
     /// <summary>The index of the last entry that a snapshot must cover now, or 0 if there is none.</summary>
     /// <remarks>
     /// Old-style announcements are ignored while the cluster can have 3.4 members, because more of them keep arriving.
     /// </remarks>
-    public ulong Last => _announced > _lowered && membership.View.ClusterVersion >= FirstWithoutOldForm ? _announced : _lowered;
+    public ulong Last => Math.Max(
+        _unrepeatable,
+        _announced > _lowered && membership.View.ClusterVersion >= FirstWithoutOldForm ? _announced : _lowered);
+
+    /// <summary>Whether a member that replays the log from its start could reach other results. Thread-safe.</summary>
+    internal bool HasUnrepeatable => Volatile.Read(ref _unrepeatable) > 0;
+
+    /// <summary>Records that the log alone does not determine the results of the entries up to an index.</summary>
+    internal void OnUnrepeatable(ulong index) => Volatile.Write(ref _unrepeatable, index);
 
     /// <summary>Records a member or cluster update in the v2 form, on which etcd 3.7 crashes.</summary>
     public void OnOldAnnouncement(ulong index) => _announced = index;

@@ -133,11 +133,15 @@ public sealed partial class EtcdMember
         };
         var confChanges = new ConfChangeApplier(Backend, Membership, _walLoop, Raft, files.ConfState, Store)
         {
+            Foreign = foreign,
             Peers = _peerSynchronizer,
             SelfRemoval = _selfRemoval,
         };
         _outgoing = new SnapshotSender(Store, files.V2, peers, world.Clock, log);
-        var memoryLog = new MemoryLogTrimmer(Raft, files.Log, _outgoing, options.SnapshotCatchUpEntries, world, log);
+        var memoryLog = new MemoryLogTrimmer(Raft, files.Log, _outgoing, options.SnapshotCatchUpEntries, world, log)
+        {
+            DropsFirstEntry = () => foreign.HasUnrepeatable,
+        };
         _snapshots = NewSnapshotTaker(memoryLog);
         _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, shared.RaftMetrics);
         _applyLoop.Start();

@@ -29,6 +29,9 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     private long _bytesSinceCut;
     private long _bytesSinceCheck;
 
+    /// <summary>Whether a cut always drops the first entry, so that new members begin with a snapshot.</summary>
+    public Func<bool> DropsFirstEntry { get; init; } = static () => false;
+
     /// <summary>Cuts after a batch when it is time. Apply loop.</summary>
     /// <param name="index">Last applied index.</param>
     /// <param name="confState">Configuration there.</param>
@@ -121,7 +124,8 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     {
         raftLog.CreateSnapshot(index, confState, default, out _);
         Volatile.Write(ref _bytesSinceCut, 0);
-        ulong cutAt = Math.Min(index > kept ? index - kept : 0, Math.Min(node.BasicStatus.Applied, node.StableIndex));
+        ulong wanted = index > kept ? index - kept : DropsFirstEntry() ? 1UL : 0;
+        ulong cutAt = Math.Min(wanted, Math.Min(node.BasicStatus.Applied, node.StableIndex));
 
         // Only catch-up entries live long enough to be worth reporting.
         long bytes = 0;

@@ -139,7 +139,7 @@ public sealed partial class ClusterMembership
             return MembershipError.PeerUrlExists;
         }
 
-        return change.Member.IsLearner && stored.Learners().Length >= MaxLearners
+        return change.Member.IsLearner && stored.Learners().Length >= (change.MaxLearners ?? MaxLearners)
             ? MembershipError.TooManyLearners
             : MembershipError.None;
     }

@@ -19,6 +19,9 @@ public static partial class MemberJson
         return fields.ToMember();
     }
 
+    /// <summary>Reads the limit that <see cref="WriteLearner"/> wrote, or returns null if there is none.</summary>
+    internal static int? ParseMaxLearners(ReadOnlySpan<byte> text) => Parse(text).MaxLearners;
+
     /// <summary>Reads published attributes.</summary>
     /// <exception cref="InvalidDataException">Not the JSON of attributes.</exception>
     public static MemberAttributes ParseAttributes(ReadOnlySpan<byte> text)
@@ -133,6 +136,11 @@ public static partial class MemberJson
         {
             fields.ClientUrls = ReadStrings(ref reader);
         }
+        else if (reader.ValueTextEquals("netcdMaxLearners"u8))
+        {
+            reader.Read();
+            fields.MaxLearners = reader.GetInt32();
+        }
         else if (reader.ValueTextEquals("isPromote"u8))
         {
             reader.Read();
@@ -190,6 +198,8 @@ public static partial class MemberJson
         public ImmutableArray<string> ClientUrls { get; set; } = [];
 
         public bool IsPromotion { get; set; }
+
+        public int? MaxLearners { get; set; }
 
         public Member ToMember() => new()
         {

@@ -23,6 +23,18 @@ public static partial class MemberJson
         json.EndObject();
     }
 
+    /// <summary>Writes the context of a learner's addition with its proposer's limit, which etcd ignores.</summary>
+    internal static byte[] WriteLearner(Member member, int maxLearners) => Build(json =>
+    {
+        json.BeginObject();
+        json.Name("id"u8);
+        json.Number(member.Id);
+        WriteRaftFields(json, member);
+        json.Name("netcdMaxLearners"u8);
+        json.Number((ulong)Math.Max(0, maxLearners));
+        json.EndObject();
+    });
+
     /// <summary>Context of a promotion.</summary>
     public static byte[] WritePromotion(ulong id) => Build(json =>
     {

@@ -28,6 +28,12 @@ public sealed class MembershipChange
     /// <summary>The member as proposed; only its id counts for <see cref="MembershipChangeKind.Remove"/> and <see cref="MembershipChangeKind.Promote"/>.</summary>
     public Member Member { get; }
 
+    /// <summary>
+    /// The limit under which a learner is added. It is part of the entry, so that every member and every replay reach
+    /// the same result, whatever their flags. It is null in the entries of etcd and of netcd 0.4.
+    /// </summary>
+    internal int? MaxLearners { get; private init; }
+
     /// <summary>Number of the raft ConfChangeType.</summary>
     public int RaftType => Kind switch
     {
@@ -40,6 +46,10 @@ public sealed class MembershipChange
     /// <summary>A new member, voter or learner by its flag.</summary>
     public static MembershipChange Add(Member member) =>
         new(member.IsLearner ? MembershipChangeKind.AddLearner : MembershipChangeKind.Add, member);
+
+    /// <summary>Creates the addition of a learner under the given limit.</summary>
+    internal static MembershipChange AddLearner(Member member, int? maxLearners) =>
+        new(MembershipChangeKind.AddLearner, member) { MaxLearners = maxLearners };
 
     /// <summary>A learner becomes a voter.</summary>
     public static MembershipChange Promote(ulong id) => new(MembershipChangeKind.Promote, new Member { Id = id });
@@ -56,6 +66,7 @@ public sealed class MembershipChange
     {
         MembershipChangeKind.Remove => [],
         MembershipChangeKind.Promote => MemberJson.WritePromotion(Id),
+        _ when MaxLearners is { } limit => MemberJson.WriteLearner(Member, limit),
         _ => MemberJson.WriteMember(Member),
     };
 
@@ -87,7 +98,7 @@ public sealed class MembershipChange
         {
             AddNode or AddLearnerNode when isPromotion => Promote(nodeId),
             AddNode => new MembershipChange(MembershipChangeKind.Add, member),
-            AddLearnerNode => new MembershipChange(MembershipChangeKind.AddLearner, member),
+            AddLearnerNode => AddLearner(member, MemberJson.ParseMaxLearners(context)),
             UpdateNode => new MembershipChange(MembershipChangeKind.Update, member),
             _ => throw new InvalidDataException($"membership change: unknown raft type {raftType}"),
         };
