@@ -132,7 +132,7 @@ public sealed class ClusterApi(
             return ApplyResult.Failed(error);
         }
 
-        (error, ImmutableArray<Member> members) = await PromoteAsync(request.ID, cancellation);
+        (error, ImmutableArray<Member> members) = await PromoteAsync(request.ID, credentials.Token, cancellation);
         return ResultOf(error, new MemberPromoteResponse { Members = { MessagesOf(members) } });
     }
 
@@ -167,14 +167,18 @@ public sealed class ClusterApi(
             : Refuse(membership.View.Find(id) is null ? EtcdError.MemberNotFound : EtcdError.MemberBadUrls);
 
     /// <inheritdoc/>
-    public override async ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAsync(ulong id, CancellationToken cancellation)
+    public override ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAsync(
+        ulong id, CancellationToken cancellation) => PromoteAsync(id, token: null, cancellation);
+
+    private async ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAsync(
+        ulong id, string? token, CancellationToken cancellation)
     {
         PeerResult<ImmutableArray<Member>> result = await PromoteHereAsync(id);
         if (!result.IsAnswered)
         {
             result = await leader.AskAsync(
                 () => PromoteHereAsync(id),
-                (url, timeout) => peers.PromoteAsync(url, id, timeout, cancellation),
+                (url, timeout) => peers.PromoteAsync(url, id, token, timeout, cancellation),
                 static _ => true,
                 cancellation);
         }

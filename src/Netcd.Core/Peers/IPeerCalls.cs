@@ -32,6 +32,11 @@ public interface IPeerCalls
     /// <returns>The members after the promotion.</returns>
     Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation);
 
+    /// <summary>Asks for a promotion with the client's token, which a leader that runs etcd checks again.</summary>
+    internal Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(
+        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
+        PromoteAsync(url, id, timeout, cancellation);
+
     /// <summary>POST /members/rejoin/ID: asks netcd to replace a member that has lost its data by a learner at the same peer URLs.</summary>
     /// <returns>The members afterwards; a refusal is no answer, with its reason.</returns>
     Task<PeerResult<ImmutableArray<Membership.Member>>> RejoinAsync(string url, Membership.Member lost, TimeSpan timeout, CancellationToken cancellation);

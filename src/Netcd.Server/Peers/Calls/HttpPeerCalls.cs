@@ -76,6 +76,10 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
 
     /// <inheritdoc/>
     public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
+        ((IPeerCalls)this).PromoteAsync(url, id, token: null, timeout, cancellation);
+
+    Task<PeerResult<ImmutableArray<Member>>> IPeerCalls.PromoteAsync(
+        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, string.Create(CultureInfo.InvariantCulture, $"{PromotePrefix}{id}"), HttpMethod.Post, null, timeout, cancellation, static answer => answer.Status switch
         {
             HttpStatusCode.OK => PeerResult<ImmutableArray<Member>>.Of(MemberJson.ParseMembers(answer.Body)),
@@ -84,7 +88,7 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
             HttpStatusCode.PreconditionFailed when answer.Text.Contains(EtcdError.LearnerNotReady.Message(), StringComparison.Ordinal) => PeerResult<ImmutableArray<Member>>.Failed(EtcdError.LearnerNotReady),
             HttpStatusCode.PreconditionFailed when answer.Text.Contains(MembershipError.MemberNotLearner.Text(), StringComparison.Ordinal) => PeerResult<ImmutableArray<Member>>.Failed(EtcdError.MemberNotLearner),
             _ => answer.Unexpected<ImmutableArray<Member>>(),
-        });
+        }, token: token);
 
     /// <inheritdoc/>
     public Task<PeerResult<ImmutableArray<Member>>> RejoinAsync(string url, Member lost, TimeSpan timeout, CancellationToken cancellation) =>
@@ -152,7 +156,8 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
     }
 
     private async Task<PeerResult<T>> AskAsync<T>(
-        string url, string path, HttpMethod method, HttpContent? content, TimeSpan timeout, CancellationToken cancellation, Func<PeerCallResponse, PeerResult<T>> read, ulong? clusterId = null)
+        string url, string path, HttpMethod method, HttpContent? content, TimeSpan timeout, CancellationToken cancellation, Func<PeerCallResponse, PeerResult<T>> read, ulong? clusterId = null,
+        string? token = null)
     {
         using var limit = new CancellationTokenSource(timeout, http.Options.Clock);
         using CancellationTokenRegistration cancelled = cancellation.UnsafeRegister(static limit => ((CancellationTokenSource)limit!).Cancel(), limit);
@@ -163,6 +168,12 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
             if (clusterId is { } id)
             {
                 request.Headers.TryAddWithoutValidation(PeerHeaders.ClusterId, MemberIds.ToText(id));
+            }
+
+            // A token is not validated while authentication is off, so it may contain anything.
+            if (token is not null && !token.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+            {
+                request.Headers.TryAddWithoutValidation("Authorization", token);
             }
 
             using HttpResponseMessage response = await http.SendAsync(request, limit.Token);
