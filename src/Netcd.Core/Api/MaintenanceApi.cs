@@ -28,11 +28,6 @@ public sealed class MaintenanceApi(
     AuthApi auth, Proposer proposer, RaftLoop raft, AppliedIndex applied, ClusterMembership membership, AlarmStore alarms, MvccStore store, BackendStore backend, StorageVersion storage, SpaceQuota quota, LeaderTransfer transfer, Task faulted, ILog log)
     : DowngradeRequests
 {
-    /// <summary>
-    /// etcd 3.4 crashes on a downgrade entry, so none may be proposed while the cluster can have such members.
-    /// </summary>
-    private static readonly EtcdVersion FirstThatKnows = EtcdVersion.Cluster(3, 5);
-
     private static readonly byte[] OneKey = new RangeRequest { Key = ByteString.CopyFrom(0), Limit = 1, KeysOnly = true }.ToByteArray();
 
     /// <summary>The active alarms of all members.</summary>
@@ -102,9 +97,13 @@ public sealed class MaintenanceApi(
         };
         if (membership.Release.HasStorageVersion)
         {
-            Membership.DowngradeInfo downgrade = membership.View.Downgrade;
             response.StorageVersion = storage.Current?.ToString() ?? "";
             response.DbSizeQuota = quota.LimitBytes;
+        }
+
+        Membership.DowngradeInfo downgrade = membership.View.Downgrade;
+        if (membership.Release.HasStorageVersion || downgrade.Enabled)
+        {
             response.DowngradeInfo = new() { Enabled = downgrade.Enabled, TargetVersion = downgrade.TargetVersion };
         }
 
@@ -255,8 +254,9 @@ public sealed class MaintenanceApi(
     public override async ValueTask<EtcdError> EnableAsync(string target)
     {
         EtcdError error = await ValidateAsync(target);
-        if (error == EtcdError.None && membership.View.ClusterVersion < FirstThatKnows)
+        if (error == EtcdError.None && ClusterVersionRules.ParseDowngradeTarget(target) < EtcdRelease.V35.Line)
         {
+            log.Warn("rejecting downgrade request; netcd cannot run below etcd 3.5. Restore a snapshot there instead");
             error = EtcdError.InvalidDowngradeTargetVersion;
         }
 

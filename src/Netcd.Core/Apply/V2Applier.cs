@@ -37,59 +37,21 @@ public sealed class V2Applier(V2Store store, ClusterMembership membership)
         return Dispatch(request, now, backend);
     }
 
-    private V2Result Dispatch(V2Request request, long now, IBackendWriter? backend) => request.Method switch
+    private V2Result Dispatch(V2Request request, long now, IBackendWriter? backend)
     {
-        V2Request.Get => store.Get(request.Path, request.Recursive, now),
-        V2Request.Sync => Expire(request.Time, now),
-        V2Request.Delete => Delete(request, now),
-        V2Request.Post => store.CreateInOrder(request.Path, request.Directory, request.Value, request.Ttl, now),
-        V2Request.Put => Put(request, now, backend),
-        _ => default,
-    };
-
-    private V2Result Expire(long cutoff, long now)
-    {
-        store.DeleteExpired(cutoff, now);
-        return default;
-    }
-
-    private V2Result Delete(V2Request request, long now) =>
-        request.PrevIndex > 0 || request.PrevValue.Length > 0
-            ? store.CompareAndDelete(request.Path, request.PrevValue, request.PrevIndex, now)
-            : store.Delete(request.Path, request.Directory, request.Recursive, now);
-
-    private V2Result Put(V2Request request, long now, IBackendWriter? backend)
-    {
-        bool compares = request.PrevIndex > 0 || request.PrevValue.Length > 0;
-        if (request.PrevExist == false)
-        {
-            return store.Create(request.Path, request.Directory, request.Value, request.Ttl, now);
-        }
-
-        if (compares)
-        {
-            return store.CompareAndSwap(request.Path, request.PrevValue, request.PrevIndex, request.Value, request.Ttl, now);
-        }
-
-        if (request.PrevExist == true)
-        {
-            return request.UpdatesDirectory || ChangesDirectories
-                ? store.Update(request.Path, request.Value, request.Ttl, now)
-                : store.UpdateFile(request.Path, request.Value, request.Ttl, now);
-        }
-
-        if (MembershipPaths.TryParseAttributes(request.Path, out ulong memberId))
+        bool isSet = request is { Method: V2Request.Put, PrevExist: null, PrevIndex: 0, PrevValue.Length: 0 };
+        if (isSet && MembershipPaths.TryParseAttributes(request.Path, out ulong memberId))
         {
             membership.ApplyAttributes(memberId, MemberJson.ParseAttributes(V2Text.ToBytes(request.Value)), backend);
             return default;
         }
 
-        if (request.Path == MembershipPaths.Version)
+        if (isSet && request.Path == MembershipPaths.Version)
         {
             membership.ApplyVersion(EtcdVersion.Parse(request.Value), backend);
             return default;
         }
 
-        return store.Set(request.Path, request.Directory, request.Value, request.Ttl, now);
+        return V2Executor.Execute(store, request, now, ChangesDirectories);
     }
 }

@@ -25,7 +25,7 @@ public static class BackendHash
                 bool isMeta = skipAppliedPosition && name.SequenceEqual(BucketNames.Of(BucketId.Meta));
                 bucket.ForEach((key, value, _) =>
                 {
-                    if (!isMeta || !(key.SequenceEqual(BucketNames.ConsistentIndex) || key.SequenceEqual(BucketNames.Term)))
+                    if (!isMeta || !IsLocal(key))
                     {
                         hash = Crc32C.Append(hash, key);
                         hash = Crc32C.Append(hash, value);
@@ -39,4 +39,7 @@ public static class BackendHash
         });
         return hash;
     }
+
+    private static bool IsLocal(ReadOnlySpan<byte> key) => key.StartsWith("netcd"u8)
+        || key.SequenceEqual(BucketNames.ConsistentIndex) || key.SequenceEqual(BucketNames.Term);
 }

@@ -129,7 +129,9 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
         }
 
         bool isDowngrading = await survey.IsDowngradeEnabledAsync(others, JoiningTimeout, cancellation);
-        EtcdRelease release = _releases.For(Highest(versions));
+        EtcdRelease release = _releases.For(Highest(versions) == EtcdVersion.MinCluster
+            ? ClusterVersionRules.Lowest(versions.OfType<PeerVersions>().Select(static v => v.Server))
+            : Highest(versions));
         return ClusterVersionRules.MayJoin(release, isDowngrading, versions.Select(static v => v?.Cluster))
             ? release
             : throw new BootstrapException($"incompatible with current running cluster: {ClusterVersionRules.WhyNotJoin(release, versions.Select(static v => v?.Cluster))}");

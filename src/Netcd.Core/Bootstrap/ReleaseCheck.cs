@@ -13,6 +13,8 @@ namespace Netcd.Core.Bootstrap;
 internal sealed class ReleaseCheck
 {
     private readonly List<(EtcdVersion? Cluster, DowngradeInfo Downgrade, bool IsCommitted)> _states = [];
+    private readonly bool _hasNewForm;
+    private readonly bool _hasOldForm;
 
     /// <summary>Follows cluster version and downgrade state through the log, as the replay will.</summary>
     /// <param name="start">The cluster version and the downgrade state before the first entry.</param>
@@ -32,6 +34,8 @@ internal sealed class ReleaseCheck
 
             if (InternalRequestView.TryParse(entry.Data.Span, out InternalRequestView request))
             {
+                _hasNewForm |=
+                    request.Kind is InternalRequestKind.ClusterVersionSet or InternalRequestKind.ClusterMemberAttrSet;
                 if (request.Kind == InternalRequestKind.DowngradeInfoSet)
                 {
                     DowngradeInfoSetRequest info = DowngradeInfoSetRequest.Parser.ParseFrom(request.Body);
@@ -40,12 +44,15 @@ internal sealed class ReleaseCheck
                 else if (request.Kind == InternalRequestKind.ClusterVersionSet)
                 {
                     version = EtcdVersion.Parse(ClusterVersionSetRequest.Parser.ParseFrom(request.Body).Ver);
+                    FirstVersionIndex = Math.Min(FirstVersionIndex, entry.Index);
                     _states.Add((version, downgrade, entry.Index <= committed));
                 }
             }
             else if (V2RequestCodec.TryDecode(entry.Data.Span, out V2Request? v2) && v2 is { Method: V2Request.Put, Path: MembershipPaths.Version })
             {
                 version = EtcdVersion.Parse(v2.Value);
+                FirstVersionIndex = Math.Min(FirstVersionIndex, entry.Index);
+                _hasOldForm = true;
                 _states.Add((version, downgrade, entry.Index <= committed));
             }
         }
@@ -57,6 +64,22 @@ internal sealed class ReleaseCheck
     /// have stored the commit index, and would stop there again at every start.
     /// </remarks>
     public EtcdVersion? Highest => _states.Max(static state => state.Cluster);
+
+    /// <summary>The index of the first entry that sets the cluster version, or the maximum if there is none.</summary>
+    public ulong FirstVersionIndex { get; } = ulong.MaxValue;
+
+    /// <summary>Returns the version that the member follows, or null if it chooses as in a new cluster.</summary>
+    /// <remarks>
+    /// The cluster version 3.0 only means that a member has been absent since the bootstrap. The member then keeps the
+    /// version that it had. If that was not recorded, the form of the entries tells etcd 3.5 from later versions.
+    /// </remarks>
+    public EtcdVersion? VersionToFollow(StoredDatabase database)
+    {
+        EtcdVersion? stored = database.Membership.ClusterVersion;
+        return (Highest ?? stored) != EtcdVersion.MinCluster ? Highest ?? stored
+            : stored > EtcdVersion.MinCluster ? stored
+            : database.Emulated?.Line ?? (_hasNewForm && !_hasOldForm ? null : EtcdRelease.V35.Line);
+    }
 
     /// <summary>Refuses a version that could not replay the log.</summary>
     /// <exception cref="IncompatibleClusterException">It is older than the cluster.</exception>

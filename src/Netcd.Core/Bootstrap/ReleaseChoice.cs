@@ -1,4 +1,5 @@
 using Netcd.Core.Membership;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Bootstrap;
 
@@ -8,8 +9,15 @@ namespace Netcd.Core.Bootstrap;
 /// </summary>
 internal sealed class ReleaseChoice(MemberOptions options)
 {
+    /// <summary>What an operator can do about v2 keys that prevent a later version.</summary>
+    public const string V2Remedy = "Start with --emulated-version=3.5 --enable-v2 to keep using or delete them, or "
+        + "ignore them with --v2-deprecation=write-only-skip-check";
+
     /// <summary>Whether the member has keys of the v2 API, which ended with 3.5.</summary>
     public bool HoldsV2Keys { get; init; }
+
+    /// <summary>Receives the warning about v2 keys that are no longer accessible.</summary>
+    public ILog Log { get; init; } = NullLog.Instance;
 
     /// <summary>The version for a new cluster, or for one whose version has not been decided yet.</summary>
     /// <exception cref="BootstrapException">
@@ -25,6 +33,31 @@ internal sealed class ReleaseChoice(MemberOptions options)
             ? Allow(options.Release ?? EtcdRelease.For(known) ?? EtcdRelease.Newest) // One that is newer than all releases is refused by its version.
             : ForNewCluster;
 
+    /// <summary>Returns the version for a member that restarts.</summary>
+    /// <param name="version">The version that it follows, or null.</param>
+    /// <param name="isDecided">Whether that is the cluster version.</param>
+    /// <param name="holdsV2Keys">Returns whether it has v2 keys, in its Raft snapshot or in its WAL.</param>
+    /// <exception cref="BootstrapException">The member would lose the v2 API or its keys.</exception>
+    public EtcdRelease ForRestart(EtcdVersion? version, bool isDecided, Func<bool> holdsV2Keys)
+    {
+        EtcdRelease release = For(version);
+        if (!release.HasStorageVersion || !holdsV2Keys())
+        {
+            return release;
+        }
+
+        if (!isDecided || version < EtcdRelease.V36.Line)
+        {
+            return new ReleaseChoice(options) { HoldsV2Keys = true }.For(isDecided ? version : null);
+        }
+
+        // The cluster version has risen already. A refusal would prevent the downgrade, which is the only way back.
+        Log.Warn(
+            $"this member has v2 keys, which are not accessible in etcd {release.Line.MajorMinor}. To use them, lower "
+            + "the cluster to 3.5 with `etcdctl downgrade enable`, and restart with --enable-v2");
+        return release;
+    }
+
     private EtcdRelease Allow(EtcdRelease release) =>
         !release.HasStorageVersion ? release
         : options.ServesV2 ? throw new BootstrapException(
@@ -33,7 +66,6 @@ internal sealed class ReleaseChoice(MemberOptions options)
             + "the cluster with `etcdctl downgrade enable`")
         : HoldsV2Keys && !options.IgnoresV2Keys ? throw new BootstrapException(
             "detected disallowed custom content in v2store: the store contains v2 keys, which are not accessible in "
-            + $"etcd {release.Line.MajorMinor}. Start with --emulated-version=3.5 to keep using or delete them, or "
-            + "ignore them with --v2-deprecation=write-only-skip-check")
+            + $"etcd {release.Line.MajorMinor}. {V2Remedy}")
         : release;
 }

@@ -27,6 +27,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     private WalSnapshotMark _start;
     private ConfState _confState = new();
     private bool _canBeRepaired;
+    private bool _inheritsVersion;
     private BackendStore? _backend;
 
     /// <summary>Whether the data directory contains keys from etcd 0.x.</summary>
@@ -108,6 +109,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
         try
         {
             _canBeRepaired = check.CanBeRepaired;
+            _inheritsVersion = check.InheritsVersion;
             return Build(wal, content, found.Snapshot, v2, check.Damage?.Message);
         }
         catch (InvalidDatabaseException)
@@ -153,7 +155,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             Start = _start.Index,
             ConfState = _confState,
             Stored = IsFromDatabase(snapshot) ? database.Membership : MembershipReader.FromStore(v2.View),
-            V2Index = v2.Index,
+            V2 = v2,
             Marks = marks,
             Database = database,
             HasDatabaseOfSnapshot = snapshot is not null && world.Disk.FileExists(files.Snapshots.DatabasePath(snapshot.Index)),
@@ -164,7 +166,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             ForcesNewCluster = options.ForceNewCluster || _takeover.HasWon,
             EarlierDamage = _repair.EarlierCause,
             HasLegacyKeys = HasLegacyKeys,
-            Releases = new ReleaseChoice(options) { HoldsV2Keys = v2.View.HoldsKeys },
+            Releases = new ReleaseChoice(options) { Log = log },
         };
     }
 
@@ -222,6 +224,10 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
         else
         {
             membership.RestoreFromStore(backend);
+            if (_inheritsVersion)
+            {
+                membership.InheritVersion(backend);
+            }
         }
 
         if (repairCause is not null)

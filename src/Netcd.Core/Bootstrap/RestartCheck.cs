@@ -1,4 +1,5 @@
 using Netcd.Core.Membership;
+using Netcd.Core.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Raft;
 using Netcd.Storage;
@@ -34,8 +35,8 @@ internal sealed class RestartCheck
     /// <summary>Members and versions that the member starts from.</summary>
     public required MembershipView Stored { get; init; }
 
-    /// <summary>Index of the v2 store in <see cref="Snapshot"/>: how many changes it has seen.</summary>
-    public required ulong V2Index { get; init; }
+    /// <summary>The v2 store in <see cref="Snapshot"/>.</summary>
+    public required V2Store V2 { get; init; }
 
     /// <summary>The snapshots that the WAL records, whether or not their files exist.</summary>
     public required IReadOnlyList<WalSnapshotMark> Marks { get; init; }
@@ -75,6 +76,9 @@ internal sealed class RestartCheck
 
     /// <summary>Whether a repair is allowed. <see cref="Run"/> clears it if the log names no other voter.</summary>
     public bool CanBeRepaired { get; set; }
+
+    /// <summary>Whether the database has its cluster version from before the WAL. <see cref="Run"/> sets it.</summary>
+    public bool InheritsVersion { get; private set; }
 
     private bool _holdsRequestsOfV3;
 
@@ -131,7 +135,11 @@ internal sealed class RestartCheck
         // A member that starts from its database does not replay the entries that the database already holds.
         Entry[] replayed = Snapshot is null && Start > 0 ? [.. entries.Where(entry => entry.Index > Database.AppliedIndex)] : entries;
         var check = new ReleaseCheck(Stored.With(downgrade: Database.Membership.Downgrade), replayed, committed);
-        EtcdRelease release = Releases.For(check.Highest ?? Database.Membership.ClusterVersion);
+        EtcdRelease release = Releases.ForRestart(
+            check.VersionToFollow(Database),
+            isDecided: check.Highest > EtcdVersion.MinCluster,
+            () => PendingV2Keys.Exist(V2, replayed, committed));
+        InheritsVersion = Database.AppliedIndex < check.FirstVersionIndex;
         check.Check(release);
         return release;
     }
@@ -185,7 +193,7 @@ internal sealed class RestartCheck
     /// holds v3 requests.
     /// </summary>
     private bool IsFromBeforeDatabases() =>
-        !_holdsRequestsOfV3 && (Stored.ClusterVersion is { } version ? version < EtcdVersion.MinCluster : V2Index > (ulong)ConfState.Voters.Length);
+        !_holdsRequestsOfV3 && (Stored.ClusterVersion is { } version ? version < EtcdVersion.MinCluster : V2.Index > (ulong)ConfState.Voters.Length);
 
     private static void CheckEntries(bool condition, string message)
     {

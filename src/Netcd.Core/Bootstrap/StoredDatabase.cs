@@ -1,3 +1,4 @@
+using System.Text;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Storage;
@@ -18,6 +19,9 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
 
     /// <summary>A database that holds nothing.</summary>
     public static StoredDatabase Blank { get; } = new(0, false, MembershipView.Empty, false);
+
+    /// <summary>The version that its member emulated while the cluster version was 3.0, or null.</summary>
+    public EtcdRelease? Emulated { get; private init; }
 
     /// <summary>Whether nothing that a client was promised can be in it.</summary>
     public bool IsBlank => AppliedIndex == 0 && !HoldsKeys;
@@ -51,7 +55,11 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
             reader.Number(BucketNames.ConsistentIndex),
             HoldsKeysIn(reader),
             MembershipReader.FromBackend(reader),
-            reader.Get(BucketId.Meta, BucketNames.StorageVersion) is { Length: > 0 });
+            reader.Get(BucketId.Meta, BucketNames.StorageVersion) is { Length: > 0 })
+        {
+            Emulated = EtcdRelease.Parse(
+                Encoding.UTF8.GetString(reader.Get(BucketId.Meta, MembershipPaths.EmulatedVersionKey) ?? [])),
+        };
     }
 
     private static bool HoldsKeysIn(BoltReader reader)

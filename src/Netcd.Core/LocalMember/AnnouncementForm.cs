@@ -45,9 +45,10 @@ public sealed class AnnouncementForm(ClusterMembership membership, PeerReleases 
                 return !isAnyOlder;
             }
 
-            if (membership.Release.HasStorageVersion || clock.GetElapsedTime(started) >= Patience)
+            bool isPastV35 = membership.Release.HasStorageVersion || releases.AnySince(EtcdRelease.V36.Line);
+            if (isPastV35 || clock.GetElapsedTime(started) >= Patience)
             {
-                return membership.Release.HasStorageVersion;
+                return isPastV35;
             }
 
             await Task.Delay(Pause, clock, cancellation);

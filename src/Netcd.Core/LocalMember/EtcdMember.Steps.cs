@@ -173,7 +173,10 @@ public sealed partial class EtcdMember
     {
         var (options, world, _, _, calls, metrics, log) = _environment;
         var versions = new VersionMonitor(
-            options, Raft, Membership, Announcer, Maintenance, calls, shared.Timing.RequestTimeLimit, world.Clock, log);
+            options, Raft, Membership, Announcer, Maintenance, calls, shared.Timing.RequestTimeLimit, world.Clock, log)
+        {
+            KeepsV2Keys = () => !options.IgnoresV2Keys && V2.Store.View.HoldsKeys,
+        };
         AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, world, log);
         IDisposable[] timers =
         [

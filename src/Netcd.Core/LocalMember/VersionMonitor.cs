@@ -28,6 +28,7 @@ internal sealed class VersionMonitor : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private int _isSettling;
     private int _isEnding;
+    private bool _isHeldByV2;
 
     public VersionMonitor(MemberOptions options, RaftLoop raft, ClusterMembership membership, MemberAnnouncer announcer, DowngradeRequests downgrades, IPeerCalls calls, TimeSpan timeLimit, TimeProvider clock, ILog log)
     {
@@ -43,6 +44,9 @@ internal sealed class VersionMonitor : IDisposable
             ? clock.CreateTimer(static state => _ = ((VersionMonitor)state!).EndDowngradeAsync(), this, options.DowngradeCheckInterval, options.DowngradeCheckInterval)
             : null;
     }
+
+    /// <summary>Returns whether the cluster has v2 keys that its operator has not chosen to ignore.</summary>
+    public required Func<bool> KeepsV2Keys { get; init; }
 
     /// <summary>Looks now, if this member leads. Thread-safe.</summary>
     public void Look()
@@ -64,12 +68,7 @@ internal sealed class VersionMonitor : IDisposable
     {
         try
         {
-            PeerVersions?[] versions = await AskAllAsync();
-            EtcdVersion? wanted = ClusterVersionRules.Proposal(
-                _membership.Release,
-                _membership.View,
-                ClusterVersionRules.Lowest(versions.Select(static v => v?.Server)));
-            if (wanted is { } version && _raft.View.IsLeader)
+            if (Choose(await AskAllAsync()) is { } version && _raft.View.IsLeader)
             {
                 await _announcer.ProposeClusterVersionAsync(version);
             }
@@ -86,6 +85,28 @@ internal sealed class VersionMonitor : IDisposable
         {
             Volatile.Write(ref _isSettling, 0);
         }
+    }
+
+    private EtcdVersion? Choose(PeerVersions?[] versions)
+    {
+        MembershipView view = _membership.View;
+        EtcdVersion? lowest = ClusterVersionRules.Lowest(versions.Select(static v => v?.Server));
+        if (view.ClusterVersion is { } restored && !_membership.IsVersionLogged)
+        {
+            // An absent member was restored from the same snapshot.
+            return ClusterVersionRules.Lowest(versions.Select(v => v?.Server ?? restored.ToString()));
+        }
+
+        // Members that joined without data could not check for v2 keys when they started.
+        EtcdVersion? wanted = ClusterVersionRules.Proposal(_membership.Release, view, lowest);
+        bool wasHeld = _isHeldByV2;
+        _isHeldByV2 = wanted >= EtcdRelease.V36.Line && view.ClusterVersion < EtcdRelease.V36.Line && KeepsV2Keys();
+        if (_isHeldByV2 && !wasHeld)
+        {
+            _log.Warn($"not raising the cluster version, because the cluster has v2 keys. {ReleaseChoice.V2Remedy}");
+        }
+
+        return _isHeldByV2 ? null : wanted;
     }
 
     private async Task EndDowngradeAsync()

@@ -82,6 +82,7 @@ internal sealed class SnapshotInstaller(BackendStore backend, SnapshotDirectory 
             if (hasTree)
             {
                 Membership.RestoreFromStore(backend);
+                Membership.InheritVersion(backend);
             }
             else
             {

@@ -76,6 +76,7 @@ public sealed partial class ClusterMembership
         {
             // Once per start, before requests are served: the place where etcd cleans up too.
             CompleteBackend(backend);
+            RecordRelease(backend, before: null);
         }
     }
 
@@ -102,6 +103,7 @@ public sealed partial class ClusterMembership
         byte[] text = Encoding.UTF8.GetBytes(version.ToString());
         StoreSet(MembershipPaths.Version, text);
         backend?.Put(BucketId.Cluster, MembershipPaths.VersionKey, text);
+        RecordRelease(backend, known);
         CheckCompatible();
     }
 
@@ -113,6 +115,19 @@ public sealed partial class ClusterMembership
         if (downgrade.Enabled && !Release.HasStorageVersion)
         {
             _log.Info("The server is ready to downgrade", [("target-version", downgrade.TargetVersion), ("server-version", Release.ToString())]);
+        }
+    }
+
+    /// <summary>Remembers the emulated version for the next start while the cluster version cannot tell it.</summary>
+    private void RecordRelease(IBackendWriter? backend, EtcdVersion? before)
+    {
+        if (View.ClusterVersion == EtcdVersion.MinCluster)
+        {
+            backend?.Put(BucketId.Meta, MembershipPaths.EmulatedVersionKey, Encoding.UTF8.GetBytes($"{Release.Line}"));
+        }
+        else if (before == EtcdVersion.MinCluster)
+        {
+            backend?.Delete(BucketId.Meta, MembershipPaths.EmulatedVersionKey);
         }
     }
 

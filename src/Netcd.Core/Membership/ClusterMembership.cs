@@ -48,6 +48,9 @@ public sealed partial class ClusterMembership
     /// <summary>The newest state; stays as it is while the membership moves on.</summary>
     public MembershipView View => Volatile.Read(ref _view);
 
+    /// <summary>Whether an entry has set the cluster version. etcd 3.5 learns it in no other way.</summary>
+    internal bool IsVersionLogged => !_store.View.Get(MembershipPaths.Version, recursive: false, now: 0).Failed;
+
     /// <summary>Whether any other member can become the leader.</summary>
     internal bool HasOtherVoters => View.Voters().Any(id => id != LocalId);
 
@@ -94,6 +97,20 @@ public sealed partial class ClusterMembership
         }
 
         RestoreFromStore(backend);
+    }
+
+    /// <summary>
+    /// Gives a restored cluster the version of its snapshot, as etcd 3.6 and later do. A member that emulates an older
+    /// version ignores it, as etcd 3.5 does.
+    /// </summary>
+    internal void InheritVersion(IBackendReader backend)
+    {
+        if (View.ClusterVersion is null && MembershipReader.FromBackend(backend).ClusterVersion is { } version
+            && version >= EtcdRelease.V35.Line && version <= Release.Line)
+        {
+            Publish(View.With(clusterVersion: version));
+            LogCapabilities(version);
+        }
     }
 
     /// <summary>Writes complete records of all members into the backend and removes those of members that are gone; versions 3.5.1 to 3.5.19 left stale ones.</summary>

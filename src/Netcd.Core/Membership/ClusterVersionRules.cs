@@ -111,11 +111,13 @@ public static class ClusterVersionRules
     {
         if (downgrade.Enabled && downgrade.TargetVersion.Length > 0 && !server.HasStorageVersion)
         {
-            return EtcdVersion.TryParse(downgrade.TargetVersion, out EtcdVersion target) && server.Line == target
+            // etcd can enable a downgrade to 3.4. The members must still start, because canceling it needs a quorum.
+            return EtcdVersion.TryParse(downgrade.TargetVersion, out EtcdVersion target) && server.Line >= target
                 ? null
                 : "invalid downgrade; server version is not allowed to join when downgrade is enabled: this server "
                   + $"emulates etcd {server.Line.MajorMinor}, but the cluster is being downgraded to "
-                  + $"{downgrade.TargetVersion}. {WayBack(server, downgrade.TargetVersion)}";
+                  + $"{downgrade.TargetVersion}. Restart this member with its previous version and finish that "
+                  + $"downgrade first, then run `etcdctl downgrade enable {server.Line.MajorMinor}`";
         }
 
         return cluster is { } version && server.Line < version.ToCluster()
@@ -124,13 +126,6 @@ public static class ClusterVersionRules
     }
 
     private static bool IsRaise(EtcdVersion current, EtcdVersion wanted) => current.Major == wanted.Major && current < wanted;
-
-    private static string WayBack(EtcdRelease server, string target) =>
-        EtcdVersion.TryParse(target, out EtcdVersion version) && server.Line < version
-            ? "Restart this member with its previous version and finish that downgrade first, then run `etcdctl "
-              + $"downgrade enable {server.Line.MajorMinor}`"
-            : $"Start etcd {target} here, or cancel the downgrade with `etcdctl downgrade cancel` in the running "
-              + "cluster";
 
     /// <summary>How a cluster of a newer release can be served by this server.</summary>
     public static string WayDown(EtcdRelease server, EtcdVersion cluster) =>

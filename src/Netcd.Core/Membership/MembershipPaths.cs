@@ -46,4 +46,7 @@ public static class MembershipPaths
             && path.EndsWith("/" + AttributesName, StringComparison.Ordinal)
             && MemberIds.TryParse(path.AsSpan(Members.Length + 1, path.Length - Members.Length - AttributesName.Length - 2), out id);
     }
+
+    /// <summary>The key in bucket <c>meta</c> that has the emulated version while the cluster version is 3.0.</summary>
+    internal static ReadOnlySpan<byte> EmulatedVersionKey => "netcdEmulatedVersion"u8;
 }

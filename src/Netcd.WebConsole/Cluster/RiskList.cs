@@ -34,6 +34,7 @@ internal static class RiskList
             .Concat(Settings(sample))
             .Concat(Redundancy(sample))
             .Concat(Versions(sample))
+            .Concat(DowngradeRisks.Of(sample))
             .MergeMembers()
             .Concat(more.Risks)
             .OrderBy(static risk => Severity.Rank(risk.Severity)),
