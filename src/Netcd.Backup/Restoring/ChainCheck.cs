@@ -36,7 +36,10 @@ public sealed class ChainCheck(ChainReplay replay, IDisk disk, string scratch)
 
         // A client does not see compactions, and hashes depend on them.
         bool isComparable = chain.Timeline.MemberId != 0 || replayed.CompactRevision == copied.CompactRevision;
-        return replayed.HashRevision == copied.HashRevision && (!isComparable || replayed.Hash == copied.Hash)
+
+        // netcd 0.4 may have removed the empty record of a bumped revision between the two copies.
+        bool isSame = (replayed.WithoutEmptyRecord ?? replayed.Hash) == (copied.WithoutEmptyRecord ?? copied.Hash);
+        return replayed.HashRevision == copied.HashRevision && (!isComparable || isSame)
             ? replayed
             : throw new OfflineException($"the changes lead to HashKV {replayed.Hash} at revision {replayed.HashRevision}, but the next full copy has {copied.Hash} at revision {copied.HashRevision}");
     }

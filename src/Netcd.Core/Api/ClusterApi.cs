@@ -178,7 +178,7 @@ public sealed class ClusterApi(
         {
             result = await leader.AskAsync(
                 () => PromoteHereAsync(id),
-                (url, timeout) => peers.PromoteAsync(url, id, token, timeout, cancellation),
+                (url, timeout) => peers.PromoteWithTokenAsync(url, id, token, timeout, cancellation),
                 static _ => true,
                 cancellation);
         }

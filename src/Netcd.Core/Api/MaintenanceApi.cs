@@ -187,6 +187,9 @@ public sealed class MaintenanceApi(
         return new(error, store.CurrentRevision, null, new HashResponse { Hash = hash });
     }
 
+    /// <summary>Returns whether the cluster can have members of netcd 0.4.</summary>
+    internal Func<bool> HasLegacyRules { get; init; } = static () => false;
+
     /// <summary>Computes the hash of the key-value history up to a revision.</summary>
     /// <returns>A result whose response is a <see cref="HashKVResponse"/>.</returns>
     public ApplyResult HashKv(in Credentials credentials, HashKVRequest request)
@@ -197,13 +200,16 @@ public sealed class MaintenanceApi(
             return ApplyResult.Failed(error);
         }
 
+        // Clients compare the hashes of all members, and those of netcd 0.4 leave out the record of a bumped revision.
+        bool omitsEmptyRecord = HasLegacyRules() || store.IsRemovingEmptyRecord;
         HashKvResult result = store.HashKv(request.Revision);
         if (result.Error != EtcdError.None)
         {
             return ApplyResult.Failed(result.Error);
         }
 
-        var response = new HashKVResponse { Hash = result.Hash, CompactRevision = result.CompactRevision };
+        uint hash = omitsEmptyRecord ? result.WithoutEmptyRecord ?? result.Hash : result.Hash;
+        var response = new HashKVResponse { Hash = hash, CompactRevision = result.CompactRevision };
         if (membership.Release.IsSince(EtcdRelease.V36.Line))
         {
             response.HashRevision = result.HashRevision;

@@ -8,7 +8,7 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Core.Apply;
 
 /// <summary>
-/// Enforces alarms and the space quota while a request is applied. The rules match etcd 3.5 exactly, including its
+/// Enforces alarms and the space quota while a request is applied. The rules match etcd exactly, including its
 /// gaps, because a member that decided differently would end up with different data. Stricter rules are enforced before
 /// a request is proposed, in <see cref="Proposals.ProposalRules"/>.
 /// </summary>
@@ -23,15 +23,17 @@ public sealed class ApplyGuards(AlarmStore alarms, SpaceQuota quota)
     /// <summary>Whether permissions are checked. etcd 3.5 skips the check while an alarm is active.</summary>
     public bool ChecksPermissions => alarms.InForce == AlarmType.None;
 
+    /// <summary>Checks a request against the alarms by the rules of etcd 3.5.</summary>
+    public EtcdError Check(in InternalRequestView request) => Check(request, ApplyRules.V35);
+
     /// <summary>
-    /// Checks a request against the active alarm. The result depends only on the log, so it is the same on all members.
+    /// Checks a request against the alarms. The result depends only on the log, so it is the same on all members.
     /// </summary>
-    public EtcdError Check(in InternalRequestView request) => alarms.InForce switch
-    {
-        AlarmType.Corrupt when AlarmStore.NeedsSoundData(request.Kind) => EtcdError.Corrupt,
-        AlarmType.Nospace when QuotaCost.Of(request.Kind, request.Body, isDeep: false) > 0 => EtcdError.NoSpace,
-        _ => EtcdError.None,
-    };
+    internal EtcdError Check(in InternalRequestView request, ApplyRules rules) =>
+        IsEnforced(AlarmType.Corrupt, rules) && AlarmStore.NeedsSoundData(request.Kind) ? EtcdError.Corrupt
+        : IsEnforced(AlarmType.Nospace, rules) && QuotaCost.Of(request.Kind, request.Body, rules.CapsNestedPuts) > 0
+            ? EtcdError.NoSpace
+        : EtcdError.None;
 
     /// <summary>
     /// Returns whether a request that was just applied exceeded the quota. The database size differs between members,
@@ -40,4 +42,7 @@ public sealed class ApplyGuards(AlarmStore alarms, SpaceQuota quota)
     public bool ExceedsQuota(in InternalRequestView request) =>
         !quota.HasRoomFor(AmpleRoom) && alarms.InForce == AlarmType.None
         && !quota.HasRoomFor(QuotaCost.Of(request.Kind, request.Body, isDeep: false));
+
+    private bool IsEnforced(AlarmType alarm, ApplyRules rules) =>
+        rules.StacksAlarms ? alarms.IsActive(alarm) : alarms.InForce == alarm;
 }

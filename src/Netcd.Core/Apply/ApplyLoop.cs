@@ -98,6 +98,9 @@ internal sealed class ApplyLoop : IApplier
     /// <summary>Keeps the storage version in line with the cluster version.</summary>
     public required StorageVersion Storage { get; init; }
 
+    /// <summary>Takes the apply rules from a received database.</summary>
+    public required RuleSwitch Rules { get; init; }
+
     /// <summary>Trims the in-memory Raft log.</summary>
     public required MemoryLogTrimmer MemoryLog { get; init; }
 
@@ -198,6 +201,7 @@ internal sealed class ApplyLoop : IApplier
         Failpoint.Reach("raftBeforeApplySnap");
         Installer.Install(snapshot);
         Storage.Restore();
+        Rules.Restore();
         Failpoint.Reach("raftAfterApplySnap");
         _confChanges.Restore(snapshot.Metadata.ConfState);
         (_index, _term) = (snapshot.Metadata.Index, snapshot.Metadata.Term);

@@ -60,6 +60,12 @@ public sealed partial class V3Applier
     /// <summary>The store revision after the last applied request, which may not be visible to readers yet.</summary>
     public long Revision => Store.AppliedRevision;
 
+    /// <summary>Keeps the rules of netcd 0.4 in force while the cluster needs them.</summary>
+    internal RuleSwitch? Switch { get; init; }
+
+    private ApplyRules Rules =>
+        Switch is { IsLegacy: true } ? ApplyRules.V35 : ApplyRules.For(Membership.ClusterVersion);
+
     /// <summary>Applies one request.</summary>
     /// <param name="request">The request in the entry.</param>
     /// <param name="isWaiting">
@@ -68,8 +74,13 @@ public sealed partial class V3Applier
     public ApplyResult Apply(in InternalRequestView request, bool isWaiting)
     {
         long started = _metrics.Start();
-        EtcdError refused = _guards.Check(request);
-        refused = refused == EtcdError.None && _guards.ChecksPermissions ? Auth.Check(request, isWaiting) : refused;
+        ApplyRules rules = Rules;
+        EtcdError refused = _guards.Check(request, rules);
+        if (refused == EtcdError.None && (rules.ChecksDuringAlarm || _guards.ChecksPermissions))
+        {
+            refused = Auth.Check(request, isWaiting || rules.ChecksAllReads);
+        }
+
         ApplyResult result = refused == EtcdError.None ? Dispatch(request, isWaiting) : ApplyResult.Failed(refused, Revision);
         _metrics.Observe(request, result, isWaiting, started);
         return result;
@@ -79,7 +90,7 @@ public sealed partial class V3Applier
     {
         InternalRequestKind.Put => Guarded(request, From(_kv.Put(request.Body, isWaiting))),
         InternalRequestKind.DeleteRange => From(_kv.DeleteRange(request.Body, isWaiting)),
-        InternalRequestKind.Txn => Guarded(request, From(_kv.Txn(request.Body, isWaiting))),
+        InternalRequestKind.Txn => Guarded(request, From(_kv.Txn(request.Body, isWaiting, Rules.ChecksAllReads))),
         InternalRequestKind.Range => isWaiting ? From(_kv.Range(request.Body, isWaiting)) : new(EtcdError.None, Revision),
         InternalRequestKind.Compaction => Compact(request.Body),
         InternalRequestKind.LeaseGrant => Guarded(request, GrantLease(request.Body, request.Username)),

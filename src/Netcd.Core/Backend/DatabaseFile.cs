@@ -203,6 +203,7 @@ internal sealed class DatabaseFile : IDisposable
 
             // The applied position is read next, by code that could not close the file if that failed.
             write.GetOrCreateBucket(BucketNames.Of(BucketId.Meta)).TryGet(BucketNames.ConsistentIndex, out _);
+            LegacyRulesRecord.Adopt(database, write);
             write.Commit();
             return database;
         }

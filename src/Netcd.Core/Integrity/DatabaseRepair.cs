@@ -206,7 +206,7 @@ internal sealed class DatabaseRepair(
             [
                 .. witnesses.Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
                     .Where(peer => !asksForNewest || peer.Answer.Value!.CurrentRevision == own.HashRevision)
-                    .Select(static peer => peer.Answer.Value!.Hash),
+                    .Select(peer => peer.Answer.Value!.ComparedWith(own.Hash, own.WithoutEmptyRecord)),
             ];
             if (hashes.Contains(own.Hash))
             {

@@ -102,6 +102,7 @@ public sealed partial class EtcdMember
         Membership = new MembershipRequests(Membership, Backend),
         Store = Store,
         SpaceAlarm = spaceAlarm,
+        Switch = _rules,
         LeaseOwners = Kv.Quotas.Owners,
     };
 
@@ -117,6 +118,7 @@ public sealed partial class EtcdMember
             Snapshots = snapshots,
             Foreign = foreign,
             Storage = Storage,
+            Rules = _rules,
             MemoryLog = memoryLog,
             FirstElection = new SoleVoterElection(Raft, MemberId, files.CommitIndex),
         };

@@ -23,6 +23,7 @@ public sealed partial class EtcdMember
 {
     /// <summary>Loads the replicated state from the database.</summary>
     [MemberNotNull(nameof(_auth), nameof(Alarms), nameof(Lessor), nameof(Store), nameof(Storage), nameof(Quota))]
+    [MemberNotNull(nameof(_rules))]
     private void LoadState(SharedParts shared, CheckpointLoad keyIndex)
     {
         var (options, _, _, _, _, metrics, log) = _environment;
@@ -32,6 +33,7 @@ public sealed partial class EtcdMember
         Alarms.Restore(Backend);
         Lessor = NewLessor();
         Store = NewStore(keyIndex);
+        _rules = new RuleSwitch(Backend, Store, log);
         Storage = new StorageVersion(Backend, Membership, log);
         Quota = new SpaceQuota(Backend, options.QuotaBackendBytes, log);
     }
@@ -114,7 +116,10 @@ public sealed partial class EtcdMember
             clock, log);
         Maintenance = new MaintenanceApi(
             Auth, Proposer, Raft, AppliedIndex, Membership, Alarms, Store, Backend, Storage, Quota, Transfer,
-            Faulted, log);
+            Faulted, log)
+        {
+            HasLegacyRules = () => _rules.IsLegacy,
+        };
         V2 = new V2Api(Proposer, Raft, files.V2, Membership, Releases, world.ExpiryClock) { Writes = Kv.Writes };
     }
 
@@ -125,6 +130,7 @@ public sealed partial class EtcdMember
         var (options, world, files, peers, _, _, log) = _environment;
         var foreign =
             new ForeignEntries(Membership, files.AppliedIndex > files.SnapshotIndex ? files.AppliedIndex : 0);
+        _rules.LegacyEnded += foreign.OnUnrepeatable;
         V3Applier v3 = NewApplier(spaceAlarm);
         var applier = new EntryApplier(Backend, v3, new V2Applier(files.V2, Membership), _pending, world.ExpiryClock)
         {
@@ -181,6 +187,7 @@ public sealed partial class EtcdMember
         IDisposable[] timers =
         [
             versions,
+            new RuleMonitor(_environment, _rules, Releases, Connections, Raft, Proposer),
             .. compactors,
             new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log),
             new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store),

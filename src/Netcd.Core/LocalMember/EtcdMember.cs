@@ -44,6 +44,7 @@ public sealed partial class EtcdMember
     private SnapshotSender _outgoing;
     private PendingRequests _pending;
     private AuthStore _auth;
+    private RuleSwitch _rules;
     private FilePurger _purger;
     private CorruptionChecker _corruption;
     private ElectionHeadStart _headStart;
@@ -96,6 +97,7 @@ public sealed partial class EtcdMember
         try
         {
             var environment = new MemberEnvironment(options, world, files, peers, calls, metrics, log);
+            await RuleMonitor.PrepareJoinAsync(environment);
             return new EtcdMember(environment, keyIndex, faults);
         }
         catch (Netcd.Storage.InvalidDatabaseException e)

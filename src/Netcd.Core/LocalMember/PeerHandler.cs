@@ -83,6 +83,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
         Releases.LearnV2DirectoryUpdates(from, isSupported);
 
     /// <inheritdoc/>
+    public void OnProgram(ulong from, PeerProgram program) => Releases.LearnProgram(from, program);
+
+    /// <inheritdoc/>
     public PeerMembers ListMembers()
     {
         // These are read first, so that they never vouch for an older list.
@@ -186,7 +189,10 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
         }
 
         return hash.Error == EtcdError.None
-            ? PeerResult<PeerHash>.Of(new PeerHash(hash.Hash, hash.CompactRevision, hash.CurrentRevision, membership.Release.IsSince(EtcdRelease.V36.Line) ? hash.HashRevision : 0))
+            ? PeerResult<PeerHash>.Of(new PeerHash(hash.Hash, hash.CompactRevision, hash.CurrentRevision, membership.Release.IsSince(EtcdRelease.V36.Line) ? hash.HashRevision : 0)
+            {
+                WithoutEmptyRecord = hash.WithoutEmptyRecord,
+            })
             : PeerResult<PeerHash>.Failed(hash.Error);
     }
 

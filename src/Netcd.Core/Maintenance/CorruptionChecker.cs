@@ -30,7 +30,7 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
         log.Info("starting initial corruption check", [LocalId, ("timeout", timeLimit)]);
         HashKvResult own = await HashAsync(0);
         int different = 0;
-        foreach ((Member peer, PeerResult<PeerHash> answer) in await AskAllAsync(own.HashRevision, cancellation))
+        foreach ((Member peer, PeerResult<PeerHash> answer) in await AskAllAsync(own, cancellation))
         {
             LogField[] fields = [LocalId, ("local-member-revision", own.HashRevision), ("local-member-compact-revision", own.CompactRevision), ("local-member-hash", own.Hash), ("remote-peer-id", MemberIds.ToText(peer.Id)), ("remote-peer-hash", answer.Value?.Hash), ("remote-peer-compact-revision", answer.Value?.CompactRevision), ("error", Problem(answer))];
             if (!answer.Succeeded)
@@ -61,14 +61,15 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
     public async Task CheckNowAsync(CancellationToken cancellation)
     {
         HashKvResult before = await HashAsync(0);
-        List<(Member Peer, PeerResult<PeerHash> Answer)> answers = await AskAllAsync(before.HashRevision, cancellation);
+        List<(Member Peer, PeerResult<PeerHash> Answer)> answers = await AskAllAsync(before, cancellation);
         if (await raft.Reads.WaitAsync() != EtcdError.None)
         {
             return;
         }
 
         HashKvResult after = await HashAsync(0);
-        ulong? suspect = after.Hash != before.Hash && after.HashRevision == before.HashRevision && after.CompactRevision == before.CompactRevision ? membership.LocalId : null;
+        bool hasChanged = (after.WithoutEmptyRecord ?? after.Hash) != (before.WithoutEmptyRecord ?? before.Hash);
+        ulong? suspect = hasChanged && after.HashRevision == before.HashRevision && after.CompactRevision == before.CompactRevision ? membership.LocalId : null;
         int compared = 0;
         foreach ((Member peer, PeerResult<PeerHash> answer) in answers)
         {
@@ -99,7 +100,7 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
         int compared = 0;
         foreach (HashKvResult own in store.CompactionHashes.Reverse().Where(hash => hash.HashRevision > _checkedCompaction).ToArray())
         {
-            List<(Member Peer, PeerResult<PeerHash> Answer)> answers = await AskAllAsync(own.HashRevision, cancellation);
+            List<(Member Peer, PeerResult<PeerHash> Answer)> answers = await AskAllAsync(own, cancellation);
             compared++;
             if (answers.Count > 0 && await CompareAsync(own, answers))
             {
@@ -181,12 +182,14 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
 
     private static string Problem(PeerResult<PeerHash> answer) => answer.IsAnswered ? answer.Error == EtcdError.None ? "" : answer.Error.Message() : answer.Reason;
 
-    private async Task<List<(Member Peer, PeerResult<PeerHash> Answer)>> AskAllAsync(long revision, CancellationToken cancellation)
+    private async Task<List<(Member Peer, PeerResult<PeerHash> Answer)>> AskAllAsync(HashKvResult own, CancellationToken cancellation)
     {
         ImmutableArray<Member> peers = membership.View.Members.RemoveAll(member => member.Id == membership.LocalId);
         PeerResult<PeerHash>[] answers = await Task.WhenAll(peers.Select(peer =>
-            PeerSurvey.AskAsync(peer, url => calls.GetHashKvAsync(url, membership.ClusterId, revision, timeLimit, cancellation))));
-        return [.. peers.Zip(answers)];
+            PeerSurvey.AskAsync(peer, url => calls.GetHashKvAsync(url, membership.ClusterId, own.HashRevision, timeLimit, cancellation))));
+        return [.. peers.Zip(answers.Select(answer => answer.Select(Comparable)))];
+
+        PeerHash Comparable(PeerHash peer) => peer with { Hash = peer.ComparedWith(own.Hash, own.WithoutEmptyRecord) };
     }
 
     /// <summary>Raises the alarm for a member; 0 when it cannot be told whose data is wrong.</summary>

@@ -2,7 +2,6 @@ using Netcd.Core.Backend;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
-using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Failpoints;
 using Netcd.Telemetry.Logging;
 
@@ -33,6 +32,7 @@ internal sealed class CompactionJob : IBackendJob
     private SupersededRevisions? _superseded;
     private PruneJob? _prune;
     private Revision _next;
+    private Revision? _emptyRecord;
     private bool _recordsDone;
 
     public CompactionJob(MvccStore store, long previous, long revision, bool isResumed)
@@ -46,6 +46,9 @@ internal sealed class CompactionJob : IBackendJob
 
     /// <summary>Completes when all removals are durable.</summary>
     public Task Finished => _finished.Task;
+
+    /// <summary>Whether the newest empty record of a bumped revision is kept, as it is in etcd.</summary>
+    public bool KeepsEmptyRecord { get; init; } = true;
 
     private bool IsDone => _recordsDone && _prune!.IsDone;
 
@@ -133,7 +136,17 @@ internal sealed class CompactionJob : IBackendJob
             }
 
             seen++;
-            bool isKept = IsKept(revision, isTombstone, pair);
+            bool isKept = pair.IsEmpty ? KeepsEmptyRecord : IsKept(revision, isTombstone, pair);
+            if (pair.IsEmpty && isKept)
+            {
+                if (_emptyRecord is { } older)
+                {
+                    writes.Deletions.Add((older, false));
+                }
+
+                _emptyRecord = revision;
+            }
+
             _hasher?.Append(revision, isTombstone, pair, isKept);
             if (!isKept)
             {
@@ -156,7 +169,7 @@ internal sealed class CompactionJob : IBackendJob
 
         bool valid = KeyValueView.TryParse(pair, out var view);
         Invariant.That(valid, "a stored key-value pair is malformed");
-        if (view.Version > 0 && _superseded?.Contains(revision) is { } isSuperseded)
+        if (_superseded?.Contains(revision) is { } isSuperseded)
         {
             return !isSuperseded;
         }
@@ -179,7 +192,7 @@ internal sealed class CompactionJob : IBackendJob
         if (_hasher is not null)
         {
             _store.Log.Info("storing new hash", [("hash", _hasher.Value), ("revision", _revision), ("compact-revision", _previous)]);
-            _store.KeepHash(new HashKvResult(EtcdError.None, _hasher.Value, _previous, _revision, _store.CurrentRevision));
+            _store.KeepHash(_hasher.Result(_store.CurrentRevision));
         }
 
         _store.Log.Info("finished scheduled compaction", [("compact-revision", _revision), ("took", took), ("hash", _hasher?.Value ?? 0)]);

@@ -10,4 +10,8 @@ namespace Netcd.Core.Mvcc;
 /// <param name="HashRevision">The revision up to which the history was hashed.</param>
 /// <param name="CurrentRevision">The store revision at the time of the request.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct HashKvResult(EtcdError Error, uint Hash, long CompactRevision, long HashRevision, long CurrentRevision);
+public readonly record struct HashKvResult(EtcdError Error, uint Hash, long CompactRevision, long HashRevision, long CurrentRevision)
+{
+    /// <summary>The hash without the empty record of a bumped revision, or null if there is no such record.</summary>
+    internal uint? WithoutEmptyRecord { get; init; }
+}

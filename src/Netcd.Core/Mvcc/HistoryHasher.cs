@@ -3,6 +3,7 @@ using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Primitives.Checksums;
 using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Mvcc;
 
@@ -10,6 +11,10 @@ namespace Netcd.Core.Mvcc;
 /// Computes the HashKV of a range of history. The hash is the same on all members, regardless of how far their
 /// compactions have progressed.
 /// </summary>
+/// <remarks>
+/// A restore with a bumped revision adds an empty record. For etcd, that is a live key with an empty name, so the
+/// newest such record survives every compaction and is hashed. netcd 0.4 removed it, so a second hash leaves it out.
+/// </remarks>
 internal sealed class HistoryHasher
 {
     private readonly KeyIndex _index;
@@ -18,6 +23,7 @@ internal sealed class HistoryHasher
     private readonly bool _keepsTombstones;
     private readonly bool _skipsUnkept;
     private uint _hash = OfNothing;
+    private uint? _withEmptyRecord;
 
     /// <param name="index">An index that can be read at <paramref name="revision"/>.</param>
     /// <param name="compacted">The preceding compaction revision, or -1 if there was none.</param>
@@ -40,21 +46,42 @@ internal sealed class HistoryHasher
     /// <summary>The hash of an empty history.</summary>
     public static uint OfNothing => Crc32C.Append(0, BucketNames.Of(BucketId.Key));
 
-    public uint Value => _hash;
+    /// <summary>The hash that etcd computes.</summary>
+    public uint Value => _withEmptyRecord ?? _hash;
+
+    /// <summary>Returns the result for a store at the given revision.</summary>
+    public HashKvResult Result(long current) => new(EtcdError.None, Value, _compacted, _revision, current)
+    {
+        WithoutEmptyRecord = _withEmptyRecord is null ? null : _hash,
+    };
 
     /// <summary>Adds a record. A compaction, which knows whether it keeps the record, passes that on.</summary>
     public void Append(Revision revision, bool isTombstone, ReadOnlySpan<byte> pair, bool? isKept = null)
     {
-        if (revision.Main > _revision
-            || (revision.Main <= _compacted && _skipsUnkept && !(isKept ?? IsKept(revision, isTombstone, pair)))
-            || (isTombstone && revision.Main == _compacted))
+        if (revision.Main > _revision || (isTombstone && revision.Main == _compacted))
         {
             return;
         }
 
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
-        int length = RevisionKey.Write(key, revision, isTombstone);
-        _hash = Crc32C.Append(Crc32C.Append(_hash, key[..length]), pair);
+        key = key[..RevisionKey.Write(key, revision, isTombstone)];
+        if (pair.IsEmpty)
+        {
+            // The restore marked everything before this record as compacted. If no key is kept, none of that counts.
+            _withEmptyRecord = Crc32C.Append(_skipsUnkept ? _hash : OfNothing, key);
+            return;
+        }
+
+        bool counts = revision.Main > _compacted || (isKept ?? IsKept(revision, isTombstone, pair));
+        if (counts || !_skipsUnkept)
+        {
+            _hash = Crc32C.Append(Crc32C.Append(_hash, key), pair);
+        }
+
+        if (counts && _withEmptyRecord is { } hash)
+        {
+            _withEmptyRecord = Crc32C.Append(Crc32C.Append(hash, key), pair);
+        }
     }
 
     private bool IsKept(Revision revision, bool isTombstone, ReadOnlySpan<byte> pair)

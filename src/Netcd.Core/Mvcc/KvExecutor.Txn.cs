@@ -19,16 +19,19 @@ public sealed partial class KvExecutor
     /// top-level ranges are validated only then. <see cref="RevisionReads"/> handles the transactions in which that
     /// would change the outcome.
     /// </param>
-    public KvResult Txn(ReadOnlySpan<byte> request, bool wantBody)
+    public KvResult Txn(ReadOnlySpan<byte> request, bool wantBody) => Txn(request, wantBody, checksAllReads: false);
+
+    /// <summary>Applies a TxnRequest, and optionally validates its top-level ranges even if no caller waits.</summary>
+    internal KvResult Txn(ReadOnlySpan<byte> request, bool wantBody, bool checksAllReads)
     {
         Invariant.That(TxnRequestView.TryParse(request, out var txn), "a transaction in the log is malformed");
         using (txn)
         {
-            return Txn(txn, wantBody);
+            return Txn(txn, wantBody, checksAllReads);
         }
     }
 
-    private KvResult Txn(in TxnRequestView txn, bool wantBody)
+    private KvResult Txn(in TxnRequestView txn, bool wantBody, bool checksAllReads)
     {
         var state = store.WriteState;
         _path.Clear();
@@ -38,7 +41,7 @@ public sealed partial class KvExecutor
         if (error == EtcdError.None)
         {
             position = 0;
-            error = CheckRanges(state, txn, ref position, skipsOwn: !wantBody);
+            error = CheckRanges(state, txn, ref position, skipsOwn: !wantBody && !checksAllReads);
         }
 
         // As in etcd, the metrics count the conditions and checks as a separate transaction.

@@ -10,6 +10,10 @@ public sealed partial class MvccStore
 
     private readonly Lock _hashGate = new();
     private readonly List<HashKvResult> _compactionHashes = [];
+    private volatile Task _emptyRecordRemoval = Task.CompletedTask;
+
+    /// <summary>Whether <see cref="RemoveEmptyRecord"/> has not finished yet. Thread-safe.</summary>
+    internal bool IsRemovingEmptyRecord => !_emptyRecordRemoval.IsCompleted;
 
     /// <summary>Up to 10 of the most recent hashes that compactions computed, oldest first. Thread-safe.</summary>
     public IReadOnlyList<HashKvResult> CompactionHashes
@@ -50,6 +54,17 @@ public sealed partial class MvccStore
         _compacted = revision;
         finished = job.Finished;
         return EtcdError.None;
+    }
+
+    /// <summary>Repeats the last compaction without keeping the record of a bumped revision. Apply loop only.</summary>
+    internal void RemoveEmptyRecord()
+    {
+        if (_compacted > 0 && !IsRemovingEmptyRecord)
+        {
+            var job = new CompactionJob(this, _compacted, _compacted, isResumed: true) { KeepsEmptyRecord = false };
+            _emptyRecordRemoval = job.Finished;
+            _newJobs.Add(job);
+        }
     }
 
     internal void KeepHash(HashKvResult hash)

@@ -104,7 +104,7 @@ public sealed partial class MvccStore
                 if (view.State.Index.IsReliable(at))
                 {
                     _metrics.HashRevision.Observe(_world.Clock.GetElapsedTime(start).TotalSeconds);
-                    return new HashKvResult(EtcdError.None, hasher.Value, view.Compacted, at, view.Revision);
+                    return hasher.Result(view.Revision);
                 }
             }
             finally

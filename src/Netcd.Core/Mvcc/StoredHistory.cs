@@ -52,7 +52,7 @@ internal static class StoredHistory
             hasher.Append(change, isTombstone, pair);
             return change.Main <= at;
         });
-        return new(EtcdError.None, hasher.Value, compacted, at, newest);
+        return hasher.Result(newest);
     }
 
     private static void ForEachRevision(IBackendReader reader, HistoryVisitor visit) =>

@@ -20,6 +20,9 @@ public sealed record HistoryHash(uint Hash, long HashRevision, long CompactRevis
     /// <summary>The release of etcd that the database is of; null: it does not tell.</summary>
     public EtcdVersion? Version { get; private init; }
 
+    /// <inheritdoc cref="HashKvResult.WithoutEmptyRecord"/>
+    internal uint? WithoutEmptyRecord { get; private init; }
+
     /// <summary>Reads the whole history and hashes it.</summary>
     /// <param name="disk">Where the file is.</param>
     /// <param name="path">A database or a snapshot.</param>
@@ -47,6 +50,9 @@ public sealed record HistoryHash(uint Hash, long HashRevision, long CompactRevis
         { Error: EtcdError.FutureRevision } =>
             throw new OfflineException("mvcc: required revision is a future revision"),
         { Error: EtcdError.Compacted } => throw new OfflineException("mvcc: required revision has been compacted"),
-        var result => new HistoryHash(result.Hash, result.HashRevision, result.CompactRevision),
+        var result => new HistoryHash(result.Hash, result.HashRevision, result.CompactRevision)
+        {
+            WithoutEmptyRecord = result.WithoutEmptyRecord,
+        },
     };
 }

@@ -17,6 +17,10 @@ public interface IPeerCalls
     /// <summary>GET /version.</summary>
     Task<PeerResult<PeerVersions>> GetVersionsAsync(string url, TimeSpan timeout, CancellationToken cancellation);
 
+    /// <summary>Asks whether a member runs a netcd release before 0.5.</summary>
+    internal Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
+        Task.FromResult(PeerResult<bool>.Of(false));
+
     /// <summary>GET /downgrade/enabled; no answer from members before 3.5.</summary>
     Task<PeerResult<bool>> IsDowngradeEnabledAsync(string url, TimeSpan timeout, CancellationToken cancellation);
 
@@ -33,7 +37,7 @@ public interface IPeerCalls
     Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Asks for a promotion with the client's token, which a leader that runs etcd checks again.</summary>
-    internal Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(
+    internal Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteWithTokenAsync(
         string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
         PromoteAsync(url, id, timeout, cancellation);
 

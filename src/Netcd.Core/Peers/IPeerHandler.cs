@@ -34,6 +34,11 @@ public interface IPeerHandler
     {
     }
 
+    /// <summary>Reports which program another member runs.</summary>
+    internal void OnProgram(ulong from, PeerProgram program)
+    {
+    }
+
     /// <summary>Distinguishes bootstraps that have the same cluster ID. It is 0 while it is not known.</summary>
     ulong BootstrapId => 0;
 

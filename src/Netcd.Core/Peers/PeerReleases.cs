@@ -15,6 +15,28 @@ public sealed class PeerReleases(ClusterMembership membership, IPeerCalls calls)
     private readonly ConcurrentDictionary<ulong, EtcdVersion> _named = new();
     private readonly ConcurrentDictionary<ulong, Task> _asked = new();
     private readonly ConcurrentDictionary<ulong, bool> _updatesV2Directories = new();
+    private readonly ConcurrentDictionary<ulong, PeerProgram> _programs = new();
+
+    /// <summary>Raised when a member that runs a netcd release before 0.5 connects.</summary>
+    internal event Action? LegacyConnected;
+
+    /// <summary>Returns the program that a member ran when it last connected.</summary>
+    internal PeerProgram ProgramOf(ulong id) => _programs.GetValueOrDefault(id);
+
+    /// <summary>Records the program of a sender, which can connect before its addition is replayed here.</summary>
+    internal void LearnProgram(ulong id, PeerProgram program)
+    {
+        const int MaxSenders = 1000;
+        if (_programs.Count < MaxSenders || membership.View.Find(id) is not null)
+        {
+            _programs[id] = program;
+        }
+
+        if (program == PeerProgram.LegacyNetcd)
+        {
+            LegacyConnected?.Invoke();
+        }
+    }
 
     /// <summary>A member says what it is; anybody else is ignored.</summary>
     /// <param name="id">The member.</param>

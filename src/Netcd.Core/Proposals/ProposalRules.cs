@@ -14,7 +14,7 @@ namespace Netcd.Core.Proposals;
 /// The ordered list of checks that every request of a client must pass before it enters the log. Thread-safe.
 /// </summary>
 /// <remarks>
-/// When an entry is applied, all members must follow the rules of etcd 3.5, and those have gaps: permissions are not
+/// When an entry is applied, all members must follow etcd's rules, and those of 3.5 have gaps: permissions are not
 /// checked while an alarm is active, the reads of a transaction are checked only by the proposing member, and puts in
 /// nested transactions pass when there is no space. Every stricter rule therefore belongs here.
 /// </remarks>
@@ -71,7 +71,7 @@ public sealed class ProposalRules
             }
         }
 
-        // The apply loop normally checks permissions again, but it does not while an alarm is active.
+        // The apply loop normally checks permissions again, but at 3.5 it does not while an alarm is active.
         isFinal = !_alarms.AnyActive;
         return EtcdError.None;
     }

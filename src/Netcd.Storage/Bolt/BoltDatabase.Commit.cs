@@ -116,6 +116,7 @@ public sealed partial class BoltDatabase
             TransactionId = writer.Id,
             Stamp = Stamp,
             Digest = _ledger?.Digest,
+            LacksMark = false,
         };
         Failpoint.Fail("beforeWriteMetaError");
         WriteMeta(meta);

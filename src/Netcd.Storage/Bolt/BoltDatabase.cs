@@ -100,6 +100,12 @@ public sealed partial class BoltDatabase : IDisposable
     /// <summary>The <see cref="Stamp"/> of the last commit. Thread-safe.</summary>
     public ulong StoredStamp => Current.Meta.Stamp;
 
+    /// <summary>Whether the last commit stored a digest, which only netcd does.</summary>
+    internal bool IsSealed => Current.Meta.Digest is not null;
+
+    /// <summary>Whether a netcd release before 0.5 made the last commit.</summary>
+    internal bool IsOfLegacyRelease => Current.Meta.LacksMark;
+
     private Snapshot Current => Volatile.Read(ref _current) ?? throw Unusable();
 
     /// <inheritdoc cref="IDiskFile.IsMissingAt"/>

@@ -76,9 +76,9 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
 
     /// <inheritdoc/>
     public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
-        ((IPeerCalls)this).PromoteAsync(url, id, token: null, timeout, cancellation);
+        ((IPeerCalls)this).PromoteWithTokenAsync(url, id, token: null, timeout, cancellation);
 
-    Task<PeerResult<ImmutableArray<Member>>> IPeerCalls.PromoteAsync(
+    Task<PeerResult<ImmutableArray<Member>>> IPeerCalls.PromoteWithTokenAsync(
         string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, string.Create(CultureInfo.InvariantCulture, $"{PromotePrefix}{id}"), HttpMethod.Post, null, timeout, cancellation, static answer => answer.Status switch
         {
@@ -131,6 +131,11 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                 ? PeerResult<EncodedLease>.Of(response)
                 : PeerResult<EncodedLease>.NoAnswer("lease: renew id mismatch");
         });
+
+    // Only netcd has this path, and it accepts no GET there. Since 0.5, the refusal names the cluster.
+    Task<PeerResult<bool>> IPeerCalls.IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
+        AskAsync(url, RejoinPrefix + "0", HttpMethod.Get, null, timeout, default, static answer =>
+            PeerResult<bool>.Of(answer.Status == HttpStatusCode.MethodNotAllowed && answer.ClusterId.Length == 0));
 
     private static PeerResult<T> LeaseFailure<T>(PeerCallResponse answer) => answer.Status switch
     {

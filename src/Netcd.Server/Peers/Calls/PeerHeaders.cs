@@ -19,6 +19,9 @@ internal static class PeerHeaders
     /// <summary>Present if the sender applies TTL updates of v2 directories. etcd ignores this header.</summary>
     public const string V2DirectoryUpdates = "X-Netcd-V2-Directory-Updates";
 
+    /// <summary>Present if the sender can apply entries by the rules of the cluster version, as since 0.5.</summary>
+    public const string ApplyRules = "X-Netcd-Apply-Rules";
+
     /// <summary>Oldest cluster version that the sender speaks with.</summary>
     public const string MinClusterVersion = "X-Min-Cluster-Version";
 
@@ -43,6 +46,7 @@ internal static class PeerHeaders
         headers.TryAddWithoutValidation(ServerFrom, MemberIds.ToText(sender.MemberId));
         headers.TryAddWithoutValidation(ServerVersion, sender.Versions.Server);
         headers.TryAddWithoutValidation(V2DirectoryUpdates, "1");
+        headers.TryAddWithoutValidation(ApplyRules, "1");
         headers.TryAddWithoutValidation(MinClusterVersion, EtcdVersion.MinCluster.ToString());
         headers.TryAddWithoutValidation(ClusterId, MemberIds.ToText(sender.ClusterId));
         headers.TryAddWithoutValidation(PeerUrls, string.Join(',', sender.PeerUrls));

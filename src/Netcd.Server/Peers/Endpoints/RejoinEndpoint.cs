@@ -17,6 +17,8 @@ internal sealed class RejoinEndpoint(HttpPeerTransport transport) : IHttpHandler
     /// <inheritdoc/>
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
+        // A member that joins recognizes releases before 0.5 by the absence of this header.
+        exchange.ResponseHeaders[PeerHeaders.ClusterId] = MemberIds.ToText(transport.Handler!.ClusterId);
         if (exchange.Method != "POST")
         {
             await PeerRequest.MethodNotAllowed(exchange, "POST");

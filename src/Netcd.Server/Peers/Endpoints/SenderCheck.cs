@@ -44,6 +44,7 @@ internal static class SenderCheck
         {
             handler.OnRelease(from, version);
             handler.OnV2DirectoryUpdates(from, exchange.RequestHeaders.ContainsKey(PeerHeaders.V2DirectoryUpdates));
+            handler.OnProgram(from, ProgramOf(exchange.RequestHeaders));
         }
 
         return null;
@@ -67,6 +68,11 @@ internal static class SenderCheck
             transport.AddRemote(from, urls.Split(','));
         }
     }
+
+    private static PeerProgram ProgramOf(IHeaderDictionary headers) =>
+        headers.ContainsKey(PeerHeaders.ApplyRules) ? PeerProgram.Netcd
+        : headers.ContainsKey(PeerHeaders.V2DirectoryUpdates) ? PeerProgram.LegacyNetcd
+        : PeerProgram.Etcd;
 
     private static string? VersionError(IHeaderDictionary headers, IPeerHandler handler)
     {

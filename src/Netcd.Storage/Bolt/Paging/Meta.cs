@@ -16,8 +16,10 @@ internal sealed record Meta
     /// <summary>The size including the <see cref="Stamp"/>, which follows the meta in the same sector.</summary>
     public const int StampedSize = Size + 8;
 
-    /// <summary>The size including the <see cref="Digest"/> and its guard, which follow the stamp.</summary>
-    public const int SealedSize = StampedSize + 16;
+    /// <summary>The size including the <see cref="Digest"/> and its guard, and the writer's mark.</summary>
+    public const int SealedSize = MarkAt + 8;
+
+    private const int MarkAt = StampedSize + 16;
 
     public required int PageSize { get; init; }
     public uint Flags { get; init; }
@@ -37,6 +39,9 @@ internal sealed record Meta
     /// stored like the stamp, with a guard that ties it to the other fields.
     /// </summary>
     public ulong? Digest { get; init; }
+
+    /// <summary>Whether the meta was read with a digest, but without the mark that follows it since 0.5.</summary>
+    public bool LacksMark { get; init; }
 
     /// <summary>Spreads every bit of a number over the whole result, as the SplitMix64 generator does.</summary>
     public static ulong Mix(ulong value)
@@ -72,6 +77,8 @@ internal sealed record Meta
             TransactionId = BinaryPrimitives.ReadUInt64LittleEndian(body[48..]),
             Stamp = page.Length < StampedSize ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(page[Size..]),
             Digest = page.Length < SealedSize ? null : ReadDigest(page),
+            LacksMark = page.Length >= SealedSize && ReadDigest(page) is not null
+                && !page[MarkAt..SealedSize].ContainsAnyExcept((byte)0),
         };
         return true;
     }
@@ -97,6 +104,7 @@ internal sealed record Meta
         {
             BinaryPrimitives.WriteUInt64LittleEndian(page[StampedSize..], digest);
             BinaryPrimitives.WriteUInt64LittleEndian(page[(StampedSize + 8)..], Mix(digest ^ Checksum(page)));
+            (LacksMark ? [] : "netcd0.5"u8).CopyTo(page[MarkAt..]);
         }
     }
 
