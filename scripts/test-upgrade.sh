@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Upgrades three members from the previous release one at a time, and takes them back the same way. In every mixed
 # state it kills the leader. A client writes and renews a lease throughout, and nothing acknowledged may be lost.
+# The cluster is restored with a bumped revision and has alarms in every state, and its members must never differ.
 #
 #   scripts/test-upgrade.sh                    builds the previous release from the git history
 #   PREVIOUS=DIR CURRENT=DIR scripts/test-upgrade.sh
-#                                              uses the etcd in each directory, and the etcdctl in CURRENT
+#                                              uses the etcd in each directory, and the tools in CURRENT
 set -euo pipefail
 cd "$(dirname "$0")/.."
 readonly previous_release=f9edbe56
@@ -56,6 +57,7 @@ eventually() {
 # start MEMBER DIRECTORY
 start() {
   "$2/etcd" --name "m$1" --data-dir "m$1" --initial-cluster "$cluster" --snapshot-count 50 \
+    --feature-gates InitialCorruptCheck=true --corrupt-check-time 2s \
     --listen-client-urls "http://127.0.0.$1:2379" --advertise-client-urls "http://127.0.0.$1:2379" \
     --listen-peer-urls "http://127.0.0.$1:2380" --initial-advertise-peer-urls "http://127.0.0.$1:2380" 2>>"m$1.log" &
   pid[$1]=$!
@@ -87,11 +89,47 @@ kill_leader() {
 }
 
 have_equal_hashes() {
-  ctl endpoint hashkv -w json | jq -e 'length == 3 and (map(.HashKV.hash) | unique | length) == 1'
+  local revision
+  revision=$(ctl get probe -w json | jq .header.revision)
+  ctl endpoint hashkv --rev "$revision" -w json | jq -e 'length == 3 and (map(.HashKV.hash) | unique | length) == 1'
 }
 
-for member in 1 2 3; do start "$member" "$PREVIOUS"; done
-eventually "the previous release did not form a cluster" ctl endpoint health
+# alarm ACTION TYPE
+alarm() {
+  eventually "cannot change the alarm $2" curl --fail --noproxy '*' http://127.0.0.1:2379/v3/maintenance/alarm \
+    --data "{\"action\": \"$1\", \"alarm\": \"$2\", \"memberID\": 7}"
+}
+
+# Whether NOSPACE holds after another alarm has ended depends on the apply rules, on which all members must agree.
+write_during_alarm() {
+  alarm ACTIVATE NOSPACE
+  alarm ACTIVATE CORRUPT
+  alarm DEACTIVATE CORRUPT
+  ctl put during-alarm 1 >/dev/null 2>&1 || true
+  alarm DEACTIVATE NOSPACE
+  eventually "no write succeeded after the alarms" ctl put probe 1
+  eventually "the members have different data" have_equal_hashes
+  [[ -z $(ctl alarm list) ]] || fail "a member has raised an alarm"
+}
+
+start_previous() {
+  for member in 1 2 3; do start "$member" "$PREVIOUS"; done
+  eventually "the previous release did not form a cluster" ctl endpoint health
+}
+
+start_previous
+ctl put restored 1 >/dev/null
+eventually "the cluster has no version" grep -q 'updated storage version' m1.log
+"$CURRENT/etcdctl" --endpoints 127.0.0.1:2379 snapshot save backup.db &>/dev/null || fail "cannot save a snapshot"
+for member in 1 2 3; do
+  stop "$member" KILL
+  rm -r "m$member"
+  "$CURRENT/etcdutl" snapshot restore backup.db --name "m$member" --data-dir "m$member" --initial-cluster "$cluster" \
+    --initial-advertise-peer-urls "http://127.0.0.$member:2380" --bump-revision 1000 --mark-compacted \
+    &>"m$member.log" || fail "cannot restore m$member"
+done
+start_previous
+write_during_alarm
 lease=$(ctl lease grant 20 | cut -d' ' -f2)
 ctl put leased 1 --lease "$lease" >/dev/null
 ctl lease keep-alive "$lease" >/dev/null 2>&1 &
@@ -105,6 +143,7 @@ for directory in "$CURRENT" "$PREVIOUS"; do
     start "$member" "$directory"
     eventually "m$member did not become healthy" ctl endpoint health
     kill_leader
+    write_during_alarm
   done
 done
 
@@ -112,6 +151,7 @@ touch stop
 wait "$writer"
 eventually "the members have different data" have_equal_hashes
 [[ $(ctl get leased --print-value-only) == 1 ]] || fail "a lease that was being renewed has expired"
+! grep -E 'different keys|different hash|hashes must match' m?.log || fail "a member reported a divergence"
 [[ -s acknowledged ]] || fail "no write was acknowledged"
 ctl get key --prefix --keys-only | sort >stored
 [[ -z $(sort acknowledged | comm -23 - stored) ]] || fail "acknowledged writes are missing"

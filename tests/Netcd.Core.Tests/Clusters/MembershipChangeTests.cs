@@ -325,14 +325,14 @@ public sealed class MembershipChangeTests
     [Fact]
     public void A_downgrade_is_validated_enabled_and_cancelled()
     {
-        TestCluster cluster = new TestCluster(20, 3).Start();
-        cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.ClusterVersion == EtcdVersion.Parse("3.5.0")));
+        TestCluster cluster = new TestCluster(20, 3, static o => o with { Release = EtcdRelease.V36 }).Start();
+        cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.ClusterVersion == EtcdVersion.Parse("3.6.0")));
         EtcdMember member = cluster.Members[0].Member!;
         Assert.Equal(EtcdError.InvalidDowngradeTargetVersion, cluster.Do(() => member.Downgrades.EnableAsync("3.3").InStep()));
         Assert.Equal(EtcdError.NoInflightDowngrade, cluster.Do(() => member.Downgrades.CancelAsync().InStep()));
-        Assert.Equal(EtcdError.None, cluster.Do(() => member.Downgrades.EnableAsync("3.4").InStep()));
-        Assert.Equal(EtcdError.DowngradeInProgress, cluster.Do(() => member.Downgrades.ValidateAsync("3.4.0").InStep()));
-        cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.Downgrade is { Enabled: true, TargetVersion: "3.4.0" }));
+        Assert.Equal(EtcdError.None, cluster.Do(() => member.Downgrades.EnableAsync("3.5").InStep()));
+        Assert.Equal(EtcdError.DowngradeInProgress, cluster.Do(() => member.Downgrades.ValidateAsync("3.5.0").InStep()));
+        cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.Downgrade is { Enabled: true, TargetVersion: "3.5.0" }));
         Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Members[1].Member!.Downgrades.CancelAsync().InStep()));
     }
 }

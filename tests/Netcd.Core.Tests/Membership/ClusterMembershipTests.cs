@@ -183,7 +183,7 @@ public sealed class ClusterMembershipTests
     [Fact]
     public void A_server_that_is_not_the_target_of_a_downgrade_does_not_start()
     {
-        _membership.ApplyDowngrade(new DowngradeInfo(true, "3.4.0"), _backend);
+        _membership.ApplyDowngrade(new DowngradeInfo(true, "3.6.0"), _backend);
         var refused = Assert.Throws<IncompatibleClusterException>(() => Replay.NewMembership(_store).RestoreFromStore(_backend));
         Assert.StartsWith("invalid downgrade; server version is not allowed to join when downgrade is enabled", refused.Message, StringComparison.Ordinal);
     }

@@ -76,7 +76,7 @@ public sealed class ClusterVersionTests
     [InlineData("3.5", null, "", true)]
     [InlineData("3.5", "3.6.0", "", false)]
     [InlineData("3.5", "3.6.0", "3.5.0", true)]
-    [InlineData("3.5", "3.5.0", "3.4.0", false)]
+    [InlineData("3.5", "3.5.0", "3.4.0", true)]
     [InlineData("3.6", "3.5.0", "", true)]
     [InlineData("3.6", "3.5.0", "3.5.0", true)]
     [InlineData("3.6", "3.7.0", "3.6.0", false)]

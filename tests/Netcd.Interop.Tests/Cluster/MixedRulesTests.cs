@@ -1,4 +1,5 @@
 using Netcd.Interop.Tests.Cluster.Load;
+using Netcd.Interop.Tests.Support;
 using Netcd.Protocol.Rpc;
 using Netcd.TestSupport;
 
@@ -19,6 +20,7 @@ public sealed class MixedRulesTests
         await cluster.RunAsync(async () =>
         {
             ClusterMember subject = cluster.Members[makes.Split(' ').IndexOf("subject")];
+            await ClusterVersion.BecomesAsync(subject.Process, "3.5.0");
             await new RandomCalls(cluster, subject, seed: 0).AddUsersAsync();
             for (int seed = 1; seed <= Subject.Rounds; seed++)
             {

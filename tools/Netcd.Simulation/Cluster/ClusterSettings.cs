@@ -174,5 +174,15 @@ public sealed record ClusterSettings
         ServesV2 = Releases.ServesV2,
     };
 
+    /// <summary>Draws new values for settings that a member consults when it proposes or applies an entry.</summary>
+    internal static MemberOptions Vary(MemberOptions options, Random random) => options with
+    {
+        MaxLearners = Pick(random, 1, 1, 2, 3),
+        StrictReconfigurationCheck = random.Next(4) == 0,
+        LeaseCheckpointPersist = options.LeaseCheckpoint && random.Next(2) == 0,
+        QuotaBackendBytes = Pick(random, -1, 0, 1 << 30),
+        SnapshotCount = Pick<ulong>(random, 20, 10_000, 10_000),
+    };
+
     private static T Pick<T>(Random random, params ReadOnlySpan<T> values) => values[random.Next(values.Length)];
 }

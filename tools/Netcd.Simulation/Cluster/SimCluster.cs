@@ -114,10 +114,10 @@ public sealed class SimCluster : ITarget
     /// <inheritdoc/>
     public IConnection Connect(Random random) => new Connection(this, random);
 
-    /// <summary>Starts every machine.</summary>
-    public void StartAll()
+    /// <summary>Starts every machine, or all but one.</summary>
+    public void StartAll(SimMachine? except = null)
     {
-        foreach (SimMachine machine in _machines)
+        foreach (SimMachine machine in _machines.Where(machine => machine != except))
         {
             machine.Start();
         }

@@ -25,7 +25,10 @@ internal sealed class Cast(Profile profile, Stage stage)
         Add(profile.WatchClients, i => new WatchWorkload(stage, stage.NewClient("watch", pinned: i % 2 == 0), 3).RunAsync(), waitsForEnd: true);
         if (stage is SimStage operated && profile.Voters is { } voters)
         {
-            Add(1, _ => new MembershipWorkload(operated, operated.NewSimClient("operator"), voters).RunAsync());
+            Add(1, _ => new MembershipWorkload(operated, operated.NewSimClient("operator"), voters)
+            {
+                ChangesSettings = profile.ChangesSettings,
+            }.RunAsync());
         }
 
         if (profile.CompactionInterval > TimeSpan.Zero)

@@ -46,6 +46,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Writers of what members of 3.6 write about members and versions.</summary>
     public int NewerMembers { get; init; }
 
+    /// <summary>Whether members get other settings for each start, and the operator adds several learners.</summary>
+    public bool ChangesSettings { get; init; }
+
     /// <summary>Operators who raise and downgrade the releases of members and cluster.</summary>
     public int ReleaseOperators { get; init; }
 

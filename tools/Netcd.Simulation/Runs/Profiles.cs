@@ -72,6 +72,17 @@ public static class Profiles
         new("snapshot", "members fall behind until they need a snapshot", Three, [Isolate, Kill, PowerLossAtEffect, Loss, SlowLoop]) { FaultRate = 1, CompactionInterval = TimeSpan.FromMilliseconds(300) },
         new("snapshot-index", "snapshots bring the saved key index along, and their receivers crash", Three, [Isolate, Isolate, Kill, PowerLossAtEffect, FailWrite]) { Branches = [BuggifyPoint.SmallCheckpointInterval, BuggifyPoint.SnapshotEarly, BuggifyPoint.LogCutShort], FaultRate = 1, LeaseClients = 3, CompactionInterval = TimeSpan.FromSeconds(3) },
         new("members", "members join, are promoted, removed and replaced, leadership moves, with crashes and partitions", [3, 3, 5, 1], [Kill, Isolate, PowerLoss, Pause]) { Voters = (2, 5), FaultRate = 0.5, Length = TimeSpan.FromSeconds(15) },
+        new(
+            "settings",
+            "members restart with other settings while learners are added, refused and promoted",
+            [1, 3, 3],
+            [Kill, Stop, Stop, PowerLoss])
+        {
+            Voters = (2, 5),
+            ChangesSettings = true,
+            KvClients = 1,
+            RegisterClients = 0,
+        },
         new("alone", "one member is the whole cluster, then is not, then is again, with crashes, partitions and slow members", One, [SlowLoop, SlowLoop, Isolate, Kill, KillSurvivor, Pause]) { Voters = (1, 2), FaultRate = 0.5, Length = TimeSpan.FromSeconds(15), KvClients = 8, LeaseClients = 0 },
         new("bit-rot", "bits flip in logs and snapshots of a minority", Many, [BitRot, Kill, PowerLoss]) { FaultRate = 0.4 },
         new("lost-files", "files of a stopped member are lost, emptied, or replaced by older copies; members of 3.6 write about themselves", [1, 3, 3, 5], [LoseFiles, LoseFiles, AgeFiles, AgeFiles, Stop, Kill]) { FaultRate = 1.5, NewerMembers = 1 },

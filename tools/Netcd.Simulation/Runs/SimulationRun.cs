@@ -137,8 +137,18 @@ public sealed class SimulationRun
     private void Play()
     {
         _cluster.Trace.Line("run", $"{_options.Profile.Name} seed {_options.Seed}: {_cluster.Settings}, rare branches: {_rareBranches}");
-        _cluster.StartAll();
-        if (!Wait(() => _cluster.Machines.All(static m => m.IsServing), AnnouncementsBeforeServing * _cluster.Settings.RequestLimit, "start"))
+        TimeSpan startLimit = AnnouncementsBeforeServing * _cluster.Settings.RequestLimit;
+        if (_options.Profile.ReleaseOperators > 0)
+        {
+            var random = new Random(new SeedStreams(_options.Seed ^ int.MaxValue).Next());
+            new UnusualStart(_cluster, random, condition => Wait(condition, startLimit, "start")).Run();
+        }
+        else
+        {
+            _cluster.StartAll();
+        }
+
+        if (!Wait(() => _cluster.Machines.All(static m => m.IsServing), startLimit, "start"))
         {
             return;
         }

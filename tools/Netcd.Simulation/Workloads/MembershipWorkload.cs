@@ -19,6 +19,9 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
     private SimMachine? _doubtful;
     private long _doubtfulUntil;
 
+    /// <summary>Whether the operator keeps changing settings, and adds learners regardless of their limit.</summary>
+    public bool ChangesSettings { get; init; }
+
     private SimCluster Cluster => stage.Cluster;
 
     private Random Random => client.Random;
@@ -29,6 +32,11 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
         while (true)
         {
             await client.PauseAsync(Think / stage.Pace);
+            foreach (SimMachine machine in ChangesSettings ? Cluster.Machines : [])
+            {
+                machine.Options = ClusterSettings.Vary(machine.Options, Random);
+            }
+
             bool isSettled = await LookAsync() is { } view && await SettleAsync(view);
             // One that is still starting may have been removed meanwhile: it is told so when it connects.
             if (stage.IsOver && isSettled && Cluster.Machines.All(static m => m.IsRetired || m.MemberId is not null))
@@ -121,7 +129,7 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
         switch (change)
         {
             case 0 when voters < bounds.Max && Cluster.Machines.Count < MaxMachines:
-                await AddAsync(isLearner: learner is null && Random.Next(2) == 0);
+                await AddAsync(isLearner: ChangesSettings || (learner is null && Random.Next(2) == 0));
                 break;
             case 1 when learner is not null:
                 await AskAsync(async m => (await m.Members.PromoteAsync(learner.Id, CancellationToken.None)).Error);

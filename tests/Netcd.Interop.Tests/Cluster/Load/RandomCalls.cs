@@ -19,6 +19,15 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
     private readonly Dictionary<string, string> _tokens = [];
     private long _revision;
 
+    /// <summary>The member that receives all calls, or null if each goes to a random one.</summary>
+    public ClusterMember? Through { get; init; }
+
+    /// <summary>The number of calls that were denied, and of those that an alarm refused.</summary>
+    public (int Denied, int InAlarm) Refusals { get; private set; }
+
+    /// <summary>The etcd version of <see cref="Through"/>, whose known faults the calls avoid.</summary>
+    private Version Upstream => Version.TryParse(Through?.Kind.Name, out Version? version) ? version : new(3, 5, 30);
+
     /// <summary>Makes root, alice, who may use half of the keys, and bob, who may write one.</summary>
     public async Task AddUsersAsync()
     {
@@ -62,9 +71,12 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
 
     private async Task CallAsync()
     {
-        ClusterMember through = Pick(cluster.Members);
+        ClusterMember through = Through ?? Pick(cluster.Members);
         string user = Pick(Users);
         (string method, IMessage request) = Next(ref through, ref user);
+
+        // Older versions do not check every permission in a transaction.
+        user = request is TxnRequest && Upstream < new Version(3, 5, 30) ? "root" : user;
         try
         {
             byte[] answer = await SendAsync(through, method, request, user);
@@ -72,13 +84,15 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
         }
         catch (RpcException e) when (e.Status.Code != RpcStatusCode.Unavailable && e.Status.Code != RpcStatusCode.DeadlineExceeded)
         {
-            // Refused, which is one of the outcomes.
+            Refusals = (
+                Refusals.Denied + (e.Code == RpcStatusCode.PermissionDenied ? 1 : 0),
+                Refusals.InAlarm + (e.Code is RpcStatusCode.ResourceExhausted or RpcStatusCode.DataLoss ? 1 : 0));
         }
     }
 
     private (string Method, IMessage Request) Next(ref ClusterMember through, ref string user)
     {
-        switch (_random.Next(20))
+        switch (_random.Next(22))
         {
             case < 4:
                 return ("KV/Put", Put());
@@ -87,8 +101,8 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
             case < 12:
                 return ("KV/Txn", Txn(depth: 0, readsToo: false));
             case < 14:
-                // What real members propose of this kind they do not apply alike among themselves.
-                through = subject;
+                // Before 3.7, etcd's own members disagree about such a transaction if one of them proposes it.
+                through = Upstream.Minor >= 7 ? through : subject;
                 return ("KV/Txn", Txn(depth: 0, readsToo: true));
             case 14:
                 return ("Lease/LeaseGrant", new LeaseGrantRequest { ID = _random.Next(1, 5), TTL = 3600 });
@@ -99,11 +113,20 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
                 return ("KV/Compact", new CompactionRequest { Revision = Math.Max(1, _revision - _random.Next(10)) });
             case 17:
                 return ("Auth/RoleGrantPermission", new AuthRoleGrantPermissionRequest { Name = "one", Perm = new Permission { Key = Key(), PermType = (Permission.Types.Type)_random.Next(3) } });
+            case 18:
+                string role = Pick(["root", "half", "one"]);
+                return _random.Next(2) == 0
+                    ? ("Auth/UserGrantRole", new AuthUserGrantRoleRequest { User = Guest(), Role = role })
+                    : ("Auth/UserRevokeRole", new AuthUserRevokeRoleRequest { Name = Guest(), Role = role });
+            case 19:
+                return _random.Next(4) > 0
+                    ? ("Auth/UserAdd", new AuthUserAddRequest { Name = Guest(), Password = "guest" })
+                    : ("Auth/UserDelete", new AuthUserDeleteRequest { Name = Guest() });
             default:
                 user = "root";
                 return ("Maintenance/Alarm", new AlarmRequest
                 {
-                    Action = _random.Next(3) > 0 ? AlarmRequest.Types.AlarmAction.Activate : AlarmRequest.Types.AlarmAction.Deactivate,
+                    Action = _random.Next(3) == 0 ? AlarmRequest.Types.AlarmAction.Activate : AlarmRequest.Types.AlarmAction.Deactivate,
                     MemberID = (ulong)_random.Next(1, 3),
                     Alarm = _random.Next(5) > 0 ? AlarmType.Nospace : AlarmType.Corrupt,
                 });
@@ -141,6 +164,8 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
     };
 
     private DeleteRangeRequest Delete() => new() { Key = Key(), RangeEnd = _random.Next(3) == 0 ? Key() : ByteString.Empty };
+
+    private string Guest() => $"guest{_random.Next(3)}";
 
     private ByteString Key() => ByteString.CopyFromUtf8($"k{_random.Next(Keys):D2}");
 

@@ -21,6 +21,9 @@ public static class RealEtcd
     public static IReadOnlyList<string> LaterLines =>
         [.. Found.Value.Keys.Where(static v => v >= new Version(3, 6)).Order().Select(static v => $"{v.Major}.{v.Minor}").Distinct()];
 
+    /// <summary>Every release in the folder, by its version.</summary>
+    public static IReadOnlyDictionary<Version, Toolset> All => Found.Value;
+
     /// <summary>The newest release of a line.</summary>
     /// <param name="line">For example <c>3.6</c>.</param>
     public static Toolset OfLine(string line) => Newest(Version.Parse(line).Major, Version.Parse(line).Minor);
