@@ -22,6 +22,9 @@ internal sealed class DefragmentJob(
     BackendMetrics metrics,
     ILog log) : IBackendJob
 {
+    /// <summary>By how much a copy may exceed the original, because its own commits leave a few pages free.</summary>
+    public const int ToleratedGrowth = 64 << 10;
+
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
     private readonly string _temporary = $"{options.Path}.tmp.{(uint)world.Random.Next():x8}";
@@ -50,6 +53,15 @@ internal sealed class DefragmentJob(
                 return TimeSpan.Zero;
             }
 
+            // Compactions can leave pages fuller than the copy makes them.
+            if (_dense.Size > file.Size + ToleratedGrowth)
+            {
+                log.Info("kept the database file because it is smaller than its copy", [("path", options.Path)]);
+                DeleteCopy();
+                End(static waiter => waiter.SetResult());
+                return Timeout.InfiniteTimeSpan;
+            }
+
             Failpoint.Reach("defragBeforeRename");
             world.Disk.Rename(_temporary, options.Path);
         }
@@ -69,9 +81,14 @@ internal sealed class DefragmentJob(
     /// <inheritdoc/>
     public void Abandon(Exception reason)
     {
+        DeleteCopy();
+        End(waiter => waiter.SetException(reason));
+    }
+
+    private void DeleteCopy()
+    {
         _dense?.Dispose();
         world.Disk.TryDelete(_temporary);
-        End(waiter => waiter.SetException(reason));
     }
 
     private OnlineCopy Begin()

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Backend;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -39,6 +40,13 @@ public sealed record OfflineDefragmentation(long Before, long After)
             long records = counts ? Count(source.Root, source) : 0;
             Action<long>? told = progress is null ? null : copied => progress(copied, records);
             BoltCompactor.Copy(source, disk, temporary, new BoltOptions { GrowthStep = 0 }, log, told);
+            if (LengthOf(disk, temporary) > database.Size + DefragmentJob.ToleratedGrowth)
+            {
+                log.Info("kept the database file because it is smaller than its copy", [("path", path)]);
+                disk.Delete(temporary);
+                return new OfflineDefragmentation(before, before);
+            }
+
             disk.Rename(temporary, path);
             disk.SyncDirectory(directory);
             using IDiskFile now = disk.Open(path, OpenMode.Read);
@@ -55,6 +63,12 @@ public sealed record OfflineDefragmentation(long Before, long After)
             disk.Delete(temporary);
             throw;
         }
+    }
+
+    private static long LengthOf(IDisk disk, string path)
+    {
+        using IDiskFile file = disk.Open(path, OpenMode.Read);
+        return file.Length;
     }
 
     private static long Count(ReadBucket root, ReadTransaction source)

@@ -90,10 +90,10 @@ internal sealed class CompactingCopy : IDisposable
                 throw new InvalidDatabaseException("the root bucket contains a key that is not a bucket");
             }
 
-            ReadOnlySpan<byte> value = cursor.Value;
-            target.Put(cursor.Key, value);
+            ReadOnlySpan<byte> keyAndValue = cursor.KeyAndValue(out Entry entry);
+            target.Append(keyAndValue, entry.KeySize);
             _keys++;
-            _bytesInCommit += value.Length;
+            _bytesInCommit += entry.ValueSize;
             if (++_keysInCommit >= KeysPerCommit || _bytesInCommit >= BytesPerCommit)
             {
                 Commit();

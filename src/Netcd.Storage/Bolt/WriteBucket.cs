@@ -165,6 +165,13 @@ public sealed partial class WriteBucket
     internal void Append(ReadOnlySpan<byte> keyAndValue, int keySize)
     {
         CopyTail();
+        if (RootNode is null)
+        {
+            Node root = ChangeableRoot();
+            _lastLeaf = LastLeaf.Open(DirtyPages, ref root, keyAndValue[..keySize]);
+            RootNode = root;
+        }
+
         Node leaf = _lastLeaf ?? ChangeableLeaf(keyAndValue[..keySize]);
         keyAndValue.CopyTo(DirtyPages.Arena.Reserve(keyAndValue.Length, out long at));
         leaf.Add(new Entry { At = at, KeySize = keySize, ValueSize = keyAndValue.Length - keySize });

@@ -112,6 +112,14 @@ internal sealed class Node(DirtyPages dirty, bool isLeaf, int capacity)
 
     public void Add(in Entry entry) => Insert(Count, entry);
 
+    /// <summary>Appends a new child to a branch.</summary>
+    public void AddChild(in Entry firstKey, Node child)
+    {
+        Add(firstKey);
+        _children ??= new Node?[_table.Count];
+        _children[Count - 1] = child;
+    }
+
     public void Insert(int index, in Entry entry)
     {
         EnsureRoom(1);
