@@ -103,6 +103,16 @@ public sealed record MemberOptions
     /// </summary>
     public long AutoCompactionBytes { get; init; }
 
+    /// <summary>
+    /// Whether a cluster that discards history anyway compacts early to stay below its quota.
+    /// <c>--auto-compaction-size=0</c> turns this off.
+    /// </summary>
+    public bool CompactsEarly { get; init; } = true;
+
+    /// <summary>Whether automatic compaction keeps a period or a number of revisions.</summary>
+    internal bool HasRetention =>
+        AutoCompactByRevision ? AutoCompactionRevisions > 0 : AutoCompactionPeriod > TimeSpan.Zero;
+
     /// <summary><c>--auto-disarm-nospace</c>: whether the member clears its NOSPACE alarm once it has room.</summary>
     public bool AutoDisarmNoSpace { get; init; } = true;
 

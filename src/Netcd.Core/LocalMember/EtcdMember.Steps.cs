@@ -200,6 +200,20 @@ public sealed partial class EtcdMember
         return timers;
     }
 
+    /// <summary>Starts the tasks that keep the database below its quota.</summary>
+    private void StartSpaceTasks()
+    {
+        var (options, world, _, peers, calls, _, log) = _environment;
+        var levels = new SpaceLevels(Quota.LimitBytes, options.MaxRequestBytes);
+        _ = new SpaceRecovery(_environment, Store, Alarms, Proposer, levels, () => Raft.View.IsLeader)
+            .RunAsync(AppliedIndex, _stop.Token);
+        _ = new EarlyCompactor(_environment, Store, Alarms, Proposer, levels, () => Raft.View.IsLeader)
+        {
+            Meter = new HistoryMeter(Store, () => Lessor.Count, world),
+            Backups = new BackupHold(_watchHub.BackupPosition, Membership, peers, calls, world.Clock, log),
+        }.RunAsync(_stop.Token);
+    }
+
     /// <summary>Builds the handler for the messages and requests of other members.</summary>
     private PeerHandler NewPeerHandler(DatabaseRepair? repair)
     {
@@ -210,6 +224,7 @@ public sealed partial class EtcdMember
             Releases = Releases,
             Members = Members,
             Leases = Leases,
+            BackupPosition = _watchHub.BackupPosition,
             Outgoing = _outgoing,
             SelfRemoval = new LostMemberReturn(_environment, _selfRemoval, Fault)
             {

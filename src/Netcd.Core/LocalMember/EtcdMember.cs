@@ -229,6 +229,7 @@ public sealed partial class EtcdMember
     /// <summary>Starts loops and connections: the log is replayed, then the member takes part in its cluster.</summary>
     public void Start()
     {
+        StartSpaceTasks();
         _environment.Peers.Start(_peerHandler);
         _peerSynchronizer.Start(AppliedIndex.Value, _environment.Files.Remotes);
         _walLoop.Start(Raft);
@@ -244,8 +245,6 @@ public sealed partial class EtcdMember
         _ = _takeover.RunAsync(Fault, _stop.Token);
         _ = _headStart.RunAsync(_lostData.Released, _stop.Token);
         _integrity.Start(Fault, _stop.Token);
-        _ = new SpaceRecovery(_environment, Store, Alarms, Proposer, Quota.LimitBytes, () => Raft.View.IsLeader)
-            .RunAsync(_stop.Token);
         if (_environment.Options.AutoPromoteLearners)
         {
             _ = new LearnerPromoter(Members, _environment.Clock, _environment.Log).RunAsync(_stop.Token);

@@ -36,6 +36,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     /// <summary>Renews and describes leases.</summary>
     public required LeaseApi Leases { get; init; }
 
+    /// <summary>Provides <see cref="PeerMembers.BackupPosition"/>.</summary>
+    public required Func<long?> BackupPosition { get; init; }
+
     /// <summary>Is told how the sending of snapshots ended.</summary>
     public required SnapshotSender Outgoing { get; init; }
 
@@ -90,7 +93,12 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     {
         // These are read first, so that they never vouch for an older list.
         (PeerStanding standing, TakeoverReport? takeover) = (LostData.Standing, Takeover.Report);
-        return new PeerMembers(ClusterId, Membership.Members) { Standing = standing, Takeover = takeover };
+        return new PeerMembers(ClusterId, Membership.Members)
+        {
+            BackupPosition = BackupPosition(),
+            Standing = standing,
+            Takeover = takeover,
+        };
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,6 @@
 using Netcd.Core.Alarms;
+using Netcd.Core.Consensus;
+using Netcd.Core.Maintenance.AutoCompaction;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
@@ -9,37 +11,46 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
 
-/// <summary>Shrinks the database file and clears the NOSPACE alarm once compaction has made room.</summary>
+/// <summary>Shrinks the database file and clears the NOSPACE alarm once there is room.</summary>
 /// <remarks>
 /// Only the first member that reaches the quota raises the alarm, but the files of the others are just as full. Every
 /// member therefore shrinks its file during any member's alarm, and the alarm's owner leaves them time to finish. The
 /// leader stands in for an owner that is down or was removed.
 /// </remarks>
 internal sealed class SpaceRecovery(
-    MemberEnvironment environment, MvccStore store, AlarmStore alarms, Proposer proposer, long quota,
+    MemberEnvironment environment, MvccStore store, AlarmStore alarms, Proposer proposer, SpaceLevels levels,
     Func<bool> isLeader)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan MinTimeBetweenClears = TimeSpan.FromMinutes(5);
 
-    private readonly long _maxSize = quota - Math.Max(quota / 4, 2L * environment.Options.MaxRequestBytes);
     private readonly TimeProvider _clock = environment.Clock;
     private TaskCompletionSource? _raised;
-    private long? _lastClear;
+    private volatile bool _isFromEarlierRun = true;
+    private (long Revision, long Bytes) _tombstones;
 
     private bool IsSound => !alarms.IsActive(AlarmType.Corrupt) && !store.Backend.Damage.IsFound;
 
-    /// <summary>Runs until the member stops.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
+    // No member with this much room raises an alarm, so its quota was raised or it was defragmented while stopped.
+    private bool IsObsolete => _isFromEarlierRun && store.Backend.Size < levels.Writable;
+
+    private bool HasRoom => IsObsolete || Fits(store.Backend.Size, levels.NearlyFull);
+
+    /// <summary>Runs until the member stops. Call it before the Raft log is replayed.</summary>
+    public async Task RunAsync(AppliedIndex applied, CancellationToken cancellation)
     {
-        if (!environment.Options.AutoDisarmNoSpace || _maxSize <= 0 || environment.Files.IsRepairing)
+        if (!environment.Options.AutoDisarmNoSpace || !levels.CanMakeRoom || environment.Files.IsRepairing)
         {
             return;
         }
 
-        alarms.Raised += () => Volatile.Read(ref _raised)?.TrySetResult();
+        ulong lastOfEarlierRun = environment.Files.Log.LastIndex;
+        alarms.Raised += () =>
+        {
+            _isFromEarlierRun = applied.Value < lastOfEarlierRun;
+            Volatile.Read(ref _raised)?.TrySetResult();
+        };
         try
         {
             // An alarm from before the restart may be older than any compaction.
@@ -68,22 +79,28 @@ internal sealed class SpaceRecovery(
         while (alarms.IsActive(AlarmType.Nospace))
         {
             long inUse = store.Backend.SizeInUse;
-            wasFull |= store.Backend.Size > _maxSize;
+            wasFull |= store.Backend.Size > levels.Roomy;
             await Task.Delay(Interval, _clock, cancellation);
 
-            // A compaction from before the alarm counts only if the file was full and still holds what it freed.
-            bool isFreed = store.CompactedRevision > (wasFull ? 0 : compactedBefore) && inUse <= _maxSize;
-            isFreed |= inUse <= _maxSize && alarms.Get(AlarmType.Nospace).All(IsOfRemovedMember);
+            // An alarm that was raised by hand, while there was room, stays until the next compaction.
+            bool discardsHistory = store.CompactedRevision > 0 || environment.Options.HasRetention;
+            bool mayClear = store.CompactedRevision > compactedBefore
+                || (discardsHistory && (wasFull || alarms.Get(AlarmType.Nospace).Any(IsOfAbsentMember)))
+                || alarms.Get(AlarmType.Nospace).All(IsOfRemovedMember);
             bool isCompacting = store.Backend.SizeInUse < inUse;
-            if (isFreed && !isCompacting && IsSound)
+            if (IsSound && !isCompacting && (IsObsolete || (mayClear && Fits(inUse, levels.Roomy))))
             {
                 long started = _clock.GetTimestamp();
-                if (store.Backend.Size <= _maxSize || await ShrinkAsync())
+                if ((IsObsolete && inUse > levels.Roomy) || Fits(store.Backend.Size, levels.NearlyFull)
+                    || await ShrinkAsync())
                 {
                     // An owner that is only restarting gets the same time to return.
                     AlarmRecord[] due = [.. alarms.Get(AlarmType.Nospace).Where(IsResponsibleFor)];
-                    await Task.Delay(_clock.GetElapsedTime(started) + Grace, _clock, cancellation);
-                    await ClearAsync(due);
+                    if (due.Length > 0)
+                    {
+                        await Task.Delay(_clock.GetElapsedTime(started) + Grace, _clock, cancellation);
+                        await ClearAsync(due);
+                    }
                 }
                 else
                 {
@@ -91,6 +108,29 @@ internal sealed class SpaceRecovery(
                 }
             }
         }
+    }
+
+    // A compaction keeps the tombstones of its own revision. After a mass deletion they can fill much of the quota, and
+    // only another write makes them removable, so they must not keep writes from resuming.
+    private bool Fits(long size, long limit)
+    {
+        long revision = store.CurrentRevision;
+        if (size <= limit || size >= levels.Quota || store.CompactedRevision != revision)
+        {
+            return size <= limit;
+        }
+
+        if (_tombstones.Revision != revision)
+        {
+            _tombstones = (revision, 0);
+            store.ScanHistory(revision, revision, (_, isTombstone, pair) =>
+            {
+                _tombstones.Bytes += isTombstone ? HistoryMeter.RecordOverhead + pair.Length : 0;
+                return true;
+            });
+        }
+
+        return size - _tombstones.Bytes <= limit;
     }
 
     // A further compaction can make the next attempt succeed, so it ends the wait.
@@ -115,22 +155,24 @@ internal sealed class SpaceRecovery(
             environment.Log.Warn("failed to defragment", [("error", e.Message)]);
         }
 
-        return store.Backend.Size <= _maxSize;
+        return HasRoom;
     }
 
     private bool IsOfRemovedMember(AlarmRecord alarm) => environment.Files.Membership.View.IsRemoved(alarm.MemberId);
 
+    private bool IsOfAbsentMember(AlarmRecord alarm) =>
+        alarm.MemberId != environment.Files.MemberId
+        && environment.Files.Membership.View.Find(alarm.MemberId) is not null
+        && environment.Peers.ActiveSince(alarm.MemberId) is null;
+
     // An alarm that was raised by hand with the ID of no member belongs to nobody.
     private bool IsResponsibleFor(AlarmRecord alarm) =>
         alarm.MemberId == environment.Files.MemberId
-        || (isLeader() && (IsOfRemovedMember(alarm)
-            || (environment.Files.Membership.View.Find(alarm.MemberId) is not null
-                && environment.Peers.ActiveSince(alarm.MemberId) is null)));
+        || (isLeader() && (IsOfRemovedMember(alarm) || IsOfAbsentMember(alarm)));
 
     private async Task ClearAsync(AlarmRecord[] due)
     {
-        bool isTooSoon = _lastClear is { } last && _clock.GetElapsedTime(last) < MinTimeBetweenClears;
-        if (isTooSoon || !IsSound || store.Backend.Size > _maxSize)
+        if (!IsSound || !HasRoom)
         {
             return;
         }
@@ -145,11 +187,10 @@ internal sealed class SpaceRecovery(
             };
             if ((await proposer.ProposeAsync(InternalRequestKind.Alarm, request)).Error == EtcdError.None)
             {
-                _lastClear = _clock.GetTimestamp();
                 environment.Log.Info(
                     "cleared the NOSPACE alarm because the database has room again",
                     [
-                        ("current-db-size-bytes", store.Backend.Size), ("quota-size-bytes", quota),
+                        ("current-db-size-bytes", store.Backend.Size), ("quota-size-bytes", levels.Quota),
                         ("alarm-member-id", MemberIds.ToText(alarm.MemberId)),
                     ]);
             }

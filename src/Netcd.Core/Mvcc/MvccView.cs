@@ -1,3 +1,4 @@
+using Netcd.Core.Backend;
 using Netcd.Primitives;
 
 namespace Netcd.Core.Mvcc;
@@ -12,6 +13,10 @@ internal sealed class MvccView(ReadState state)
     public long Revision => _state.Revision;
 
     public long Compacted => _state.Compacted;
+
+    /// <summary>Returns whether the committed pages still hold records that the last compaction removes.</summary>
+    public bool IsCompacting() =>
+        CompactionMeta.Read(new BoltReader(_state.Snapshot.Pages.Read), CompactionMeta.Finished) < Compacted;
 
     /// <summary>Acquires this state once more. The caller must already hold it.</summary>
     public MvccView Share()

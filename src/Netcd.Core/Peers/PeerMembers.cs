@@ -10,6 +10,9 @@ namespace Netcd.Core.Peers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Members)
 {
+    /// <summary>The oldest revision that an <c>etcdctl backup</c> needs from the member, or null for none.</summary>
+    internal long? BackupPosition { get; init; }
+
     /// <summary>How far <see cref="Members"/> can be trusted.</summary>
     public PeerStanding Standing { get; init; }
 

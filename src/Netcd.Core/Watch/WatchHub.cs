@@ -308,6 +308,15 @@ public sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposabl
         }
     }
 
+    /// <inheritdoc cref="WatcherTable.BackupPosition"/>
+    internal long? BackupPosition()
+    {
+        lock (_table.Lock)
+        {
+            return _table.BackupPosition;
+        }
+    }
+
     private double Read(Func<WatcherTable, int> value)
     {
         lock (_table.Lock)

@@ -1,3 +1,5 @@
+using Netcd.Protocol.Codec;
+
 namespace Netcd.Core.Watch;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Netcd.Core.Watch;
 internal sealed class WatcherTable(WatchOptions options)
 {
     private readonly HashSet<WatchStream> _streams = [];
+    private readonly HashSet<Watcher> _backups = [];
     private readonly List<Watcher> _fallenBehind = [];
 
     public Lock Lock { get; } = new();
@@ -26,6 +29,10 @@ internal sealed class WatcherTable(WatchOptions options)
     /// <summary>Number of lagging watchers.</summary>
     public int Lagging { get; private set; }
 
+    /// <summary>The oldest revision that a watch of <c>etcdctl backup</c> needs, or null if there is none.</summary>
+    public long? BackupPosition =>
+        _backups.Min(watcher => (long?)(watcher.State == WatcherState.Lagging ? watcher.Next : Revision + 1));
+
     /// <summary>Sets the store revision at which delivery starts.</summary>
     public void Start(long revision)
     {
@@ -42,6 +49,12 @@ internal sealed class WatcherTable(WatchOptions options)
     /// <returns>False if it is lagging, in which case the caller must wake the watch loop.</returns>
     public bool Add(Watcher watcher)
     {
+        // Only a client that may read all keys can delay a compaction.
+        if (watcher is { Id: BackupWatch.Id, Range: { IsOpenEnded: true, Key.Span: [0] } })
+        {
+            _backups.Add(watcher);
+        }
+
         if (watcher.Next <= Revision)
         {
             Lag(watcher);
@@ -75,6 +88,7 @@ internal sealed class WatcherTable(WatchOptions options)
     public void EndCompacted(Watcher watcher)
     {
         watcher.State = WatcherState.Compacted;
+        _backups.Remove(watcher);
         Lagging--;
     }
 
@@ -83,6 +97,7 @@ internal sealed class WatcherTable(WatchOptions options)
     /// </summary>
     public void Forget(Watcher watcher)
     {
+        _backups.Remove(watcher);
         switch (watcher.State)
         {
             case WatcherState.Synced:

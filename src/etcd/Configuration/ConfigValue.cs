@@ -23,6 +23,9 @@ internal static class ConfigValue
             case FlagKind.Bool:
                 value = new FlagValue(node.Text);
                 return Expect(YamlKind.Bool, spec, node, "bool", out error);
+            case FlagKind.UInt64 when spec.Choices.Contains(node.Text, StringComparer.OrdinalIgnoreCase):
+                text = node.Text;
+                return true;
             case FlagKind.UInt or FlagKind.UInt64:
                 return TryReadNumber(spec, node, 0, ulong.MaxValue, spec.Kind == FlagKind.UInt ? "uint" : "uint64", out value, out error);
             case FlagKind.UInt32:

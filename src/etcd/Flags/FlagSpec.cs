@@ -20,7 +20,7 @@ internal sealed record FlagSpec(string Name, FlagKind Kind, string Default, Flag
     /// <summary>The part of etcd that a value other than the default asks for and that this server does not have; empty: it has it.</summary>
     public string MissingPart { get; init; } = "";
 
-    /// <summary>Accepted words of <see cref="FlagKind.Choice"/> and <see cref="FlagKind.QuotedChoice"/>.</summary>
+    /// <summary>The words of a choice, or those that a <see cref="FlagKind.UInt64"/> accepts besides numbers.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
     /// <summary>What its number counts.</summary>

@@ -104,12 +104,18 @@ internal static partial class FlagTable
         new("auto-compaction-mode", FlagKind.String, "periodic", FlagGroup.Clustering,
             "How --auto-compaction-retention is interpreted: periodic (a time) or revision (a number of revisions)."),
         new("auto-disarm-nospace", FlagKind.Bool, "true", FlagGroup.Clustering,
-            "Defragment and clear the NOSPACE alarm once compaction has freed a quarter of the quota.")
+            "Defragment and clear the NOSPACE alarm once a compaction or a larger quota has made room.")
             { Set = Into.Member((o, v) => o with { AutoDisarmNoSpace = v.IsTrue }) },
-        new("auto-compaction-size", FlagKind.UInt64, "0", FlagGroup.Clustering,
-            "Compact the older half of the history whenever more than this many bytes of the database are in use (0 "
-            + "disables this).")
-            { Unit = FlagUnit.Bytes, Set = Into.Member((o, v) => o with { AutoCompactionBytes = long.CreateSaturating(v.Number) }) },
+        new("auto-compaction-size", FlagKind.UInt64, "auto", FlagGroup.Clustering,
+            "With auto, a cluster that has a retention or was compacted before discards its oldest history when it "
+            + "nears the quota. A number also compacts the older half of the history whenever more than this many "
+            + "bytes of the database are in use. 0 disables both.")
+        {
+            Unit = FlagUnit.Bytes,
+            Choices = ["auto"],
+            Set = Into.Member((o, v) =>
+                o with { AutoCompactionBytes = long.CreateSaturating(v.Number), CompactsEarly = v.Text != "0" }),
+        },
         new("enable-v2", FlagKind.Bool, "false", FlagGroup.Clustering, "Serve the v2 API.")
             { IsDeprecated = true, Set = Into.V2((o, v) => o with { Enable = v.IsTrue }) },
         new("experimental-enable-v2v3", FlagKind.String, "", FlagGroup.Clustering,

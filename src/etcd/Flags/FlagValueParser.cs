@@ -24,6 +24,9 @@ internal static class FlagValueParser
         {
             case FlagKind.Bool:
                 return TryParseBool(text, out value, out error);
+            case FlagKind.UInt64 when spec.Choices.Contains(text, StringComparer.OrdinalIgnoreCase):
+                value = new FlagValue(text.ToLowerInvariant());
+                return true;
             case FlagKind.UInt or FlagKind.UInt64:
                 return TryParseNumber(text, 0, ulong.MaxValue, out value, out error);
             case FlagKind.Int or FlagKind.Int64:

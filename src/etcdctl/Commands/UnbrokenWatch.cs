@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Connection;
 using Netcd.Client.Kv;
+using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Etcdctl.Commands;
@@ -31,8 +32,13 @@ internal sealed class UnbrokenWatch : IAsyncDisposable
         RawStream stream = await client.Raw.OpenAsync(Method, needsLeader: true, cancellation);
         try
         {
-            WatchCreateRequest all =
-                new() { Key = KeyRange.All.Start, RangeEnd = KeyRange.All.End, StartRevision = revision };
+            WatchCreateRequest all = new()
+            {
+                Key = KeyRange.All.Start,
+                RangeEnd = KeyRange.All.End,
+                StartRevision = revision,
+                WatchId = BackupWatch.Id,
+            };
             await stream.WriteAsync(new WatchRequest { CreateRequest = all }.ToByteArray());
             WatchResponse created = await NextAsync(stream);
             return created.Canceled ? throw Canceled(created) : new UnbrokenWatch(stream, created.WatchId);

@@ -21,6 +21,15 @@ public sealed class TypedValueTests
     public void A_rejected_setting_names_the_accepted_form(string line, string advice) =>
         Assert.Contains(advice, Start.WithFile(line).Error);
 
+    [Theory]
+    [InlineData("auto", 0, true)]
+    [InlineData("Auto", 0, true)]
+    [InlineData("0", 0, false)]
+    [InlineData("5000", 5000, true)]
+    public void The_compaction_size_is_auto_or_a_number(string text, long bytes, bool compactsEarly) => Assert.All(
+        [Start.With($"--auto-compaction-size={text}").Options, Start.WithFile($"auto-compaction-size: {text}").Options],
+        o => Assert.Equal((bytes, compactsEarly), (o.Member.AutoCompactionBytes, o.Member.CompactsEarly)));
+
     [Fact]
     public void An_unquoted_version_is_accepted() => Assert.NotNull(Start.WithFile("emulated-version: 3.6").Loaded);
 

@@ -26,19 +26,36 @@ public sealed class SpaceRecoveryTests
     }
 
     [Fact]
-    public void An_alarm_that_returns_is_not_cleared_again_for_five_minutes()
+    public void An_alarm_that_returns_is_cleared_again()
     {
         TestCluster cluster = Start(isEnabled: true);
-        foreach (bool isHeld in (bool[])[false, true])
+        for (int round = 0; round < 3; round++)
         {
             Fill(cluster);
             Compact(cluster);
-            Assert.Equal(isHeld, HasAlarmAfter(cluster, 30));
+            Assert.False(HasAlarmAfter(cluster, 15));
+        }
+    }
+
+    [Theory]
+    [InlineData(Quota)]
+    [InlineData(Quota * 1.3)]
+    [InlineData(Quota * 100)]
+    [InlineData(-1)]
+    public void A_restart_ends_the_alarm_if_the_quota_was_raised(double quota)
+    {
+        TestCluster cluster = Start(isEnabled: true);
+        Fill(cluster);
+        cluster.Run(() => cluster.Members[0].Member!.Alarms.AnyActive);
+        foreach (TestMember member in cluster.Members)
+        {
+            member.Kill();
+            member.Options = member.Options with { QuotaBackendBytes = (long)quota };
+            member.Start();
         }
 
-        Assert.True(HasAlarmAfter(cluster, 100));
-        Assert.True(HasAlarmAfter(cluster, 100));
-        Assert.False(HasAlarmAfter(cluster, 100));
+        Assert.Equal(quota == Quota, HasAlarmAfter(cluster, 20));
+        Assert.Equal(-1, cluster.Leader!.Member!.Store.CompactedRevision);
     }
 
     [Theory]
@@ -97,9 +114,13 @@ public sealed class SpaceRecoveryTests
         }
     }
 
-    private static TestCluster Start(bool isEnabled) => new TestCluster(
-        5, 3, o => o with { QuotaBackendBytes = Quota, MaxRequestBytes = 60_000, AutoDisarmNoSpace = isEnabled })
-        .Start();
+    private static TestCluster Start(bool isEnabled) => new TestCluster(5, 3, o => o with
+    {
+        QuotaBackendBytes = Quota,
+        MaxRequestBytes = 60_000,
+        AutoDisarmNoSpace = isEnabled,
+        CompactsEarly = false,
+    }).Start();
 
     private static void Fill(TestCluster cluster)
     {

@@ -34,6 +34,23 @@ public sealed class AutoCompactorTests : IDisposable
         Assert.Equal([0, 200, 600, 800], compacted);
     }
 
+    [Fact]
+    public void Compaction_by_size_reaches_the_newest_revision()
+    {
+        long compacted = 6;
+        using var compactor = new SizeCompactor(1, _time, () => (2, compacted, 7), (revision, _) =>
+        {
+            compacted = revision;
+            return default;
+        }, NullLog.Instance);
+        compactor.Start();
+
+        _time.Advance(TimeSpan.FromSeconds(10));
+        _time.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(7, compacted);
+    }
+
     [Theory]
     [InlineData(10)]
     [InlineData(59)]

@@ -12,8 +12,11 @@ namespace Netcd.Core.Maintenance.AutoCompaction;
 /// <param name="log">Where runs are told.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SizeCompactor(long limit, TimeProvider clock, Func<(long Bytes, long Compacted, long Revision)> measure, Func<long, CancellationToken, ValueTask<EtcdError>> compact, ILog log)
-    : AutoCompactor(clock, TimeSpan.FromSeconds(10), compact, log)
+    : AutoCompactor(clock, KeptTime, compact, log)
 {
+    /// <summary>The time between two steps, whose history is always kept.</summary>
+    internal static readonly TimeSpan KeptTime = TimeSpan.FromSeconds(10);
+
     private long _revisionAtLastStep;
 
     /// <inheritdoc/>
@@ -23,7 +26,9 @@ public sealed class SizeCompactor(long limit, TimeProvider clock, Func<(long Byt
     protected override long ChooseRevision()
     {
         (long bytes, long compacted, long newest) = measure();
-        long revision = Math.Min(compacted + ((newest - compacted) / 2), _revisionAtLastStep);
+
+        // Rounding up reaches the newest revision, which may be the deletion that frees a full database.
+        long revision = Math.Min(compacted + ((newest - compacted + 1) / 2), _revisionAtLastStep);
         return bytes > limit && revision > compacted ? revision : 0;
     }
 

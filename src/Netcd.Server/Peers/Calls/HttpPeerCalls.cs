@@ -37,6 +37,7 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                 ? PeerResult<PeerMembers>.Of(
                     new PeerMembers(cluster, MemberJson.ParseMembers(answer.Body))
                     {
+                        BackupPosition = answer.BackupPosition,
                         Standing = answer.Standing,
                         Takeover = answer.Takeover,
                     })
@@ -190,8 +191,10 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
             }
 
             string cluster = PeerResponse.Header(response, PeerHeaders.ClusterId);
+            string backup = PeerResponse.Header(response, PeerHeaders.BackupPosition);
             return read(new PeerCallResponse(response.StatusCode, cluster, body)
             {
+                BackupPosition = long.TryParse(backup, CultureInfo.InvariantCulture, out long at) ? at : null,
                 Takeover = TakeoverReport.Parse(PeerResponse.Header(response, PeerHeaders.Takeover)),
                 Standing = PeerResponse.Header(response, PeerHeaders.Standing) switch
                 {

@@ -12,6 +12,9 @@ internal sealed record PeerCallResponse(HttpStatusCode Status, string ClusterId,
 {
     private const int ShownText = 256;
 
+    /// <summary>The oldest revision that an <c>etcdctl backup</c> needs from the member, or null for none.</summary>
+    public long? BackupPosition { get; init; }
+
     /// <summary>The standing that the member reports for its member list.</summary>
     public PeerStanding Standing { get; init; }
 

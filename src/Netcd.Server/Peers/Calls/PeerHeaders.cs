@@ -34,6 +34,9 @@ internal static class PeerHeaders
     /// <summary>The sender's bootstrap ID in hex. Only netcd sends it.</summary>
     public const string BootstrapId = "X-Netcd-Bootstrap-Id";
 
+    /// <summary>The <see cref="PeerMembers.BackupPosition"/> of a member list. Only netcd sends it.</summary>
+    internal const string BackupPosition = "X-Netcd-Backup-Position";
+
     /// <summary>The <see cref="PeerStanding"/> of a member list, unless it is settled. Only netcd sends it.</summary>
     public const string Standing = "X-Netcd-Standing";
 

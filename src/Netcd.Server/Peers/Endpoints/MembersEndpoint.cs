@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.Globalization;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Network.Peers;
@@ -24,6 +25,11 @@ internal sealed class MembersEndpoint(HttpPeerTransport transport) : IHttpHandle
         if (list.Standing != PeerStanding.Settled)
         {
             exchange.ResponseHeaders[PeerHeaders.Standing] = list.Standing.ToString();
+        }
+
+        if (list.BackupPosition is { } position)
+        {
+            exchange.ResponseHeaders[PeerHeaders.BackupPosition] = position.ToString(CultureInfo.InvariantCulture);
         }
 
         if (list.Takeover is { } takeover)
