@@ -61,6 +61,55 @@ public sealed class IncidentTests : IDisposable
         Assert.DoesNotContain(overview.Risks, static risk => (risk.Title + risk.Reason).Contains("/blog/"));
     }
 
+    [Theory]
+    [InlineData("/app/jobs/", "")]
+    [InlineData("/app/jobs/", "/state")]
+    [InlineData("/registry/events/", "")]
+    public async Task The_directory_that_holds_all_keys_is_named(string directory, string suffix)
+    {
+        await using InMemoryEtcd etcd = await StartAsync(new() { QuotaBytes = 1_200_000 });
+        await using EtcdClient client = etcd.CreateClient();
+        await Task.WhenAll(
+            Enumerable.Range(0, 1400).Select(n => client.Kv.PutAsync($"{directory}{n}{suffix}", new string('x', 400))));
+
+        await FindingAsync(client, $"{directory} uses the most space");
+    }
+
+    [Theory]
+    [InlineData(false, "The history was never compacted", "--auto-compaction-retention")]
+    [InlineData(true, "The history was compacted early to stay below the quota", "--quota-backend-bytes")]
+    public async Task A_long_history_is_reported_with_its_remedy(bool wasCompacted, string title, string setting)
+    {
+        await using InMemoryEtcd etcd = await StartAsync(new() { QuotaBytes = 8_000_000 });
+        await using EtcdClient client = etcd.CreateClient();
+        for (int i = 0; i < 680; i++)
+        {
+            await client.Kv.PutAsync("hot", new string('x', 10_000));
+        }
+
+        if (wasCompacted)
+        {
+            await client.Kv.CompactAsync(1);
+        }
+
+        Assert.Contains(setting, (await FindingAsync(client, title)).Reason);
+        await Poll.UntilAsync("the log", Limit, () => Task.FromResult(_log.Any(line => line.Contains(setting))));
+    }
+
+    [Fact]
+    public async Task An_alarm_with_room_is_not_called_a_full_database()
+    {
+        await using InMemoryEtcd etcd = await StartAsync(new());
+        await using EtcdClient client = etcd.CreateClient();
+        using var http = new HttpClient();
+        using var body = new StringContent("""{"action":"ACTIVATE","memberID":1,"alarm":"NOSPACE"}""");
+        (await http.PostAsync(etcd.Members[0].Url + "/v3/maintenance/alarm", body)).EnsureSuccessStatusCode();
+
+        RiskAnswer risk = await FindingAsync(client, "The NOSPACE alarm of a removed member is still active");
+
+        Assert.Equal("etcdctl alarm disarm", risk.Command);
+    }
+
     [Fact]
     public async Task The_console_shows_quotas_obeys_throttles_and_does_not_rank_its_reads()
     {
@@ -115,6 +164,19 @@ public sealed class IncidentTests : IDisposable
         {
             await Poll.UntilAsync(line, Limit, () => Task.FromResult(_log.Any(text => Regex.IsMatch(text, line))));
         }
+    }
+
+    private static async Task<RiskAnswer> FindingAsync(EtcdClient client, string title)
+    {
+        RiskAnswer? finding = null;
+        await Poll.UntilAsync(title, Limit, async () =>
+        {
+            await using var sampler = new ClusterSampler(new ClientSource(client), TimeProvider.System);
+            ClusterSample sample = await sampler.LookAsync();
+            OverviewAnswer overview = Overview.Of(sample, 0, await new Diagnosis(client).RunAsync(sample, sample));
+            return (finding = overview.Risks.FirstOrDefault(risk => risk.Title == title)) is not null;
+        });
+        return finding!;
     }
 
     private Task<InMemoryEtcd> StartAsync(InMemoryEtcdOptions options, string rules = "")

@@ -15,6 +15,8 @@ public sealed record MemberFigures
         "etcd_debugging_mvcc_compact_revision", "etcd_server_id", "etcd_server_has_leader",
         "netcd_disk_wal_stall_seconds", "netcd_disk_backend_stall_seconds",
         "netcd_certificate_file_expiry_timestamp_seconds", "netcd_leader_priority",
+        "netcd_early_compactions_total", "netcd_last_early_compaction_timestamp_seconds",
+        "netcd_history_needs_retention",
         .. IntegrityReport.Names,
     ];
 
@@ -59,6 +61,15 @@ public sealed record MemberFigures
 
     /// <summary>Revision of the last compaction.</summary>
     public long? Compacted { get; init; }
+
+    /// <summary>The compactions that the member has started to stay below the quota.</summary>
+    internal long EarlyCompactions { get; init; }
+
+    /// <summary>When the last of them ran, or null if there was none.</summary>
+    internal DateTimeOffset? LastEarlyCompaction { get; init; }
+
+    /// <summary>Whether history that is never compacted fills half of the quota.</summary>
+    internal bool NeedsRetention { get; init; }
 
     /// <summary>When the process started.</summary>
     public DateTimeOffset? Started { get; init; }
@@ -119,6 +130,9 @@ public sealed record MemberFigures
             BackupGaps = page.Sum("netcd_backup_gaps_total"),
             LostAuditEvents = page.Sum("netcd_audit_lost_events_total"),
             Compacted = (long?)page.Sum("etcd_debugging_mvcc_compact_revision"),
+            EarlyCompactions = (long)(page.Sum("netcd_early_compactions_total") ?? 0),
+            LastEarlyCompaction = TimeOf(page.Sum("netcd_last_early_compaction_timestamp_seconds")),
+            NeedsRetention = page.Sum("netcd_history_needs_retention") > 0,
             Started = TimeOf(page.Sum("process_start_time_seconds")),
             DiskFree = (long?)page.Sum("netcd_disk_free_bytes"),
             CertificateEnds = page.CertificateEnds is { } shown && !(shown > told) ? shown : told,

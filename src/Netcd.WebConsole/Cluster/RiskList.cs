@@ -9,7 +9,6 @@ internal static class RiskList
     private const double SlowSyncMs = 25;
     private const double SlowNetworkMs = 100;
     private const long FarBehind = 5000;
-    private const long LongHistory = 1_000_000;
 
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BackupInterval = TimeSpan.FromDays(1);
@@ -32,6 +31,7 @@ internal static class RiskList
             .Concat(Backups(sample))
             .Concat(sample.Members.SelectMany(Records))
             .Concat(Settings(sample))
+            .Concat(HistoryRisks.Of(sample))
             .Concat(Redundancy(sample))
             .Concat(Versions(sample))
             .Concat(DowngradeRisks.Of(sample))
@@ -241,18 +241,6 @@ internal static class RiskList
                 $"The cluster rejects writes once the database of {least.Name} reaches "
                 + $"{Amounts.OfBytes(least.Quota!.Value)}, although {most.Name} allows "
                 + $"{Amounts.OfBytes(most.Quota!.Value)}. Set the same --quota-backend-bytes on every member.");
-        }
-
-        if (sample.Members.Max(static member => member.Figures?.Compacted) <= 0 && sample.Revision > LongHistory)
-        {
-            long revision = sample.Revision - (LongHistory / 10);
-            yield return new(
-                Severity.Warning,
-                "The history was never compacted",
-                $"All {Amounts.Count(sample.Revision, "revision")} are kept, so the database will grow to its quota. "
-                + "Kubernetes compacts automatically unless its --etcd-compaction-interval is 0. Otherwise, start the "
-                + $"members with --auto-compaction-retention=1h. {SpaceRisks.CompactionDeletes(revision)}",
-                $"etcdctl compact --physical {revision}");
         }
     }
 

@@ -23,7 +23,9 @@ internal static class SpaceRisks
         MemberSample?[] owners =
             [.. sample.Alarms.Where(static a => a.Alarm == AlarmType.Nospace).Select(static a => a.Member)];
         IEnumerable<RiskAnswer> risks = owners.Length > 0
-            ? owners.Select(owner => OfAlarm(sample, owner, RemedyOf(sample, byUse[0], space)))
+            ? owners.Select(owner => HasRoom(byUse[0])
+                ? OfObsoleteAlarm(owner, byUse[0])
+                : OfAlarm(sample, HasRoom(owner) ? byUse[0] : owner, RemedyOf(sample, byUse[0], space))).Distinct()
             : byUse.Select(member => OfFilling(member, growth, space)).OfType<RiskAnswer>().Take(1);
         return risks.Select(static risk => risk with { View = View });
     }
@@ -31,6 +33,18 @@ internal static class SpaceRisks
     /// <summary>Warns of what a compaction to a revision deletes.</summary>
     public static string CompactionDeletes(long revision) =>
         $"Compaction permanently deletes the history before revision {revision}, including deleted keys.";
+
+    // A request of the usual maximum size must fit too.
+    private static bool HasRoom(MemberSample? member) =>
+        member is { Status: { } status, Quota: { } quota } && quota - status.DbSize > Math.Max(quota / 20, 1536 << 10);
+
+    private static RiskAnswer OfObsoleteAlarm(MemberSample? owner, MemberSample fullest) => new(
+        Severity.Critical,
+        $"The NOSPACE alarm of {owner?.Name ?? "a removed member"} is still active",
+        $"The cluster rejects writes, although the database uses only {Amounts.OfBytes(fullest.Status!.DbSize)} of "
+        + $"its quota of {Amounts.OfBytes(fullest.Quota!.Value)}. Clear the alarm. This deletes no data.",
+        "etcdctl alarm disarm",
+        owner?.Member.Name);
 
     private static RiskAnswer OfAlarm(ClusterSample sample, MemberSample? owner, NextStep remedy)
     {

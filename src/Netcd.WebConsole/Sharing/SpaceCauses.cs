@@ -36,10 +36,16 @@ internal static class SpaceCauses
         long leases = RecordBytes * all.Leases.Sum(static user => user.Leases);
         long total = Math.Max(1, Stored(all.Total) + leases);
         long history = all.Total.HistoryBytes + (RecordBytes * all.Total.Revisions);
-        long largest = all.Entries.Count > 0 ? Stored(all.Entries[0]) : 0;
+        UsageEntry? top = all.Entries.FirstOrDefault();
+        if (top is not null && Stored(top) < LeastOfOne * inUse)
+        {
+            top = ParentOf(top, all) ?? top;
+        }
+
+        long largest = top is null ? 0 : Stored(top);
         (string Title, string Reason)? cause =
             leases > largest && leases >= LeastOfOne * inUse ? OfLeases(all)
-            : largest > 0 && largest >= LeastOfOne * inUse ? await OfLargestAsync(client, all, report, inUse)
+            : largest > 0 && largest >= LeastOfOne * inUse ? await OfLargestAsync(client, all, top!, report, inUse)
             : total >= LeastOfAll * inUse
                 ? ("No single prefix fills the database", $"All keys together have {Contents(all.Total)}.")
             : null;
@@ -49,6 +55,17 @@ internal static class SpaceCauses
             report is not null && total >= LeastOfAll * inUse
                 ? new((double)history / total, leases > Stored(all.Total) - history)
                 : null);
+    }
+
+    // The entries begin where the keys differ, so their parent directory holds all keys of the response. The children
+    // of /registry/ are the exception, because they are listed beside other keys.
+    private static UsageEntry? ParentOf(UsageEntry entry, UsageResponse response)
+    {
+        ReadOnlySpan<byte> name = entry.Name.Span[..^(entry.IsPrefix ? 1 : 0)];
+        ReadOnlySpan<byte> parent = name[..(name.LastIndexOf((byte)'/') + 1)];
+        return parent.Length <= 1 || parent.SequenceEqual("/registry/"u8)
+            ? null
+            : new UsageEntry(response.Total) { Name = ByteString.CopyFrom(parent) };
     }
 
     private static long SizeOf(UsageEntry entry) => entry.LiveBytes + entry.HistoryBytes;
@@ -72,14 +89,14 @@ internal static class SpaceCauses
     }
 
     private static async Task<(string, string)> OfLargestAsync(
-        EtcdClient client, UsageResponse all, ClusterReport? report, long inUse)
+        EtcdClient client, UsageResponse all, UsageEntry largest, ClusterReport? report, long inUse)
     {
-        UsageEntry largest = all.Entries[0];
         for (int depth = 1; depth < MaxDepth && largest.IsPrefix; depth++)
         {
             UsageResponse below = await client.UsageAsync(largest.Name, 1);
             if (below.Entries is not [var inner] || Stored(inner) < Math.Max(0.7 * Stored(largest), LeastOfOne * inUse))
             {
+                largest = below.Entries is [var first] ? ParentOf(first, below) ?? largest : largest;
                 break;
             }
 
