@@ -14,6 +14,7 @@
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
+#   space      writes 20 times the quota through a real API server, with a member down for a while (needs root)
 #   tenants    checks for ten minutes that quotas protect one tenant from another
 #
 # Each stage's output is kept in artifacts/soak/STAGE.log. The summary has the sizes for docs/concepts/testing.md.
@@ -89,6 +90,11 @@ soak_chart() {
       KUBECTL=$test_tools/kubernetes-client-1.34.3/bin/kubectl tests/chart/lifecycle.py
 }
 
+soak_space() {
+  prepare_programs && install_conda_package kubernetes-server 1.34.3 kube-apiserver &&
+    BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin tests/chart/full_database.py
+}
+
 # This test takes longer than the usual settings allow.
 soak_tenants() {
   prepare_interop_tests &&
@@ -103,6 +109,7 @@ size_of() {
     seeds) grep -E '^[0-9]+ seeds, ' ;;
     planted) sed -nE 's/^([0-9]+ of [0-9]+) found$/\1 bugs found/p' ;;
     threads) sed -n 's/^threads: //p' ;;
+    space) sed -n 's/^space: //p' ;;
     processes)
       awk '/^(held|FAILED) .* operations, / { faults += $5; operations += $7 }
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
@@ -118,10 +125,10 @@ size_of() {
 }
 
 stages=("$@")
-(($# > 0)) || stages=(seeds planted threads processes workloads clusters upgrade chart tenants)
+(($# > 0)) || stages=(seeds planted threads processes workloads clusters upgrade chart space tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
-    sed -n '2,19s/^# \?//p' scripts/soak.sh >&2
+    sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2
     exit 2
   fi
 done

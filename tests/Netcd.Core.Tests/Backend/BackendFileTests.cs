@@ -1,7 +1,10 @@
 using Netcd.Core.Backend;
 using Netcd.Core.MvccTests;
+using Netcd.Offline;
+using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Storage.Disk;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.BackendTests;
 
@@ -105,6 +108,32 @@ public class BackendFileTests
         fixture.Restart();
         Assert.Equal(new string('v', 1500), fixture.Get("kept299"));
         Assert.Null(fixture.Get("gone298"));
+    }
+
+    [Fact]
+    public void A_defragmentation_keeps_a_file_that_is_smaller_than_its_copy()
+    {
+        // Three of these values fill a page. A copy leaves a tenth of each page free, and so stores only two.
+        var disk = new MemoryDisk();
+        new StoreFixture(disk).Dispose();
+        using (var database = BoltDatabase.Open(disk, StoreFixture.Path, new() { GrowthStep = 0 }, NullLog.Instance))
+        {
+            using WriteTransaction write = database.BeginWrite();
+            WriteBucket bucket = write.CreateBucket("dense"u8);
+            bucket.FillPercent = 1;
+            Enumerable.Range(0, 600).ToList().ForEach(i => bucket.Put(BitConverter.GetBytes(i), new byte[1300]));
+            write.Commit();
+        }
+
+        var offline = OfflineDefragmentation.Run(disk, "/data", NullLog.Instance);
+        using var fixture = new StoreFixture(disk);
+        Task online = fixture.Backend.DefragmentAsync();
+        fixture.Pass(100);
+
+        Assert.Equal(offline.Before, offline.After);
+        Assert.True(online.IsCompletedSuccessfully);
+        Assert.InRange(fixture.Backend.Size, 1, offline.Before * 1.05);
+        Assert.Equal(["db"], disk.List("/data/member/snap"));
     }
 
     [Fact]
