@@ -57,12 +57,21 @@ internal sealed class RecordedMember
 
     public void Put(string value) => Put(ByteString.CopyFromUtf8(value));
 
-    public void Put(ByteString value)
+    public void Put(ByteString value, string key = "k")
     {
         long before = Machine.Member!.Store.CurrentRevision;
-        byte[] request = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = value }.ToByteArray();
+        byte[] request = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = value }.ToByteArray();
         Machine.Process!.After(TimeSpan.Zero, () => _ = Machine.Member.Kv.PutAsync(request));
         Until(() => Machine.Member.Store.CurrentRevision > before);
+    }
+
+    public void Compact()
+    {
+        byte[] request = new CompactionRequest { Revision = Machine.Member!.Store.CurrentRevision, Physical = true }
+            .ToByteArray();
+        Task? compacting = null;
+        Machine.Process!.After(TimeSpan.Zero, () => compacting = Machine.Member.Kv.CompactAsync(request).AsTask());
+        Until(() => compacting is { IsCompletedSuccessfully: true });
     }
 
     public void Save(string value)

@@ -86,6 +86,33 @@ public sealed class RecorderFaultTests
     }
 
     [Fact]
+    public void A_cluster_that_has_passed_and_compacted_the_backup_begins_a_new_history()
+    {
+        _member.Record(Hasty);
+        _member.Save("old");
+        TimelineId old = _member.Chains[0].Timeline;
+        var successor = new RecordedMember(_store, TimeSpan.FromDays(30));
+        Array.ForEach(["one", "two", "three"], successor.Put);
+        successor.Compact();
+        successor.Record(Hasty);
+        successor.Pass(20);
+        Assert.Contains(successor.Chains, chain => chain.Timeline == old);
+    }
+
+    [Fact]
+    public void A_put_that_has_survived_a_compaction_continues_the_history()
+    {
+        _member.Record(Hasty);
+        _member.Save("old");
+        TimelineId old = _member.Chains[0].Timeline;
+        _member.StopRecording();
+        _member.Put(ByteString.Empty, "another key");
+        _member.Compact();
+        _member.Record(Hasty);
+        _member.Until(() => _member.Chains.All(chain => chain.Timeline != old));
+    }
+
+    [Fact]
     public void The_timeline_before_a_restart_expires()
     {
         _member.Record(Hasty);

@@ -21,4 +21,12 @@ public interface IBackupSource
     /// <summary>Checks whether the history of the source lacks a put that an earlier timeline recorded.</summary>
     /// <returns>True only if that is certain, so false if the revision of the put was compacted.</returns>
     Task<bool> LacksAsync(KeyValue put, CancellationToken cancellation) => Task.FromResult(false);
+
+    /// <summary>Checks whether a compaction has removed the evidence that the source continues a timeline.</summary>
+    /// <param name="revision">The last revision of that timeline.</param>
+    /// <param name="put">Its last put, or null if that is unknown.</param>
+    /// <param name="cancellation">Cancels the check.</param>
+    /// <returns>True if the revision is compacted and the put has not survived the compaction.</returns>
+    Task<bool> HasCompactedAsync(long revision, KeyValue? put, CancellationToken cancellation) =>
+        Task.FromResult(false);
 }

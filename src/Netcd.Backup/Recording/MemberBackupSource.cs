@@ -51,12 +51,19 @@ public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     }
 
     /// <inheritdoc/>
-    public async Task<bool> LacksAsync(KeyValue put, CancellationToken cancellation)
+    public Task<bool> LacksAsync(KeyValue put, CancellationToken cancellation) =>
+        CheckAsync(image => image.Lacks(put), cancellation);
+
+    /// <inheritdoc/>
+    public Task<bool> HasCompactedAsync(long revision, KeyValue? put, CancellationToken cancellation) =>
+        CheckAsync(image => image.HasCompacted(revision, put), cancellation);
+
+    private async Task<bool> CheckAsync(Func<SourceImage, bool> check, CancellationToken cancellation)
     {
         using SourceImage image = await OpenImageAsync(cancellation);
         try
         {
-            return image.Lacks(put);
+            return check(image);
         }
         catch (Storage.InvalidDatabaseException)
         {

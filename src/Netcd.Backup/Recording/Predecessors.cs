@@ -14,6 +14,9 @@ namespace Netcd.Backup.Recording;
 /// </remarks>
 internal sealed class Predecessors(RecordingContext context, TimelineExtent[] timelines)
 {
+    private const int UploadChecks = 3;
+    private static readonly TimeSpan MaxUploadPause = TimeSpan.FromSeconds(30);
+
     /// <summary>The number for the new timeline.</summary>
     public long NextNumber => (timelines.LastOrDefault()?.Id.Number ?? 0) + 1;
 
@@ -42,23 +45,62 @@ internal sealed class Predecessors(RecordingContext context, TimelineExtent[] ti
         int newest = histories.Values.Max(static history => (int?)history.Generation) ?? 0;
         TimelineExtent[] latest = [.. own.Where(timeline => histories[timeline.Id].Generation == newest)];
         if (!latest.Any(timeline => timeline.IsBeyond(member, changes.Start, changes.StartRevision))
-            && !await LacksLastWriteAsync(latest, stop))
+            && await IsContinuedAsync(latest, member, changes.StartRevision, stop))
         {
             return newest;
         }
 
         context.Log.Warn(
-            "the cluster does not continue the history in the backup location; the earlier backups will not expire",
+            "the cluster is not known to continue the history in the backup location; earlier backups will not expire",
             [("revision", changes.StartRevision), ("backed-up-revision", latest.Max(static t => t.Revision))]);
         return newest + 1;
     }
 
     /// <summary>Detects a cluster that started over and has already passed the revision of the old one.</summary>
-    private async Task<bool> LacksLastWriteAsync(TimelineExtent[] latest, CancellationToken stop)
+    private async Task<bool> IsContinuedAsync(TimelineExtent[] latest, ulong member, long start, CancellationToken stop)
+    {
+        KeyValue? put = await ReadLastPutAsync(latest);
+        if (put is not null && await context.Source.LacksAsync(put, stop))
+        {
+            return false;
+        }
+
+        long recorded = latest.Max(static timeline => (long?)timeline.Revision) ?? 0;
+        return recorded == 0 || recorded == start
+            || !await context.Source.HasCompactedAsync(recorded, put, stop)
+            || await IsStillRecordedAsync(latest, member, start, stop);
+    }
+
+    /// <summary>
+    /// A compacted gap after the backup may hide a restore. However, it may also be the last few seconds, which another
+    /// recorder is about to upload. Two recorders of one cluster must not end up in different histories.
+    /// </summary>
+    private async Task<bool> IsStillRecordedAsync(
+        TimelineExtent[] latest, ulong member, long start, CancellationToken stop)
+    {
+        TimelineId[] others =
+        [
+            .. latest.Select(static timeline => timeline.Id).Where(id => member == 0 || id.MemberId != member)
+                .GroupBy(static id => id.MemberId).Select(static ofMember => ofMember.Last()),
+        ];
+        bool isRecorded = false;
+        for (int i = 0; i < UploadChecks && others.Length > 0 && !isRecorded; i++)
+        {
+            TimeSpan interval = context.Schedule.Interval;
+            await context.PauseAsync(interval < MaxUploadPause ? interval : MaxUploadPause, stop);
+            stop.ThrowIfCancellationRequested();
+            await context.InBackgroundAsync(() => isRecorded =
+                others.Any(id => TimelineExtent.Of(Timeline.Read(context.Archive.Store, id)).Revision >= start));
+        }
+
+        return isRecorded;
+    }
+
+    private async Task<KeyValue?> ReadLastPutAsync(TimelineExtent[] latest)
     {
         if (latest.MaxBy(static timeline => timeline.LastWrite?.Revision) is not { LastWrite: { } segment } furthest)
         {
-            return false;
+            return null;
         }
 
         var writes = new LastPut();
@@ -76,10 +118,10 @@ internal sealed class Predecessors(RecordingContext context, TimelineExtent[] ti
         catch (IOException e) when (e is FileNotFoundException || BackupArchive.IsDamage(e))
         {
             // A bad old file must not prevent new backups.
-            return false;
+            return null;
         }
 
-        return writes.Record is { } put && await context.Source.LacksAsync(KeyValue.Parser.ParseFrom(put), stop);
+        return writes.Record is { } put ? KeyValue.Parser.ParseFrom(put) : null;
     }
 
     private sealed class LastPut : IBackendWriter

@@ -43,39 +43,21 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
                 && RevisionKey.TryRead(cursor.Key, out Revision newest, out _) ? newest.Main : 1;
 
             // A compaction may have removed the newest record, a tombstone.
-            return Math.Max(last, CompactionMeta.Read(new BoltReader(database), CompactionMeta.Scheduled));
+            return Math.Max(last, CompactedRevision);
         }
     }
+
+    private long CompactedRevision => CompactionMeta.Read(new BoltReader(database), CompactionMeta.Scheduled);
 
     /// <inheritdoc/>
     public void Dispose() => release();
 
     /// <summary>See <see cref="IBackupSource.LacksAsync"/>.</summary>
-    internal bool Lacks(KeyValue put)
-    {
-        var reader = new BoltReader(database);
-        if (put.ModRevision <= CompactionMeta.Read(reader, CompactionMeta.Scheduled))
-        {
-            return false;
-        }
+    internal bool Lacks(KeyValue put) => put.ModRevision > CompactedRevision && !Contains(put);
 
-        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
-        for (int sub = 0; ; sub++)
-        {
-            var revision = new Revision(put.ModRevision, sub);
-            byte[]? record = reader.Get(BucketId.Key, key[..RevisionKey.Write(key, revision)]);
-            if (record is not null && put.Equals(KeyValue.Parser.ParseFrom(record)))
-            {
-                return false;
-            }
-
-            record ??= reader.Get(BucketId.Key, key[..RevisionKey.Write(key, revision, isTombstone: true)]);
-            if (record is null)
-            {
-                return true;
-            }
-        }
-    }
+    /// <summary>See <see cref="IBackupSource.HasCompactedAsync"/>.</summary>
+    internal bool HasCompacted(long revision, KeyValue? put) =>
+        put is null ? revision < CompactedRevision : put.ModRevision <= CompactedRevision && !Contains(put);
 
     /// <summary>Its content. Each block is valid until the next one is asked for.</summary>
     /// <exception cref="InvalidDataException">The database is damaged. Also thrown after the last block.</exception>
@@ -112,6 +94,29 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
     private static InvalidDataException Damaged(string problem) => new(
         $"the database is damaged, so no full copy was saved ({problem}): replace this member, or restore the backup, "
         + "whose last good copy is kept");
+
+    private bool Contains(KeyValue put)
+    {
+        if (!database.TryGetBucket(BucketNames.Of(BucketId.Key), out ReadBucket keys))
+        {
+            return false;
+        }
+
+        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
+        BoltCursor cursor = keys.OpenCursor();
+        bool found = cursor.Seek(key[..RevisionKey.Write(key, new Revision(put.ModRevision, 0))]);
+        while (found && RevisionKey.TryRead(cursor.Key, out Revision at, out _) && at.Main == put.ModRevision)
+        {
+            if (put.Equals(KeyValue.Parser.ParseFrom(cursor.Value)))
+            {
+                return true;
+            }
+
+            found = cursor.Next();
+        }
+
+        return false;
+    }
 
     private string? FirstBadRecord()
     {

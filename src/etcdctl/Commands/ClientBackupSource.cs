@@ -121,6 +121,21 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
         }
     }
 
+    /// <inheritdoc/>
+    public async Task<bool> HasCompactedAsync(long revision, KeyValue? put, CancellationToken cancellation)
+    {
+        ByteString key = put?.Key ?? ByteString.CopyFrom(0);
+        try
+        {
+            await client.Kv.GetAsync(new RangeRequest { Key = key, Revision = revision }, cancellation);
+            return false;
+        }
+        catch (RpcException e) when (e.Message == EtcdError.Compacted.Message())
+        {
+            return !(await client.Kv.GetAsync(new RangeRequest { Key = key }, cancellation)).Kvs.Contains(put);
+        }
+    }
+
     private static void AddEvent(ChangeBuffer changes, Event change, int number, Dictionary<long, long> leaseTtls)
     {
         bool isDelete = change.Type == Event.Types.EventType.Delete;
