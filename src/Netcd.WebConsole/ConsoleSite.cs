@@ -10,6 +10,7 @@ using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Keys;
 using Netcd.WebConsole.Live;
 using Netcd.WebConsole.Page;
+using Netcd.WebConsole.Restoring;
 using Netcd.WebConsole.Sessions;
 
 namespace Netcd.WebConsole;
@@ -127,6 +128,7 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
             ("GET", "search") => InTurnAsync(exchange, viewer, KeyCalls.SearchAsync),
             ("GET", "history") => InTurnAsync(exchange, viewer, KeyCalls.HistoryAsync),
             ("GET", "deleted") => InTurnAsync(exchange, viewer, KeyCalls.DeletedAsync),
+            ("GET" or "POST", "restore") => InTurnAsync(exchange, viewer, RestoreCall.RunAsync),
             ("GET", "live") => InTurnAsync(exchange, viewer, _live.ReadAsync),
             ("GET", "largest") => InTurnAsync(exchange, viewer, LiveCalls.LargestAsync),
             ("GET", "load") => InTurnAsync(exchange, viewer, LiveCalls.LoadAsync),

@@ -35,6 +35,31 @@ public sealed class KeyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_restore_covers_exactly_one_deletion()
+    {
+        long lease = (await _client.Leases.GrantAsync(3000)).ID;
+        await Task.WhenAll(Enumerable.Range(0, 300).Select(i => _client.Kv.PutAsync($"a/{i}", "old")));
+        await _client.Kv.PutAsync("a/leased", "old", lease);
+        await _client.Kv.PutAsync($"a/lock/{lease:x}", "", lease);
+        await _client.Kv.DeleteAsync("a/0");
+        long revision = (await _client.Kv.DeleteAsync(EtcdKeys.Prefix("a/"))).Header.Revision;
+        await _client.Kv.PutAsync("a/1", "new");
+        await _client.Kv.PutAsync("a/2", "deleted again");
+        await _client.Kv.DeleteAsync("a/2");
+        string call = $"restore?revision={revision}&prefix={Url("a/")}";
+
+        const string Counts = """{"restored":298,"existing":1,"skipped":1}""";
+        Assert.Equal(Counts, (await _console.SendAsync("GET", call)).Text);
+        Assert.Equal(Counts, (await _console.SendAsync("POST", call)).Text);
+        Assert.Equal(299, await _client.CountAsync(EtcdKeys.Prefix("a/")));
+        Assert.Equal("new", (await _client.GetAsync("a/1"))!.Value.ToString());
+        Assert.Equal(lease, (await _client.GetAsync("a/leased"))!.LeaseId);
+
+        await _client.Kv.CompactAsync(revision);
+        Assert.Equal(410, (await _console.SendAsync("POST", call)).Status);
+    }
+
+    [Fact]
     public async Task A_level_shows_folders_with_the_number_of_their_keys()
     {
         foreach (string key in (string[])["a", "a/1", "a/2/x", "a/2/y", "b/1", "c"])

@@ -1,10 +1,8 @@
-using System.Text;
-using System.Text.Unicode;
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
-using Netcd.CommandLine.Output;
+using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
 
 namespace Netcd.Etcdctl.Commands;
@@ -41,19 +39,16 @@ internal static class DiffCommand
 
         ByteString prefix = invocation.Arguments.Count > 0 ? KvArguments.BytesOf(invocation.Arguments[0]) : ByteString.Empty;
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        OutputFormat format = session.Printer.Format;
-        if (format is not (OutputFormat.Simple or OutputFormat.Json))
-        {
-            throw new CommandException(ExitCode.BadFeature, "diff supports only the output formats simple and json");
-        }
-
+        var printer = new ChangePrinter(context.Out, session.Printer.Format, "diff");
         try
         {
-            IAsyncEnumerable<Change> changes = CompareAsync(Read(from), Read(invocation.Flags.Int64("to")));
-            Task<bool> differs = format == OutputFormat.Json
-                ? WriteJsonAsync(context.Out, changes)
-                : WriteTextAsync(context.Out, changes);
-            return await differs ? ExitCode.Error : ExitCode.Success;
+            await foreach (Change change in CompareAsync(Read(from), Read(invocation.Flags.Int64("to"))))
+            {
+                printer.Print(change.Kind, change.Key, change.Before, change.After);
+            }
+
+            printer.End();
+            return printer.HasPrinted ? ExitCode.Error : ExitCode.Success;
         }
         catch (EtcdException e)
         {
@@ -87,60 +82,6 @@ internal static class DiffCommand
     }
 
     private static async Task<EtcdEntry?> NextAsync(IAsyncEnumerator<EtcdEntry> entries) => await entries.MoveNextAsync() ? entries.Current : null;
-
-    private static async Task<bool> WriteTextAsync(TextOutput output, IAsyncEnumerable<Change> changes)
-    {
-        bool differs = false;
-        await foreach (Change change in changes)
-        {
-            differs = true;
-            output.Line($"{change.Kind} {TerminalText.Printable(TextOf(change.Key))}");
-            WriteLines(output, '-', change.Before);
-            WriteLines(output, '+', change.After);
-        }
-
-        return differs;
-    }
-
-    /// <summary>Writes one document piece by piece, so that a large result needs no memory.</summary>
-    private static async Task<bool> WriteJsonAsync(TextOutput output, IAsyncEnumerable<Change> changes)
-    {
-        const string Start = "{\"changes\":[";
-        bool differs = false;
-        await foreach (Change change in changes)
-        {
-            JsonText json = new JsonText().Raw(differs ? "," : Start).Raw("{\"kind\":").Text(change.Kind);
-            json.Raw(",\"key\":").Bytes(change.Key.Bytes.Span);
-            AddSide(json, "before", change.Before);
-            AddSide(json, "after", change.After);
-            output.Write(json.Raw("}").Utf8);
-            differs = true;
-        }
-
-        output.Line(differs ? "]}" : Start + "]}");
-        return differs;
-    }
-
-    private static void AddSide(JsonText json, string name, EtcdEntry? entry)
-    {
-        if (entry is not null)
-        {
-            json.Raw($",\"{name}\":{{\"mod_revision\":").Number(entry.Revision);
-            json.Raw(",\"value\":").Bytes(entry.Value.Bytes.Span).Raw("}");
-        }
-    }
-
-    private static void WriteLines(TextOutput output, char sign, EtcdEntry? entry)
-    {
-        foreach (string line in entry is null ? [] : TextOf(entry.Value).Split('\n'))
-        {
-            output.Line($"{sign} {TerminalText.Printable(line)}");
-        }
-    }
-
-    /// <summary>Decoding invalid UTF-8 would make different values look the same.</summary>
-    private static string TextOf(ByteString bytes) =>
-        Utf8.IsValid(bytes.Span) ? Encoding.UTF8.GetString(bytes.Span) : "base64:" + bytes.ToBase64();
 
     private sealed record Change(EtcdEntry? Before, EtcdEntry? After)
     {

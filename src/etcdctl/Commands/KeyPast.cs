@@ -1,7 +1,9 @@
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Kv;
+using Netcd.Client.Watch;
 using Netcd.CommandLine.Commands;
+using Netcd.Etcdctl.Session;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -51,19 +53,10 @@ internal sealed class KeyPast(EtcdClient client)
         return new HistoryAnswer(CompactedAt, [.. all.Reverse().Select(ChangeOf)], isComplete);
     }
 
-    /// <summary>Returns each deleted key with the revision of its last deletion, newest first.</summary>
-    /// <exception cref="CommandException">The scan timed out.</exception>
-    public async Task<IEnumerable<KeyValuePair<ByteString, long>>> FindDeletionsAsync(KeyRange range)
-    {
-        var deletions = new Dictionary<ByteString, long>();
-        await ScanAsync(range, onlyDeletions: true, change => deletions[change.Kv.Key] = change.Kv.ModRevision);
-        return deletions.OrderByDescending(static deletion => deletion.Value);
-    }
-
     /// <summary>
     /// Reads a key at a revision. Returns null if it did not exist then or the revision is compacted.
     /// </summary>
-    public async Task<KeyValue?> ReadAsync(ByteString key, long revision)
+    private async Task<KeyValue?> ReadAsync(ByteString key, long revision)
     {
         try
         {
@@ -81,11 +74,23 @@ internal sealed class KeyPast(EtcdClient client)
         ? new(pair.ModRevision, "delete", null, 0, null)
         : new(pair.ModRevision, "put", pair.Value.ToByteArray(), pair.Version, LeaseIds.ToText(pair.Lease));
 
-    private async Task ScanAsync(KeyRange range, bool onlyDeletions, Action<Event> take)
+    /// <summary>Passes on the changes of a range in their order.</summary>
+    /// <exception cref="CommandException">The scan timed out, or the server canceled it.</exception>
+    public async Task ScanAsync(KeyRange range, bool onlyDeletions, Action<Event> take)
     {
         var count = new RangeRequest { Key = range.Start, RangeEnd = range.End, CountOnly = true };
         long newest = (await client.Kv.GetAsync(count)).Header.Revision;
-        if (!await _scan.ReadAsync(range, 1, newest, onlyDeletions, Take, CancellationToken.None))
+        bool isComplete;
+        try
+        {
+            isComplete = await _scan.ReadAsync(range, 1, newest, onlyDeletions, Take, CancellationToken.None);
+        }
+        catch (WatchCanceledException e)
+        {
+            throw new CommandException(ExitCode.Error, ErrorText.Of(new RpcException(e.Code, e.Message)));
+        }
+
+        if (!isComplete)
         {
             throw new CommandException(
                 ExitCode.Error,

@@ -39,12 +39,7 @@ internal sealed class SuggestedCommands(FlagValues flags)
     private static string ValueOf(string name, FlagValues flags) => name switch
     {
         GlobalFlags.AuthToken => "\"$TOKEN\"",
-        GlobalFlags.User when !flags.IsSet(GlobalFlags.Password) => Quote(flags.Text(name).Split(':')[0]),
-        _ => Quote(flags.Text(name)),
+        GlobalFlags.User when !flags.IsSet(GlobalFlags.Password) => ShellText.Quote(flags.Text(name).Split(':')[0]),
+        _ => ShellText.Quote(flags.Text(name)),
     };
-
-    private static string Quote(string word) =>
-        word.All(static c => char.IsAsciiLetterOrDigit(c) || "/._-,:@".Contains(c))
-            ? word
-            : $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

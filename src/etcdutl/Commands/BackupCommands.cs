@@ -9,6 +9,7 @@ using Netcd.Etcdutl.Answers;
 using Netcd.Offline;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
+using static Netcd.CommandLine.Offline.BackupSelection;
 
 namespace Netcd.Etcdutl.Commands;
 
@@ -18,10 +19,6 @@ internal static class BackupCommands
     // Clients may have seen revisions that the backup never received, so a bump goes well beyond its newest one.
     private const long BumpMargin = 1_000_000_000;
 
-    private static readonly Flag Timeline = Flag.Text("timeline",
-        "use only this timeline, which is one uninterrupted recording shown by backup list");
-    private static readonly Flag At = Flag.Text("at",
-        "time to restore to, such as \"10 minutes ago\", \"2026-03-01 14:30\" (local time) or 2026-03-01T14:30:00Z");
     private static readonly Flag Revision = Flag.Number("revision", "the revision to restore");
 
     /// <summary>backup list.</summary>
@@ -142,7 +139,7 @@ internal static class BackupCommands
         FlagValues flags = invocation.Flags;
         BackupArchive archive = ArchiveFlags.Open(context, invocation);
         SnapshotRestoreOptions options = SnapshotRestoreFlags.ToNewMember(flags, archive.Store.Location);
-        RestoreTarget target = TargetOf(flags, context);
+        RestoreTarget target = TargetOf(flags, context, flags.IsSet(Revision.Name) ? flags.Int64(Revision.Name) : null);
         if (target.Time is { } time)
         {
             context.Warn($"Restoring the state as of {BackupTime.Show(time)}");
@@ -154,7 +151,7 @@ internal static class BackupCommands
         context.Out.Line(await GlobalFlags.Work(context, flags).RunAsync("restore", isBytes: true, progress =>
         {
             BackupCatalog catalog = CatalogOf(archive);
-            Chain chain = target.ChooseFrom(Selected(catalog, archive, flags), archive);
+            Chain chain = Choose(catalog, archive, target, "etcdutl restore", invocation);
             if (restore.MemberCount > 1)
             {
                 RequireFixedMoment(flags, target, chain);
@@ -196,44 +193,5 @@ internal static class BackupCommands
                 "all members must start with the same data, so the moment must not depend on when the command runs: "
                 + $"use `{moment} --timeline {chain.Timeline.Name}` for this member and for all others");
         }
-    }
-
-    private static RestoreTarget TargetOf(
-        FlagValues flags, ToolContext context) => (flags.IsSet(At.Name), flags.IsSet(Revision.Name)) switch
-        {
-            (true, true) => throw CommandException.BadArguments("give either --at or --revision, not both"),
-            (true, _) => new(Time: MomentText.Parse(
-                flags.Text(At.Name), context.Clock.GetUtcNow(), context.Environment.GetValueOrDefault("TZ"))),
-            (_, true) => new(Revision: flags.Int64(Revision.Name)),
-            _ => new(),
-        };
-
-    private static BackupCatalog CatalogOf(BackupArchive archive)
-    {
-        string location = archive.Store.Location;
-        if (File.Exists(location))
-        {
-            throw new OfflineException(
-                $"{location} is a file, not the directory of a continuous backup: "
-                + "for a snapshot, use `etcdutl snapshot restore` or `etcdutl snapshot status`");
-        }
-
-        return BackupCatalog.Read(archive.Store);
-    }
-
-    /// <summary>Applies --timeline. The result has at least one chain.</summary>
-    private static BackupCatalog Selected(BackupCatalog all, BackupArchive archive, FlagValues flags)
-    {
-        string location = archive.Store.Location;
-        string timeline = flags.Text(Timeline.Name);
-        BackupCatalog catalog = timeline.Length == 0 ? all : all.Only(timeline);
-        if (catalog.Chains.Count == 0 && catalog.Losses().LastOrDefault() is { } loss)
-        {
-            throw new OfflineException($"there is no backup in {location} that can be restored: {loss}");
-        }
-
-        return catalog.Chains.Count > 0 ? catalog : throw new OfflineException(timeline.Length == 0
-            ? $"there is no backup in {location}: use the location in the server's --backup-to flag"
-            : $"there is no timeline {timeline} in {location}: `etcdutl backup list` shows them");
     }
 }

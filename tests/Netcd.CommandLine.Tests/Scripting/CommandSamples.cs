@@ -16,6 +16,7 @@ internal static class CommandSamples
         "etcdctl get: a z", "etcdctl put: k v", "etcdctl del: x y --range", "etcdctl compaction: 1", "etcdctl du: k",
         "etcdctl move-leader: 1", "etcdctl watch: a z --rev=1", "etcdctl history: k", "etcdctl undelete: k",
         "etcdctl diff: --from=1 k", "etcdctl backup: NEW", "etcdctl make-mirror: --prefix=m/ SERVER",
+        "etcdctl export: k", "etcdctl import: --dry-run -",
         "etcdctl lock: l", "etcdctl elect: e p", "etcdctl top: --interval=50ms",
         "etcdctl throttle set: user u --rate=9", "etcdctl throttle lift: user u", "etcdctl lease grant: 60",
         "etcdctl lease revoke: 1", "etcdctl lease timetolive: 1", "etcdctl lease keep-alive: 1",

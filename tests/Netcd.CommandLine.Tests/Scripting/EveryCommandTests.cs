@@ -65,8 +65,12 @@ public sealed class EveryCommandTests(SharedServer server)
         return await run.RunAsync([.. program, .. name[1..], .. arguments, .. more]);
     }
 
-    private static byte[] InputOf(string command) =>
-        command == "etcdctl txn" ? "\nput k v\n"u8.ToArray() : "p\np\n"u8.ToArray();
+    private static byte[] InputOf(string command) => command switch
+    {
+        "etcdctl txn" => "\nput k v\n"u8.ToArray(),
+        "etcdctl import" => """{"key":"imported","value":"v"}"""u8.ToArray(),
+        _ => "p\np\n"u8.ToArray(),
+    };
 
     private static string? LastError(ToolRun run) =>
         run.Error.Split('\n').LastOrDefault(static line => line.Length > 0 && !line.StartsWith('{'));

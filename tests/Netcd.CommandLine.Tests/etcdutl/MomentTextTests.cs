@@ -1,5 +1,5 @@
 using Netcd.CommandLine.Commands;
-using Netcd.Etcdutl.Commands;
+using Netcd.CommandLine.Offline;
 
 namespace Netcd.Etcdutl.Tests;
 

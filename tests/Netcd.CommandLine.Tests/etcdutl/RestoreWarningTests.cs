@@ -37,6 +37,17 @@ public sealed class RestoreWarningTests : IDisposable
         Assert.Contains("--revision=5", (await RunAsync("restore", "--data-dir", _folder + "/new")).Error);
     }
 
+    [Fact]
+    public async Task A_time_after_the_last_recording_prints_a_command_for_the_newest_state()
+    {
+        UtlRun refused = await RunAsync("restore", "--data-dir", _folder + "/new", "--at", "2999-01-01");
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("no later change is recorded", refused.Error);
+
+        string advice = refused.Error.Split("  etcdutl ")[1].Trim().Replace("'", "");
+        Assert.StartsWith("Restored revision 5 ", (await UtlRun.OfAsync(advice.Split(' '))).Output);
+    }
+
     private Task<UtlRun> RunAsync(params string[] words) =>
         UtlRun.OfAsync([.. words, _folder + "/backup", "--key-file", _folder + "/key"]);
 }

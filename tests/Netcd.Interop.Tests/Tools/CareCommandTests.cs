@@ -6,7 +6,7 @@ using Netcd.TestSupport;
 
 namespace Netcd.Interop.Tests.Tools;
 
-/// <summary>doctor, history and undelete in front of netcd and of real etcd.</summary>
+/// <summary>doctor, history, undelete, export and import in front of netcd and of real etcd.</summary>
 public sealed class CareCommandTests
 {
     public static TheoryData<string> Kinds => ["subject", "3.4", "3.5", .. RealEtcd.LaterLines.TakeLast(1)];
@@ -41,6 +41,17 @@ public sealed class CareCommandTests
 
         CommandResult nothing = OwnCtl.RunHere(["undelete", "config/"], null, server.Endpoint, "3");
         Assert.Equal((1, "Error: no deleted key is named \"config/\"\n"), (nothing.ExitCode, nothing.StderrText));
+
+        using var files = new TempFolder();
+        string export = Run(server, "export", "config/").StdoutText;
+        Run(server, "snapshot", "save", files["db"]);
+        Assert.Equal(export, Run(server, "export", "config/", "--from", files["db"]).StdoutText);
+        await File.WriteAllTextAsync(files["export"], export);
+        Run(server, "del", "config/a");
+        Run(server, "put", "config/b", "changed");
+        Run(server, "put", "config/d", "surplus");
+        Run(server, "import", files["export"], "--overwrite", "--prune", "--prefix=config/");
+        Assert.Equal(export, Run(server, "export", "config/").StdoutText);
     }
 
     [ExtendedTheory]

@@ -97,6 +97,20 @@ public sealed class KeysPageTests(Chromium browser) : IAsyncLifetime
     }
 
     [ExtendedFact]
+    public async Task One_action_restores_a_whole_deletion()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(i => _client.PutAsync($"gone/{i}", "v")));
+        await _client.DeleteAsync("gone/0");
+        await _client.DeleteAsync(EtcdKeys.Prefix("gone/"));
+        await using ConsolePage console = await OpenAsync("/history");
+        await console.AllowAsync("Restore all");
+        await console.Button("Restore 3 keys").ClickAsync();
+        await Expect(console.Text("Restored 3 keys.")).ToBeVisibleAsync();
+        await Expect(console.Page.Locator(".deletion")).ToHaveCountAsync(1);
+        Assert.Equal(3, await _client.CountAsync(EtcdKeys.Prefix("gone/")));
+    }
+
+    [ExtendedFact]
     public async Task A_deleted_key_and_an_older_value_come_back()
     {
         await _client.PutAsync("greeting", "hello");

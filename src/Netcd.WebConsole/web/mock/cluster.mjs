@@ -304,6 +304,14 @@ export function answer(method, call, query, body) {
         isComplete: true,
         changes: (store.get(key) ?? []).map((c) => ({ ...c, at: Date.now() - (revision - c.revision) * 1500, value: c.value?.toString('base64') ?? null })).reverse(),
       });
+    case 'GET restore':
+    case 'POST restore': {
+      const prefix = plain(query.get('prefix')).toString();
+      const deletedAt = Number(query.get('revision'));
+      const gone = [...store].filter(([k, c]) => !current(k) && k.startsWith(prefix) && c.at(-1)?.revision === deletedAt);
+      if (method === 'POST') gone.forEach(([k, c]) => write(k, c.at(-2).value));
+      return ok({ restored: gone.length, existing: 0, skipped: 0 });
+    }
     case 'GET deleted':
       return ok({
         compactedAt: 48_000,

@@ -78,7 +78,8 @@ async function call<T>(method: string, url: string, body?: unknown, signal?: Abo
 
 export const get = <T>(name: string, query?: Query, signal?: AbortSignal): Promise<T> => call<T>('GET', address(name, query), undefined, signal);
 export const put = <T>(name: string, body: unknown): Promise<T> => call<T>('PUT', address(name), body);
-export const post = <T>(name: string, body: unknown): Promise<T> => call<T>('POST', address(name), body);
+export const post = <T>(name: string, body: unknown, query?: Query): Promise<T> =>
+  call<T>('POST', address(name, query), body);
 export const remove = <T>(name: string, query?: Query): Promise<T> => call<T>('DELETE', address(name, query));
 
 /** What people are told about a failure. */

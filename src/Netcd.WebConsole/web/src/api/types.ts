@@ -210,6 +210,12 @@ export interface LeaseKeys {
   isComplete: boolean;
 }
 
+export interface Restored {
+  restored: number;
+  existing: number;
+  skipped: number;
+}
+
 export interface ExportPage {
   revision: number;
   keys: { key: string; value: string; modRevision: number; lease: string | null }[];

@@ -3,13 +3,19 @@ import { textOf, fromBase64, textToBase64, sizeOf } from '../api/bytes';
 import { ApiError, explain, get, keyed } from '../api/client';
 import type { Deleted } from '../api/types';
 import { WriteDialog } from '../keys/write';
-import { bytes, count, time } from '../parts/format';
+import { bytes, count, plural, time } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { KeyName } from '../parts/name';
 import { Empty, Failure, Loading } from '../parts/notice';
 import { useFeed } from '../state/clock';
 import { go, keyAt, link, place } from '../state/route';
 import { mayWrite, whenUnlocked } from '../state/session';
+import { RestoreDeletion } from './restore-deletion';
+
+function byRevision(keys: Deleted['keys']): [number, Deleted['keys']][] {
+  const revisions = new Set(keys.map((gone) => gone.deletedAt));
+  return [...revisions].map((revision) => [revision, keys.filter((gone) => gone.deletedAt === revision)]);
+}
 
 /** Keys that are gone and can still be brought back. */
 export function DeletedView() {
@@ -17,6 +23,8 @@ export function DeletedView() {
   const [known, setKnown] = useState<Deleted | null>(null);
   const [error, setError] = useState<ApiError | null>(null);
   const [back, setBack] = useState<Deleted['keys'][0] | null>(null);
+  const [restoring, setRestoring] = useState<number | null>(null);
+  const deletions = byRevision(known?.keys ?? []);
   const load = async () => {
     try {
       setKnown(await get<Deleted>('deleted', { prefix: keyed(prefix), limit: 200 }));
@@ -57,30 +65,53 @@ export function DeletedView() {
       {!known && !error && <Loading what="deleted keys" />}
       {known?.keys.length === 0 && (
         <Empty icon="trash" title="No deleted keys">
-          {known.compactedAt > 0 ? `Keys deleted up to revision ${count(known.compactedAt)} were compacted. A backup may have them.` : 'Nothing has been deleted.'}
+          {known.compactedAt > 0 ? `Keys deleted up to revision ${count(known.compactedAt)} were compacted. Get them from a backup with etcdctl export --from and etcdctl import.` : 'Nothing has been deleted.'}
         </Empty>
       )}
-      {known && known.keys.length > 0 && (
-        <ul class={`panel list${error ? ' stale' : ''}`}>
-          {known.keys.map((gone) => (
-            <li key={gone.key}>
-              <a href={link('history', { key: gone.key })}>
-                <KeyName of={gone.key} class="name" />
-                <small>
-                  Deleted {gone.at === null ? `at revision ${count(gone.deletedAt)}` : `around ${time(gone.at)}`}
-                  {gone.lastValue !== null && ` · ${bytes(sizeOf(gone.lastValue))}`}
-                </small>
-              </a>
-              {mayWrite.value && gone.lastValue !== null && (
-                <button type="button" onClick={() => whenUnlocked(() => setBack(gone))}>
-                  <Icon name="restore" /> Restore
+      {deletions.map(([revision, keys], index) => {
+        const first = keys[0]!;
+        const mayHaveMore = !known!.isComplete && index === deletions.length - 1;
+        const isSingle = keys.length === 1 && !mayHaveMore && first.lastValue !== null;
+        const restore = () => (isSingle ? setBack(first) : setRestoring(revision));
+        return (
+          <section key={revision} class={`panel deletion${error ? ' stale' : ''}`}>
+            <header>
+              <h2>
+                {mayHaveMore && 'At least '}
+                {plural(keys.length, 'key')} deleted at revision {count(revision)}
+                {first.at !== null && `, around ${time(first.at)}`}
+              </h2>
+              {mayWrite.value && revision > known!.compactedAt && (
+                <button type="button" onClick={() => whenUnlocked(restore)}>
+                  <Icon name="restore" /> {isSingle ? 'Restore' : 'Restore all'}
                 </button>
               )}
-            </li>
-          ))}
-        </ul>
-      )}
+            </header>
+            <ul class="list">
+              {keys.map((gone) => (
+                <li key={gone.key}>
+                  <a href={link('history', { key: gone.key })}>
+                    <KeyName of={gone.key} class="name" />
+                    {gone.lastValue !== null && <small>{bytes(sizeOf(gone.lastValue))}</small>}
+                  </a>
+                </li>
+              ))}
+            </ul>
+          </section>
+        );
+      })}
       {known && !known.isComplete && <p class="hint">There may be more. Enter a prefix to narrow the list.</p>}
+      {restoring !== null && (
+        <RestoreDeletion
+          prefix={prefix}
+          revision={restoring}
+          close={() => setRestoring(null)}
+          done={() => {
+            setRestoring(null);
+            void load();
+          }}
+        />
+      )}
       {back && (
         <WriteDialog
           title="Restore this key?"

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Netcd.CommandLine.Commands;
 using Netcd.Primitives.GoText;
 
-namespace Netcd.Etcdutl.Commands;
+namespace Netcd.CommandLine.Offline;
 
 /// <summary>Converts local times as <c>TZ</c> says. .NET alone reads a POSIX rule or an unknown zone as UTC.</summary>
 internal static partial class LocalZone

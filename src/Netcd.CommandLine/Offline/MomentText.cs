@@ -4,7 +4,7 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.Primitives.GoText;
 
-namespace Netcd.Etcdutl.Commands;
+namespace Netcd.CommandLine.Offline;
 
 /// <summary>Reads the time of <c>--at</c>.</summary>
 internal static partial class MomentText

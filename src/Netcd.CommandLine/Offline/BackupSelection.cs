@@ -1,0 +1,83 @@
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
+using Netcd.Backup.Restoring;
+using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Flags;
+using Netcd.CommandLine.Output;
+using Netcd.Offline;
+
+namespace Netcd.CommandLine.Offline;
+
+/// <summary>Selects a timeline and a moment of a continuous backup according to a command's flags.</summary>
+internal static class BackupSelection
+{
+    public static readonly Flag Timeline = Flag.Text("timeline",
+        "use only this timeline, which is one uninterrupted recording shown by backup list");
+    public static readonly Flag At = Flag.Text("at",
+        "time to restore to, such as \"10 minutes ago\", \"2026-03-01 14:30\" (local time) or 2026-03-01T14:30:00Z");
+
+    /// <summary>These may hold secrets, and reading a backup does not need them.</summary>
+    private static readonly string[] Credentials = ["user", "password", "auth-jwt-token"];
+
+    /// <summary>Returns the moment that --at or a revision selects.</summary>
+    public static RestoreTarget TargetOf(FlagValues flags, ToolContext context, long? revision) =>
+        !flags.IsSet(At.Name) ? new(Revision: revision)
+        : revision is not null ? throw CommandException.BadArguments("give either --at or --revision, not both")
+        : new(Time: MomentText.Parse(
+            flags.Text(At.Name), context.Clock.GetUtcNow(), context.Environment.GetValueOrDefault("TZ")));
+
+    /// <summary>Picks the chain for a moment.</summary>
+    /// <exception cref="OfflineException">The backup does not have the moment.</exception>
+    public static Chain Choose(
+        BackupCatalog all, BackupArchive archive, RestoreTarget target, string command, Invocation invocation)
+    {
+        FlagValues flags = invocation.Flags;
+        BackupCatalog catalog = Selected(all, archive, flags);
+        if (target.Time is not { } time || catalog.Chains.Any(chain => chain.End >= time))
+        {
+            return target.ChooseFrom(catalog, archive);
+        }
+
+        // The files cannot tell an idle cluster from a recording that has stopped, so the user must decide.
+        Chain newest = new RestoreTarget().ChooseFrom(catalog, archive);
+        IEnumerable<string> kept = flags.Flags.Select(static flag => flag.Name).Where(flags.IsSet)
+            .Except([At.Name, Timeline.Name, .. Credentials])
+            .Select(name => $"--{name}={ShellText.Quote(flags.Text(name))}");
+        string again = string.Join(' ', [command, .. invocation.Arguments.Select(ShellText.Quote), .. kept]);
+        throw new OfflineException(
+            $"the backup does not cover {BackupTime.Show(time)}: the nearest it has is {BackupTime.Show(newest.End)}, "
+            + "and no later change is recorded, because the cluster was idle or the recording stopped. "
+            + $"For the newest state, run:\n  {TerminalText.Printable(again)} "
+            + $"--revision={newest.LastRevision} --timeline={newest.Timeline.Name}");
+    }
+
+    /// <summary>Lists all timelines.</summary>
+    public static BackupCatalog CatalogOf(BackupArchive archive)
+    {
+        string location = archive.Store.Location;
+        if (File.Exists(location))
+        {
+            throw new OfflineException(
+                $"{location} is a file, not the directory of a continuous backup: "
+                + "for a snapshot, use `etcdutl snapshot restore` or `etcdutl snapshot status`");
+        }
+
+        return BackupCatalog.Read(archive.Store);
+    }
+
+    /// <summary>Applies --timeline. The result has at least one chain.</summary>
+    public static BackupCatalog Selected(BackupCatalog all, BackupArchive archive, FlagValues flags)
+    {
+        string location = archive.Store.Location;
+        string timeline = flags.Text(Timeline.Name);
+        BackupCatalog catalog = timeline.Length == 0 ? all : all.Only(timeline);
+        if (catalog.Chains.Count == 0 && catalog.Losses().LastOrDefault() is { } loss)
+        {
+            throw new OfflineException($"there is no backup in {location} that can be restored: {loss}");
+        }
+
+        return catalog.Chains.Count > 0 ? catalog : throw new OfflineException(timeline.Length == 0
+            ? $"there is no backup in {location}: use the location in the server's --backup-to flag"
+            : $"there is no timeline {timeline} in {location}: `etcdutl backup list` shows them");
+    }
+}

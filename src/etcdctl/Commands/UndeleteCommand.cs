@@ -1,0 +1,200 @@
+using Google.Protobuf;
+using Netcd.Client.Kv;
+using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Flags;
+using Netcd.CommandLine.Output;
+using Netcd.Etcdctl.Session;
+using Netcd.Primitives.GoText;
+using Netcd.Protocol.Errors;
+using Netcd.WebConsole.Restoring;
+
+namespace Netcd.Etcdctl.Commands;
+
+/// <summary>The undelete command.</summary>
+internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, string argument)
+{
+    private const int MaxListedDeletions = 20;
+    private const int MaxListedKeys = 3;
+
+    private readonly ByteString _key = KvArguments.BytesOf(argument);
+    private readonly bool _isPrefix = flags.Bool("prefix");
+    private readonly string? _import = new SuggestedCommands(flags).Complete("etcdctl import -");
+    private int _restored;
+    private int _skipped;
+
+    public static Command<CtlContext> Undelete { get; } = new()
+    {
+        Usage = "undelete [options] <key>",
+        NeedsFullName = true,
+        Summary = "Restores a deleted key to its last value",
+        Description =
+            """
+            A key can be restored until its last value is compacted. After that, use `export --from` and `import`.
+            Existing keys are not changed. If a prefix has had separate deletions, some may have been intended, so the
+            command lists them and you choose with --rev or --since.
+            A key gets its lease back if that lease still exists. With --prefix, released locks and keys whose lease is
+            gone are listed and skipped, because they would never expire and a lock would stay taken.
+            Exits with status 0 only if it restores a key, and every chosen key that it does not skip.
+
+              etcdctl undelete --prefix --dry-run config/
+              etcdctl undelete --prefix --rev 1234 config/
+            """,
+        Flags =
+        [
+            Flag.Switch("prefix", "restore deleted keys that have the given prefix"),
+            Flag.Number("rev", "restore only the keys whose last deletion has this revision"),
+            Flag.Number("since", "restore the keys deleted at this revision or later (1 means all)"),
+            Flag.Switch("dry-run", "list the keys that would be restored without restoring them"),
+            Flag.Switch("include-expired", "with --prefix, also restore released locks and keys whose lease is gone"),
+        ],
+        Run = RunAsync,
+    };
+
+    private string BackupAdvice =>
+        ". Get them from a continuous backup, or from a snapshot (without --at):\n"
+        + $"  etcdctl export {TerminalText.Printable(ShellText.Quote(argument))} --from BACKUP --at TIME | {_import}";
+
+    private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
+    {
+        FlagValues flags = invocation.Flags;
+        if (invocation.Arguments is not [var argument])
+        {
+            throw CommandException.BadArguments("undelete command needs one argument, the key");
+        }
+
+        if (((string[])["rev", "since"]).Where(flags.IsSet).Select(flags.Int64).ToArray() is not ([] or [> 0]))
+        {
+            throw CommandException.BadArguments("give a positive revision in either --rev or --since");
+        }
+
+        var command = new UndeleteCommand(context, flags, argument);
+        await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
+        return await session.TryAsync(command.RestoreAsync(session), explain: error =>
+            error == EtcdError.Compacted.Message() ? $"the remaining keys were just compacted{command.BackupAdvice}"
+            : command._restored > 0 ? $"{error}; run the command again to restore the rest"
+            : error);
+    }
+
+    private static string NameOf(ByteString key) => TerminalText.Printable(key.ToStringUtf8());
+
+    private async Task<int> RestoreAsync(CtlSession session)
+    {
+        var past = new KeyPast(session.Client);
+        var undeletion = new Undeletion(new BulkKv(session.Client));
+        await past.ScanAsync(_isPrefix ? KeyRange.Prefix(_key) : KeyRange.One(_key), onlyDeletions: true, undeletion.Add);
+        ILookup<TombstoneState, Tombstone> chosen =
+            Choose(await undeletion.InspectAsync(past.CompactedAt)).ToLookup(static gone => gone.State);
+        List<Tombstone> keys = [.. chosen[TombstoneState.Restorable]];
+        foreach (Tombstone expired in chosen[TombstoneState.Expired])
+        {
+            if (_isPrefix && !flags.Bool("include-expired"))
+            {
+                Report(expired.Key, WriteOutcome.LeaseExpired);
+            }
+            else
+            {
+                keys.Add(expired);
+            }
+        }
+
+        if (flags.Bool("dry-run"))
+        {
+            keys.ForEach(gone => Report(gone.Key, WriteOutcome.Written));
+        }
+        else
+        {
+            await undeletion.RestoreAsync(keys, (write, outcome) => Report(write.Key, outcome));
+        }
+
+        return Finish(chosen[TombstoneState.Compacted].Count(), past.CompactedAt);
+    }
+
+    /// <param name="all">The deleted keys, newest deletion first.</param>
+    private List<Tombstone> Choose(List<Tombstone> all)
+    {
+        if (flags.IsSet("rev") || flags.IsSet("since"))
+        {
+            (long only, long since) = (flags.Int64("rev"), flags.Int64("since"));
+            return all.FindAll(gone => only > 0 ? gone.Revision == only : gone.Revision >= since);
+        }
+
+        // A deletion that is already undone counts too. Otherwise, a second run would revive the one before it.
+        long newest = all.Find(static gone => gone.State != TombstoneState.Expired)?.Revision ?? 0;
+        IGrouping<long, Tombstone>[] open =
+            [.. all.Where(static gone => gone.State == TombstoneState.Restorable).GroupBy(static gone => gone.Revision)];
+        if (open.All(deletion => deletion.Key == newest))
+        {
+            return all;
+        }
+
+        int listed = flags.Bool("dry-run") ? open.Length : MaxListedDeletions;
+        foreach (IGrouping<long, Tombstone> deletion in open.Take(listed))
+        {
+            int more = deletion.Count() - MaxListedKeys;
+            string names = string.Join(", ", deletion.Take(MaxListedKeys).Select(static gone => NameOf(gone.Key)));
+            context.Warn($"Revision {deletion.Key} deleted {names}{(more > 0 ? $" and {more} more" : "")}");
+        }
+
+        if (open.Length > listed)
+        {
+            context.Warn($"To list all {open.Length} deletions, add --dry-run.");
+        }
+
+        string problem = open[0].Key == newest
+            ? "these deletions are separate"
+            : $"the last deletion (revision {newest}) is already undone";
+        throw new CommandException(
+            ExitCode.Error,
+            $"{problem}, so nothing was restored. Choose one, as in --rev {open[0].Key}, or use --since REVISION");
+    }
+
+    private void Report(ByteString key, WriteOutcome outcome)
+    {
+        _restored += outcome == WriteOutcome.Written ? 1 : 0;
+        if (outcome == WriteOutcome.LeaseExpired)
+        {
+            _skipped++;
+            context.Complain($"Skipped {NameOf(key)}: its lease is gone, or it is a released lock.\n");
+        }
+        else
+        {
+            context.Out.Line(NameOf(key) + (outcome == WriteOutcome.Written ? "" : " exists again and was not changed"));
+        }
+    }
+
+    private int Finish(int lost, long compactedAt)
+    {
+        if (_skipped > 0)
+        {
+            context.Complain("To restore the skipped keys too, add --include-expired.\n");
+        }
+
+        if (lost > 0)
+        {
+            throw new CommandException(
+                ExitCode.Error,
+                $"{lost} of {_restored + lost} deleted keys cannot be restored: their values are compacted"
+                + BackupAdvice);
+        }
+
+        long first = Math.Max(flags.Int64("rev"), flags.Int64("since"));
+        bool mayMissKeys = compactedAt > 0 && first <= compactedAt;
+        if (_restored > 0)
+        {
+            if (_isPrefix && mayMissKeys)
+            {
+                context.Complain($"Keys deleted before the compaction at revision {compactedAt} cannot be found.\n");
+            }
+
+            return ExitCode.Success;
+        }
+
+        string when = first == 0 ? "" : $" {(flags.IsSet("rev") ? "at" : "since")} revision {first}";
+        string problem = _skipped > 0
+            ? "all deleted keys were skipped"
+            : $"no deleted key {(_isPrefix ? "begins with" : "is named")} {GoQuote.Quote(_key.Span)}{when}";
+        throw new CommandException(ExitCode.Error, mayMissKeys
+            ? $"{problem}; keys deleted before revision {compactedAt} have been compacted{BackupAdvice}"
+            : problem);
+    }
+}

@@ -1,0 +1,151 @@
+using System.Runtime.InteropServices;
+using Google.Protobuf;
+using Netcd.CommandLine.Commands;
+using Netcd.Primitives.GoText;
+using Netcd.WebConsole.Restoring;
+
+namespace Netcd.Etcdctl.Transfer;
+
+/// <summary>The state that an import asks for, checked and in key order. Only the keys are held in memory.</summary>
+internal sealed class DesiredKeys(ImportOptions options) : IDisposable
+{
+    private const int Deleted = -1;
+
+    private static readonly Comparer<Entry> KeyOrder =
+        Comparer<Entry>.Create(static (a, b) => a.Key.AsSpan().SequenceCompareTo(b.Key));
+
+    private readonly List<Entry> _entries = [];
+    private readonly ValueSpool _values = new();
+
+    public int Count => _entries.Count;
+
+    /// <summary>The number of keys in the input that <c>--prefix</c> left out.</summary>
+    public int Ignored { get; private set; }
+
+    public ByteString KeyAt(int index) => UnsafeByteOperations.UnsafeWrap(_entries[index].Key);
+
+    /// <summary>Returns the value, or null if the key is to be deleted.</summary>
+    public ByteString? ValueAt(int index) =>
+        IsDeletion(index) ? null : _values.Read(_entries[index].Offset, _entries[index].Length);
+
+    public bool IsDeletion(int index) => _entries[index].Length == Deleted;
+
+    public long LeaseAt(int index) => _entries[index].Lease;
+
+    public int LineAt(int index) => _entries[index].Line;
+
+    public int SizeAt(int index) => BulkKv.SizeOf(_entries[index].Key.Length, _entries[index].Length);
+
+    /// <summary>Reads and checks the whole input.</summary>
+    /// <exception cref="CommandException">The input is invalid, or does not fit the options.</exception>
+    public void Load(Stream input, bool isPipe, Action<int> progress)
+    {
+        var parser = new ImportParser(new JsonTokens(input), (key, value, lease, line) =>
+        {
+            if (key.AsSpan().StartsWith(options.Prefix))
+            {
+                _entries.Add(new Entry(key, _values.Add(value), value.Length, line, lease));
+            }
+            else
+            {
+                Ignored++;
+            }
+
+            progress(Count + Ignored);
+        });
+        parser.Parse();
+        if (Count == 0 && Ignored > 0)
+        {
+            throw Refusal($"no key of the input begins with {GoQuote.Quote(options.Prefix)}: check --prefix");
+        }
+
+        _entries.Sort(KeyOrder);
+        RequireDistinct();
+        if (options.Prunes)
+        {
+            RequireWholePrefix(parser, isPipe);
+        }
+
+        if (options.DestinationPrefix is { } destination)
+        {
+            Move(SourcePrefix(parser), destination);
+        }
+    }
+
+    /// <summary>Adds a deletion for each key under the stated prefix that the input lacks.</summary>
+    public async Task AddSurplusAsync(BulkKv kv)
+    {
+        int imported = Count;
+        await foreach (var page in new PrefixScan(kv, ByteString.CopyFrom(options.Target)).PagesAsync(keysOnly: true))
+        {
+            _entries.AddRange(page.Select(static pair => new Entry(pair.Key.ToByteArray(), 0, Deleted, 0, 0))
+                .Where(entry => _entries.BinarySearch(0, imported, entry, KeyOrder) < 0));
+        }
+
+        _entries.Sort(KeyOrder);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _values.Dispose();
+
+    private static CommandException Refusal(string problem) =>
+        new(ExitCode.InvalidInput, $"{problem}. Nothing was imported");
+
+    private byte[] SourcePrefix(ImportParser parser) => options.Prefix ?? (parser.Prefixes is [var exported]
+        ? exported
+        : throw Refusal("the input does not say which prefix --dest-prefix replaces: add --prefix"));
+
+    private void RequireDistinct()
+    {
+        foreach ((Entry a, Entry b) in _entries.Zip(_entries.Skip(1)))
+        {
+            if (KeyOrder.Compare(a, b) == 0)
+            {
+                throw JsonTokens.Error(
+                    Math.Max(a.Line, b.Line),
+                    $"the key {GoQuote.Quote(a.Key)} is also in line {Math.Min(a.Line, b.Line)}: remove one of them");
+            }
+        }
+    }
+
+    /// <summary>Pruning deletes what the input lacks, so the input must not lack anything by accident.</summary>
+    private void RequireWholePrefix(ImportParser parser, bool isPipe)
+    {
+        byte[] source = SourcePrefix(parser);
+        if (isPipe && !parser.HasEnd)
+        {
+            throw Refusal(
+                "--prune cannot tell whether this pipe was cut short: give the name of a file instead, or put the "
+                + "keys between the lines {\"export\":\"begin\"} and {\"export\":\"end\"}");
+        }
+
+        if (parser.IsFiltered || (Count == 0 && parser.Prefixes.Count == 0))
+        {
+            throw Refusal("--prune needs all keys of the prefix, but the input is filtered or has no keys");
+        }
+
+        if (parser.Prefixes is [var first, ..] && !parser.Prefixes.Any(prefix => source.AsSpan().StartsWith(prefix)))
+        {
+            throw Refusal(
+                $"the input is an export of {GoQuote.Quote(first)}, so --prune with {GoQuote.Quote(source)} would "
+                + "delete keys that it does not cover: give the exported prefix in --prefix");
+        }
+    }
+
+    private void Move(byte[] source, byte[] destination)
+    {
+        foreach (ref Entry entry in CollectionsMarshal.AsSpan(_entries))
+        {
+            if (!entry.Key.AsSpan().StartsWith(source) || entry.Key.Length + destination.Length == source.Length)
+            {
+                throw JsonTokens.Error(
+                    entry.Line,
+                    $"--dest-prefix cannot move {GoQuote.Quote(entry.Key)}: it is not below {GoQuote.Quote(source)}");
+            }
+
+            entry = entry with { Key = [.. destination, .. entry.Key.AsSpan(source.Length)] };
+        }
+    }
+
+    private readonly record struct Entry(byte[] Key, long Offset, int Length, int Line, long Lease);
+}

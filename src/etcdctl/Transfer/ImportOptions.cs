@@ -1,0 +1,14 @@
+namespace Netcd.Etcdctl.Transfer;
+
+/// <summary>The flags of <c>import</c>.</summary>
+/// <param name="Prefix">Selects keys of the input, or is null to take all.</param>
+/// <param name="DestinationPrefix">Replaces the prefix of the keys, or is null.</param>
+/// <param name="Overwrites">Whether different values are replaced.</param>
+/// <param name="Prunes">Whether other keys under the prefix are deleted.</param>
+/// <param name="IncludesExpired">Whether locks and keys whose lease is gone are imported too.</param>
+internal sealed record ImportOptions(
+    byte[]? Prefix, byte[]? DestinationPrefix, bool Overwrites, bool Prunes, bool IncludesExpired)
+{
+    /// <summary>The prefix in the cluster that the user has stated, which is empty if there is none.</summary>
+    public byte[] Target => DestinationPrefix ?? Prefix ?? [];
+}

@@ -1,0 +1,93 @@
+using Google.Protobuf;
+using Netcd.Client;
+using Netcd.CommandLine.Commands;
+using Netcd.Etcdctl.Output;
+using Netcd.Protocol.Mvcc;
+using Netcd.WebConsole.Restoring;
+
+namespace Netcd.Etcdctl.Transfer;
+
+/// <summary>Counts the outcomes of an import, and lists the keys that it did not write. Thread-safe.</summary>
+internal sealed class ImportReport(ToolContext context, ChangePrinter printer, bool isDryRun)
+{
+    private readonly Lock _gate = new();
+    private readonly OrderedDictionary<string, long> _counts = new(
+        ((string[])["created", "changed", "deleted", "unchanged", "different", "conflicting", "skipped"])
+        .Select(static kind => KeyValuePair.Create(kind, 0L)));
+
+    /// <summary>The number of keys that were written, or that would be in a dry run.</summary>
+    public long Written => _counts["created"] + _counts["changed"] + _counts["deleted"];
+
+    public void Unchanged() => Add("unchanged");
+
+    public void Different(ByteString key) => Add("different", key);
+
+    public void Skipped(ByteString key) => Add("skipped", key);
+
+    /// <summary>Shows a planned write if this is a dry run.</summary>
+    public void Planned(GuardedWrite write, KeyValue? current)
+    {
+        if (isDryRun)
+        {
+            Add(
+                KindOf(write),
+                write.Key,
+                current is null ? null : new EtcdEntry(write.Key, current.Value, current.ModRevision),
+                write.Value is null ? null : new EtcdEntry(write.Key, write.Value, 0));
+        }
+    }
+
+    public void Attempted(GuardedWrite write, WriteOutcome outcome)
+    {
+        if (outcome == WriteOutcome.Written)
+        {
+            Add(KindOf(write));
+        }
+        else
+        {
+            Add(outcome == WriteOutcome.Conflict ? "conflicting" : "skipped", write.Key);
+        }
+    }
+
+    /// <summary>Prints the totals and the next steps, and returns the exit code.</summary>
+    public int Finish()
+    {
+        printer.End(_counts);
+        string totals = string.Join(", ", _counts.Where(static c => c.Value > 0).Select(c => $"{c.Value} {c.Key}"));
+        context.Complain($"{(isDryRun ? "Dry run" : "Import")}: {(totals.Length > 0 ? totals : "no keys")}.\n");
+        Advise("different", "Keys with a different value are left alone. To replace them, add --overwrite.");
+        Advise("conflicting", "Another client changed the conflicting keys. Review them, and run the command again.");
+        Advise("skipped", "Locks and keys whose lease is gone are skipped. To import them, add --include-expired.");
+        bool isAllSkipped = _counts["skipped"] > 0 && Written + _counts["unchanged"] == 0;
+        bool differs = _counts["different"] + _counts["conflicting"] > 0 || (isDryRun && Written > 0);
+        return differs || isAllSkipped ? ExitCode.Error : ExitCode.Success;
+    }
+
+    private static string KindOf(GuardedWrite write) =>
+        write.Value is null ? "deleted" : write.ModRevision == 0 ? "created" : "changed";
+
+    private void Advise(string kind, string advice)
+    {
+        if (_counts[kind] > 0)
+        {
+            context.Warn(advice);
+        }
+    }
+
+    private void Add(string kind, ByteString? listed = null, EtcdEntry? before = null, EtcdEntry? after = null)
+    {
+        lock (_gate)
+        {
+            _counts[kind]++;
+            if (listed is not null)
+            {
+                printer.Print(kind, listed, before, after);
+                if (context.Out.IsTerminal)
+                {
+                    context.ShowProgress("");
+                    context.Out.Flush();
+                }
+            }
+        }
+    }
+}

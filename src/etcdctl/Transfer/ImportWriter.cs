@@ -1,0 +1,100 @@
+using Netcd.CommandLine.Answers;
+using Netcd.CommandLine.Commands;
+using Netcd.Primitives.GoText;
+using Netcd.Rpc;
+using Netcd.WebConsole.Restoring;
+
+namespace Netcd.Etcdctl.Transfer;
+
+/// <summary>Applies the plan of an import: in one transaction if the server accepts that, or else in batches.</summary>
+internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys desired, ImportReport report)
+{
+    private const int ConcurrentWrites = 4;
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns false if a conflict has canceled an atomic import.</summary>
+    /// <exception cref="RpcException">A call failed. Some keys may have been written.</exception>
+    /// <exception cref="CommandException">A key is too large for the server. Nothing was written.</exception>
+    public async Task<bool> WriteAsync(List<PlannedWrite> plan, int maxRequestBytes)
+    {
+        try
+        {
+            if (plan.Sum(write => (long)SizeOf(write)) <= maxRequestBytes)
+            {
+                return plan.Count == 0 || await WriteAtomicallyAsync([.. plan.Select(Load)]);
+            }
+        }
+        catch (RpcException e) when (BulkKv.IsTooLarge(e))
+        {
+            // Only the server knows its limits, and it has applied nothing.
+        }
+
+        await WriteInBatchesAsync(plan);
+        return true;
+    }
+
+    private async Task<bool> WriteAtomicallyAsync(GuardedWrite[] writes)
+    {
+        if (await kv.TryCommitAsync(writes))
+        {
+            Array.ForEach(writes, write => report.Attempted(write, WriteOutcome.Written));
+            return true;
+        }
+
+        long[] revisions = await kv.RevisionsAsync(writes.Select(static write => write.Key));
+        foreach (GuardedWrite write in writes.Where((write, i) => write.ModRevision != revisions[i]))
+        {
+            report.Attempted(write, WriteOutcome.Conflict);
+        }
+
+        context.Complain("Nothing was imported, because keys changed after they were read.\n");
+        return false;
+    }
+
+    private async Task WriteInBatchesAsync(List<PlannedWrite> plan)
+    {
+        // The largest put goes first, so that a value above the server's limit stops the import before any change.
+        PlannedWrite largest = plan.MaxBy(write => (!desired.IsDeletion(write.Index), SizeOf(write)));
+        try
+        {
+            await kv.WriteAsync([Load(largest)], report.Attempted);
+        }
+        catch (RpcException e) when (BulkKv.IsTooLarge(e))
+        {
+            throw JsonTokens.Error(
+                desired.LineAt(largest.Index),
+                $"the value of {GoQuote.Quote(desired.KeyAt(largest.Index).Span)} does not fit one request: "
+                + "remove it, or raise --max-request-bytes of the server and of etcdctl");
+        }
+
+        context.Complain(
+            $"{plan.Count} changes do not fit one transaction, so this import is not atomic. "
+            + "If it is interrupted, run it again.\n");
+        var line = new ProgressLine(context, "write");
+        long started = context.Clock.GetTimestamp();
+        long logged = 0;
+
+        // Deletions come last, so that an interrupted import has not removed a key before its replacement exists.
+        foreach (bool deletes in (bool[])[false, true])
+        {
+            await Parallel.ForEachAsync(
+                kv.Batches(plan.Where(write => write != largest && desired.IsDeletion(write.Index) == deletes), SizeOf),
+                new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWrites },
+                async (batch, _) =>
+                {
+                    await kv.WriteAsync([.. batch.Select(Load)], report.Attempted);
+                    line.ShowCount(report.Written, plan.Count);
+                    long period = (long)(context.Clock.GetElapsedTime(started) / LogInterval);
+                    if (!line.IsShown && Interlocked.Exchange(ref logged, period) < period)
+                    {
+                        context.Warn($"Wrote {report.Written} of {plan.Count} changes.");
+                    }
+                });
+        }
+    }
+
+    private int SizeOf(PlannedWrite write) => desired.SizeAt(write.Index);
+
+    private GuardedWrite Load(PlannedWrite write) =>
+        new(desired.KeyAt(write.Index), desired.ValueAt(write.Index), write.Lease, write.ModRevision);
+}

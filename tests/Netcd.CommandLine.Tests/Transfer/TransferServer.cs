@@ -1,0 +1,50 @@
+using System.Text;
+using Netcd.Client;
+using Netcd.Client.Kv;
+using Netcd.CommandLine.Tests.Scripting;
+using Netcd.Processes;
+
+namespace Netcd.CommandLine.Tests.Transfer;
+
+/// <summary>A server with lower request limits than the defaults. Each test uses a prefix of its own.</summary>
+[CollectionDefinition(nameof(TransferServer))]
+public sealed class TransferServer : IAsyncLifetime, ICollectionFixture<TransferServer>
+{
+    private EtcdProcess _process = null!;
+
+    public EtcdClient Client { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        _process = await EtcdProcess.StartAsync(
+            NetcdServer.Path, new EtcdOptions { Arguments = ["--max-txn-ops=100", "--max-request-bytes=500000"] });
+        Client = new EtcdClient(
+            new EtcdClientOptions { Endpoints = [_process.ClientUrl], RequestTimeout = TimeSpan.FromMinutes(1) });
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Client.DisposeAsync();
+        await _process.DisposeAsync();
+    }
+
+    /// <summary>Turns pairs such as <c>a=1</c> into lines of an import.</summary>
+    internal static string Lines(params IEnumerable<string> pairs) => string.Concat(
+        pairs.Select(static pair => $"{{\"key\":\"{pair.Replace("=", "\",\"value\":\"")}\"}}\n"));
+
+    internal Task<ToolRun> RunAsync(params string[] words) => RunAsync([], words);
+
+    internal Task<ToolRun> ImportAsync(string input, params string[] flags) =>
+        RunAsync(Encoding.UTF8.GetBytes(input), ["import", "-", .. flags]);
+
+    internal Task<ToolRun> RunAsync(byte[] input, params string[] words) => new ToolRun { Input = input }
+        .RunAsync(["etcdctl", $"--endpoints={_process.ClientUrl}", "--command-timeout=60s", .. words]);
+
+    /// <summary>Returns the keys below a prefix in the form <c>a=1 b=2</c>.</summary>
+    internal async Task<string> ContentAsync(string prefix) => string.Join(
+        ' ',
+        (await Client.Kv.GetAsync(KeyRange.Prefix(prefix))).Kvs
+        .Select(pair => $"{pair.Key.ToStringUtf8()[prefix.Length..]}={pair.Value.ToStringUtf8()}"));
+
+    internal async Task<long> RevisionAsync() => (await Client.Kv.GetAsync("any")).Header.Revision;
+}
