@@ -45,7 +45,8 @@ def write_input(path: Path, keys: int) -> None:
     with path.open("w") as file:
         file.write(f'{{"export":"begin","prefix":"{PREFIX}"}}\n')
         for i in range(keys):
-            file.write(f'{{"key":"{PREFIX}tenant-{i // 700:05}/item-{i:09}","value":"{values.randbytes(512).hex()}"}}\n')
+            key = f"{PREFIX}tenant-{i // 700:05}/item-{i:09}"
+            file.write(f'{{"key":"{key}","value":"{values.randbytes(512).hex()}"}}\n')
         file.write(f'{{"export":"end","prefix":"{PREFIX}"}}\n')
 
 

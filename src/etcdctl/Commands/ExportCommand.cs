@@ -35,7 +35,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
         Summary = "Prints keys as JSON lines, from the cluster, a snapshot or a backup",
         Description =
             """
-            Prints the keys with the prefix, or all keys, as of one revision and in key order. `import` reads the output.
+            Prints the keys with the prefix, or all keys, as of one revision and in key order. `import` reads them.
             With --from, it needs no server. A continuous backup needs room for twice the database in TMPDIR, and takes
             its S3 settings from the environment, as `backup` does.
 
@@ -120,8 +120,8 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
 
     private async Task<long> FromSnapshotAsync(string path)
     {
-        bool isVerified =
-            await _work.RunAsync("verify", isBytes: true, progress => SnapshotFile.Verify(_disk, path, progress.Invoke));
+        bool isVerified = await _work.RunAsync(
+            "verify", isBytes: true, progress => SnapshotFile.Verify(_disk, path, progress.Invoke));
         long exported = await FromDatabaseAsync(path, revision);
         if (!isVerified)
         {

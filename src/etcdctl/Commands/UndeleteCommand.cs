@@ -81,7 +81,8 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
     {
         var past = new KeyPast(session.Client);
         var undeletion = new Undeletion(new BulkKv(session.Client));
-        await past.ScanAsync(_isPrefix ? KeyRange.Prefix(_key) : KeyRange.One(_key), onlyDeletions: true, undeletion.Add);
+        KeyRange range = _isPrefix ? KeyRange.Prefix(_key) : KeyRange.One(_key);
+        await past.ScanAsync(range, onlyDeletions: true, undeletion.Add);
         ILookup<TombstoneState, Tombstone> chosen =
             Choose(await undeletion.InspectAsync(past.CompactedAt)).ToLookup(static gone => gone.State);
         List<Tombstone> keys = [.. chosen[TombstoneState.Restorable]];
@@ -121,7 +122,7 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
         // A deletion that is already undone counts too. Otherwise, a second run would revive the one before it.
         long newest = all.Find(static gone => gone.State != TombstoneState.Expired)?.Revision ?? 0;
         IGrouping<long, Tombstone>[] open =
-            [.. all.Where(static gone => gone.State == TombstoneState.Restorable).GroupBy(static gone => gone.Revision)];
+            [.. all.Where(static key => key.State == TombstoneState.Restorable).GroupBy(static key => key.Revision)];
         if (open.All(deletion => deletion.Key == newest))
         {
             return all;
@@ -158,7 +159,8 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
         }
         else
         {
-            context.Out.Line(NameOf(key) + (outcome == WriteOutcome.Written ? "" : " exists again and was not changed"));
+            string note = outcome == WriteOutcome.Written ? "" : " exists again and was not changed";
+            context.Out.Line(NameOf(key) + note);
         }
     }
 

@@ -34,8 +34,12 @@ internal static class BulkClient
             : session;
     }
 
-    public static Task<EtcdClient> ConnectAsync(CtlSession session) => session.ConnectAsync(
-        session.Flags.IsSet(GlobalFlags.MaxReceiveBytes)
-            ? session.Options
-            : session.Options with { MaxReceiveBytes = MaxResponseBytes });
+    public static Task<EtcdClient> ConnectAsync(CtlSession session) => session.ConnectAsync(session.Options with
+    {
+        MaxReceiveBytes =
+            session.Flags.IsSet(GlobalFlags.MaxReceiveBytes) ? session.Options.MaxReceiveBytes : MaxResponseBytes,
+
+        // Refused calls are how the commands find the server's limits, so they are not worth a log line.
+        OnFailure = null,
+    });
 }

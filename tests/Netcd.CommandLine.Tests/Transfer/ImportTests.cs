@@ -76,7 +76,7 @@ public sealed class ImportTests(TransferServer server)
         Assert.Contains("line 301", refused.Error);
         Assert.Equal("", await server.ContentAsync("large/"));
 
-        Assert.Contains("not atomic", (await server.ImportAsync(input)).Error);
+        Assert.Matches("^300 changes .* not atomic", (await server.ImportAsync(input)).Error);
         Assert.Contains(input, (await server.RunAsync("export", "large/", "--max-recv-bytes=1000000")).Output);
     }
 

@@ -16,7 +16,8 @@ public sealed class RecoveryTests(TransferServer server)
         string[] keys =
         [
             .. Enumerable.Range(0, 22_000)
-                .Select(_ => Convert.ToBase64String([(byte)'~', .. random.GetItems<byte>([0xfe, 0xff], 24)])).Distinct(),
+                .Select(_ => Convert.ToBase64String([(byte)'~', .. random.GetItems<byte>([0xfe, 0xff], 24)]))
+                .Distinct(),
         ];
         await server.ImportAsync(
             string.Concat(keys.Select(static key => $$"""{"key_base64":"{{key}}","value_base64":"{{key}}"}""")));
