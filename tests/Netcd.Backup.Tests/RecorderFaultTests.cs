@@ -86,7 +86,7 @@ public sealed class RecorderFaultTests
     }
 
     [Fact]
-    public void A_cluster_that_has_passed_and_compacted_the_backup_begins_a_new_history()
+    public void A_cluster_that_has_passed_and_compacted_the_backup_does_not_expire_it()
     {
         _member.Record(Hasty);
         _member.Save("old");
@@ -97,6 +97,8 @@ public sealed class RecorderFaultTests
         successor.Record(Hasty);
         successor.Pass(20);
         Assert.Contains(successor.Chains, chain => chain.Timeline == old);
+        Assert.InRange(successor.Chains.Count(chain => chain.Timeline != old), 1, 5);
+        Assert.Equal(4, new RestoreTarget().ChooseFrom(successor.Chains).LastRevision);
     }
 
     [Fact]

@@ -26,7 +26,10 @@ internal sealed class Retention(TimeSpan keep, int weeks)
 
         History history = catalog.HistoryOf(current);
         Timeline[] old =
-            [.. catalog.Timelines.Where(t => catalog.HistoryOf(t.Id) == history && now - t.Id.Began > keep)];
+        [
+            .. catalog.Timelines.Where(t =>
+                catalog.HistoryOf(t.Id) == history && t.Id.Epoch == current.Epoch && now - t.Id.Began > keep),
+        ];
         HashSet<FullCopy> weekly = [.. old.SelectMany(static t => t.Copies).OrderBy(static copy => copy.Time)
             .DistinctBy(static copy => WeekOf(copy.Time)).Where(copy => (now - copy.Time).TotalDays < 7.0 * weeks)];
         var expired = old.SelectMany(timeline => Expired(timeline, weekly, verified, now));

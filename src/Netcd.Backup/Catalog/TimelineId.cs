@@ -15,6 +15,7 @@ namespace Netcd.Backup.Catalog;
 public sealed record TimelineId(long Number, string Tag, ulong ClusterId, ulong MemberId, DateTimeOffset Began)
 {
     private const int RandomDigits = 4;
+    private const int EpochUnit = 0x10000;
 
     /// <summary>What operators call it.</summary>
     public string Name => $"{Number}-{Tag}";
@@ -23,9 +24,17 @@ public sealed record TimelineId(long Number, string Tag, ulong ClusterId, ulong 
     public string Folder => $"{Name}-{MemberIds.ToText(ClusterId)}-{MemberIds.ToText(MemberId)}-{BackupTime.ToName(Began)}";
 
     /// <summary>The generation of its <see cref="History"/>, or null if an earlier release recorded it.</summary>
-    internal int? Generation =>
-        Tag.Length > RandomDigits && int.TryParse(Tag[RandomDigits..], NumberStyles.HexNumber, null, out int generation)
-            ? generation
+    internal int? Generation => Counters % EpochUnit;
+
+    /// <summary>
+    /// Counts the gaps in its history that may have hidden a restore. A copy replaces only backups of its own epoch.
+    /// Most such gaps are plain outages, so they do not make a restore ask for a timeline, as a generation does.
+    /// </summary>
+    internal int Epoch => Counters / EpochUnit ?? 0;
+
+    private int? Counters =>
+        Tag.Length > RandomDigits && int.TryParse(Tag[RandomDigits..], NumberStyles.HexNumber, null, out int counters)
+            ? counters
             : null;
 
     /// <summary>The timelines of a store, the oldest first. Other folders are passed over.</summary>
@@ -34,6 +43,10 @@ public sealed record TimelineId(long Number, string Tag, ulong ClusterId, ulong 
 
     /// <summary>The name in the store of one of its files.</summary>
     public string PathOf(string file) => $"{Folder}/{file}";
+
+    /// <summary>Makes a tag. A release without epochs reads a later epoch as a later generation.</summary>
+    internal static string TagOf(byte[] random, int generation, int epoch) =>
+        $"{Convert.ToHexStringLower(random)}{(epoch * EpochUnit) + generation:x2}";
 
     private static TimelineId? Parse(string folder) =>
         folder.Split('-') is [_, var tag, _, _, _] parts && long.TryParse(parts[0], out long number) && tag.All(char.IsAsciiHexDigit)

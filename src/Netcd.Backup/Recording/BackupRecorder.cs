@@ -81,8 +81,8 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
         await _context.InBackgroundAsync(() => earlier = Predecessors.Read(_context));
         (ulong cluster, ulong member) = await _context.Source.FollowAsync(changes, stop);
         DateTimeOffset began = changes.Now;
-        int generation = await earlier!.GenerationAsync(cluster, member, changes, stop);
-        string tag = $"{Convert.ToHexStringLower(_context.RandomBytes(2))}{generation:x2}";
+        (int generation, int epoch) = await earlier!.PlaceAsync(cluster, member, changes, stop);
+        string tag = TimelineId.TagOf(_context.RandomBytes(2), generation, epoch);
         return new TimelineId(earlier.NextNumber, tag, cluster, member, began);
     }
 

@@ -14,9 +14,6 @@ namespace Netcd.Backup.Recording;
 /// </remarks>
 internal sealed class Predecessors(RecordingContext context, TimelineExtent[] timelines)
 {
-    private const int UploadChecks = 3;
-    private static readonly TimeSpan MaxUploadPause = TimeSpan.FromSeconds(30);
-
     /// <summary>The number for the new timeline.</summary>
     public long NextNumber => (timelines.LastOrDefault()?.Id.Number ?? 0) + 1;
 
@@ -37,63 +34,38 @@ internal sealed class Predecessors(RecordingContext context, TimelineExtent[] ti
             : new(context, timelines);
     }
 
-    /// <summary>Returns the cluster's newest generation if the source continues it, or else the next one.</summary>
-    public async Task<int> GenerationAsync(ulong cluster, ulong member, ChangeBuffer changes, CancellationToken stop)
+    /// <summary>Returns the generation and the epoch of the new timeline. See <see cref="TimelineId"/>.</summary>
+    public async Task<(int Generation, int Epoch)> PlaceAsync(
+        ulong cluster, ulong member, ChangeBuffer changes, CancellationToken stop)
     {
         TimelineExtent[] own = [.. timelines.Where(timeline => timeline.Id.ClusterId == cluster)];
         Dictionary<TimelineId, History> histories = History.OfEach(own);
         int newest = histories.Values.Max(static history => (int?)history.Generation) ?? 0;
         TimelineExtent[] latest = [.. own.Where(timeline => histories[timeline.Id].Generation == newest)];
-        if (!latest.Any(timeline => timeline.IsBeyond(member, changes.Start, changes.StartRevision))
-            && await IsContinuedAsync(latest, member, changes.StartRevision, stop))
-        {
-            return newest;
-        }
-
-        context.Log.Warn(
-            "the cluster is not known to continue the history in the backup location; earlier backups will not expire",
-            [("revision", changes.StartRevision), ("backed-up-revision", latest.Max(static t => t.Revision))]);
-        return newest + 1;
-    }
-
-    /// <summary>Detects a cluster that started over and has already passed the revision of the old one.</summary>
-    private async Task<bool> IsContinuedAsync(TimelineExtent[] latest, ulong member, long start, CancellationToken stop)
-    {
-        KeyValue? put = await ReadLastPutAsync(latest);
-        if (put is not null && await context.Source.LacksAsync(put, stop))
-        {
-            return false;
-        }
-
         long recorded = latest.Max(static timeline => (long?)timeline.Revision) ?? 0;
-        return recorded == 0 || recorded == start
-            || !await context.Source.HasCompactedAsync(recorded, put, stop)
-            || await IsStillRecordedAsync(latest, member, start, stop);
-    }
+        bool isBehind = latest.Any(timeline => timeline.IsBeyond(member, changes.Start, changes.StartRevision));
 
-    /// <summary>
-    /// A compacted gap after the backup may hide a restore. However, it may also be the last few seconds, which another
-    /// recorder is about to upload. Two recorders of one cluster must not end up in different histories.
-    /// </summary>
-    private async Task<bool> IsStillRecordedAsync(
-        TimelineExtent[] latest, ulong member, long start, CancellationToken stop)
-    {
-        TimelineId[] others =
-        [
-            .. latest.Select(static timeline => timeline.Id).Where(id => member == 0 || id.MemberId != member)
-                .GroupBy(static id => id.MemberId).Select(static ofMember => ofMember.Last()),
-        ];
-        bool isRecorded = false;
-        for (int i = 0; i < UploadChecks && others.Length > 0 && !isRecorded; i++)
+        // The last put reveals a cluster that started over and has already passed the revision of the old one.
+        KeyValue? put = isBehind ? null : await ReadLastPutAsync(latest);
+        if (isBehind || (put is not null && await context.Source.LacksAsync(put, stop)))
         {
-            TimeSpan interval = context.Schedule.Interval;
-            await context.PauseAsync(interval < MaxUploadPause ? interval : MaxUploadPause, stop);
-            stop.ThrowIfCancellationRequested();
-            await context.InBackgroundAsync(() => isRecorded =
-                others.Any(id => TimelineExtent.Of(Timeline.Read(context.Archive.Store, id)).Revision >= start));
+            Warn("the cluster does not continue the history in the backup location");
+            return (newest + 1, 0);
         }
 
-        return isRecorded;
+        int epoch = latest.Max(static timeline => (int?)timeline.Id.Epoch) ?? 0;
+        bool hasGap = recorded > 0 && recorded < changes.StartRevision;
+        if (hasGap && await context.Source.HasCompactedAsync(recorded, put, stop))
+        {
+            Warn("a compaction hides whether the cluster continues the history in the backup location");
+            epoch++;
+        }
+
+        return (newest, epoch);
+
+        void Warn(string cause) => context.Log.Warn(
+            $"{cause}; the earlier backups will not expire",
+            [("revision", changes.StartRevision), ("backed-up-revision", recorded)]);
     }
 
     private async Task<KeyValue?> ReadLastPutAsync(TimelineExtent[] latest)

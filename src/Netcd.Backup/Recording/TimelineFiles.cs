@@ -128,7 +128,8 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
 
             // Earlier releases, whose timelines have no generation, did not check the structure of their copies.
             foreach (Chain chain in catalog.Chains.OrderByDescending(static chain => chain.Copy.Time).Where(chain =>
-                chain.Timeline.ClusterId == timeline.ClusterId && chain.Timeline.Generation == timeline.Generation))
+                chain.Timeline.ClusterId == timeline.ClusterId && chain.Timeline.Generation == timeline.Generation
+                && chain.Timeline.Epoch == timeline.Epoch))
             {
                 files = _retention.Expired(catalog, chain.Timeline, chain.Copy, changes.Now);
                 if (files.Length == 0 || IsReadable(chain.Timeline.PathOf(chain.Copy.Name), null, default))
