@@ -92,7 +92,8 @@ internal sealed class BackupLosses(SimCluster cluster, Random random, string loc
             // because the clock may have been set back to the time of the copy that the lost file belongs to.
             bool isRepaired = Chain.AllIn(store).Any(chain => chain.Timeline.MemberId == machine.MemberId
                 && (chain.Timeline.Number > running.Timeline.Number
-                    || (chain.Copy != running.Copy && (chain.Copy.Time - lostAt).Duration() < Second)));
+                    || (chain.Timeline == running.Timeline && chain.Copy != running.Copy
+                        && (chain.Copy.Time - lostAt).Duration() < Second)));
             if (isRepaired && isUpToDate())
             {
                 RestoreNewest(cluster.BackupDisk, mayRefuse: false);
