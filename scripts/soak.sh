@@ -15,6 +15,7 @@
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
 #   space      writes 20 times the quota through a real API server, with a member down for a while (needs root)
+#   undo       imports a deleted namespace's ConfigMaps from a backup, under a real API server (needs root)
 #   tenants    checks for ten minutes that quotas protect one tenant from another
 #
 # Each stage's output is kept in artifacts/soak/STAGE.log. The summary has the sizes for docs/concepts/testing.md.
@@ -90,9 +91,17 @@ soak_chart() {
       KUBECTL=$test_tools/kubernetes-client-1.34.3/bin/kubectl tests/chart/lifecycle.py
 }
 
-soak_space() {
+with_api_server() {
   prepare_programs && install_conda_package kubernetes-server 1.34.3 kube-apiserver &&
-    BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin tests/chart/full_database.py
+    BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin "$1"
+}
+
+soak_space() {
+  with_api_server tests/chart/full_database.py
+}
+
+soak_undo() {
+  with_api_server tests/chart/deleted_namespace.py
 }
 
 # This test takes longer than the usual settings allow.
@@ -109,7 +118,7 @@ size_of() {
     seeds) grep -E '^[0-9]+ seeds, ' ;;
     planted) sed -nE 's/^([0-9]+ of [0-9]+) found$/\1 bugs found/p' ;;
     threads) sed -n 's/^threads: //p' ;;
-    space) sed -n 's/^space: //p' ;;
+    space | undo) sed -n "s/^$1: //p" ;;
     processes)
       awk '/^(held|FAILED) .* operations, / { faults += $5; operations += $7 }
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
@@ -125,7 +134,7 @@ size_of() {
 }
 
 stages=("$@")
-(($# > 0)) || stages=(seeds planted threads processes workloads clusters upgrade chart space tenants)
+(($# > 0)) || stages=(seeds planted threads processes workloads clusters upgrade chart space undo tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2
