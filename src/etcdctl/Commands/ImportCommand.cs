@@ -92,7 +92,7 @@ internal static class ImportCommand
         // An empty prefix is more likely an unset shell variable than a wish to prune the whole cluster.
         return options is { Prunes: true, Target: [] }
             ? throw CommandException.BadArguments(
-                "--prune needs a non-empty --prefix or --dest-prefix, as in: etcdctl import FILE --prune --prefix /app/")
+                "--prune needs a non-empty --prefix or --dest-prefix, as in --prune --prefix /app/")
             : options;
 
         byte[]? BytesOf(string name) => flags.IsSet(name) ? ArgumentBytes.Encode(flags.Text(name)) : null;

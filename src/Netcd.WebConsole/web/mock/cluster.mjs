@@ -308,7 +308,8 @@ export function answer(method, call, query, body) {
     case 'POST restore': {
       const prefix = plain(query.get('prefix')).toString();
       const deletedAt = Number(query.get('revision'));
-      const gone = [...store].filter(([k, c]) => !current(k) && k.startsWith(prefix) && c.at(-1)?.revision === deletedAt);
+      const gone = [...store]
+        .filter(([k, c]) => !current(k) && k.startsWith(prefix) && c.at(-1)?.revision === deletedAt);
       if (method === 'POST') gone.forEach(([k, c]) => write(k, c.at(-2).value));
       return ok({ restored: gone.length, existing: 0, skipped: 0 });
     }

@@ -65,7 +65,10 @@ export function DeletedView() {
       {!known && !error && <Loading what="deleted keys" />}
       {known?.keys.length === 0 && (
         <Empty icon="trash" title="No deleted keys">
-          {known.compactedAt > 0 ? `Keys deleted up to revision ${count(known.compactedAt)} were compacted. Get them from a backup with etcdctl export --from and etcdctl import.` : 'Nothing has been deleted.'}
+          {known.compactedAt > 0
+            ? `Keys deleted up to revision ${count(known.compactedAt)} were compacted. ` +
+              'Get them from a backup with etcdctl export --from and etcdctl import.'
+            : 'Nothing has been deleted.'}
         </Empty>
       )}
       {deletions.map(([revision, keys], index) => {
