@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -11,16 +12,15 @@ namespace Netcd.Server.Grpc;
 internal sealed class RenewalStreams
 {
     private const int ResponsesPerFlush = 1024;
-
-    // Each forwarded renewal needs a connection to the leader.
+    private const int MinPerStream = 4;
     private const int MaxPerStream = 128;
 
     // Streams share this number equally, which bounds their memory while the leader does not respond.
     private const int MaxInTotal = 4096;
 
-    private int _waitingStreams;
+    private static readonly TimeSpan GrowthInterval = TimeSpan.FromMilliseconds(20);
 
-    private int Window => Math.Clamp(MaxInTotal / Math.Max(1, Volatile.Read(ref _waitingStreams)), 1, MaxPerStream);
+    private int _waitingStreams;
 
     /// <summary>Serves one stream until the client ends it or a renewal fails.</summary>
     /// <param name="call">The stream.</param>
@@ -59,6 +59,14 @@ internal sealed class RenewalStreams
 
     private static long IdOf(RpcMessage message) => LeaseKeepAliveRequest.Parser.ParseFrom(message.Payload).ID;
 
+    /// <summary>
+    /// Returns how many renewals a stream may have in flight. Each needs a connection to the leader, often with a TLS
+    /// handshake, so the number grows only while a backlog lasts.
+    /// </summary>
+    private double WindowSince(long start) => Math.Min(
+        MinPerStream + (Stopwatch.GetElapsedTime(start) / GrowthInterval),
+        Math.Min(MaxPerStream, MaxInTotal / Volatile.Read(ref _waitingStreams)));
+
     /// <summary>Keeps reading while renewals wait, until all of them are answered.</summary>
     /// <returns>The read of the next request.</returns>
     private async ValueTask<Task<RpcMessage>> OverlapAsync(
@@ -67,6 +75,7 @@ internal sealed class RenewalStreams
     {
         var renewals = new Queue<Task<LeaseKeepAliveResponse>>([first]);
         Task<RpcMessage> next = call.ReadAsync().AsTask();
+        long start = Stopwatch.GetTimestamp();
         Interlocked.Increment(ref _waitingStreams);
         try
         {
@@ -83,7 +92,8 @@ internal sealed class RenewalStreams
                     hasUnsent = false;
                     await call.FlushAsync();
                 }
-                else if (renewals.Count < Window && next is { IsCompletedSuccessfully: true, Result.IsEnd: false })
+                else if (next is { IsCompletedSuccessfully: true, Result.IsEnd: false }
+                    && renewals.Count < WindowSince(start))
                 {
                     renewals.Enqueue(renew(IdOf(next.Result)).AsTask());
                     next = call.ReadAsync().AsTask();

@@ -13,7 +13,7 @@ namespace Netcd.Server.Tests.Leases;
 public sealed class RenewalStreamTests
 {
     private const string Method = "/test.Lease/KeepAlive";
-    private const int Count = 20;
+    private const int Count = 4;
 
     [Theory]
     [InlineData(false)]
