@@ -13,6 +13,9 @@ public sealed record BackendOptions
     /// <summary>The maximum time that a write waits to be committed (<c>--backend-batch-interval</c>).</summary>
     public TimeSpan BatchInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A buffer below this size may wait for some seconds instead of <see cref="BatchInterval"/>.</summary>
+    internal long DeferrableBytes { get; init; }
+
     /// <summary>The number of operations that triggers an immediate commit (<c>--backend-batch-limit</c>).</summary>
     public int BatchLimit { get; init; } = 10_000;
 

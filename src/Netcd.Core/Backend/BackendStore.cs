@@ -65,11 +65,13 @@ public sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
 
     /// <summary>
     /// The size of the database in bytes, including free pages. etcd reports this size, and the quota applies to it.
+    /// It includes an estimate for the writes whose commit is deferred.
     /// </summary>
-    public long Size => _file.Size;
+    public long Size => Math.Max(_file.Size, SizeInUse);
 
     /// <summary>Bytes of <see cref="Size"/> that hold data.</summary>
-    public long SizeInUse => _file.SizeInUse;
+    public long SizeInUse =>
+        _file.SizeInUse + (Math.Min(_buffered.Bytes, _options.DeferrableBytes) & -_file.Database.PageSize);
 
     /// <summary>The snapshot for new readers. Acquire it before use.</summary>
     public BackendSnapshot Snapshot => _buffered.Snapshot;

@@ -4,14 +4,19 @@ namespace Netcd.Core.Backend;
 
 /// <summary>
 /// Decides when a commit is due: on request, when the buffer is large, or an interval after the first buffered write.
-/// Thread-safe.
+/// A commit writes several pages however little has changed, so a small buffer may wait longer. Its writes are already
+/// durable in the WAL. Thread-safe.
 /// </summary>
 internal sealed class CommitTrigger : IDisposable
 {
+    private static readonly TimeSpan DeferralTime = TimeSpan.FromSeconds(4);
+
     private readonly IWorld _world;
     private readonly BackendOptions _options;
     private readonly ILoop _loop;
     private readonly ITimer _timer;
+    private readonly ITimer _deferral;
+    private bool _isDeferring;
     private bool _isDue;
     private bool _isTimerArmed;
 
@@ -19,6 +24,7 @@ internal sealed class CommitTrigger : IDisposable
     {
         (_world, _options, _loop) = (world, options, loop);
         _timer = world.Clock.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _deferral = world.Clock.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Whether the loop must commit in its next turn.</summary>
@@ -48,13 +54,20 @@ internal sealed class CommitTrigger : IDisposable
             return;
         }
 
-        if (operations < _options.BatchLimit && bytes < _options.CommitBytes)
+        if (operations >= _options.BatchLimit || bytes >= _options.CommitBytes)
+        {
+            if (!IsDue)
+            {
+                RequestNow();
+            }
+        }
+        else if (bytes >= _options.DeferrableBytes)
         {
             RequestSoon();
         }
-        else if (!IsDue)
+        else if (!Interlocked.Exchange(ref _isDeferring, true))
         {
-            RequestNow();
+            _deferral.Change(DeferralTime, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -66,9 +79,14 @@ internal sealed class CommitTrigger : IDisposable
     {
         Volatile.Write(ref _isDue, false);
         Volatile.Write(ref _isTimerArmed, false);
+        Volatile.Write(ref _isDeferring, false);
     }
 
-    public void Dispose() => _timer.Dispose();
+    public void Dispose()
+    {
+        _timer.Dispose();
+        _deferral.Dispose();
+    }
 
     private void OnTimer()
     {

@@ -47,7 +47,8 @@ internal sealed class DatabaseFile : IDisposable
         }
 
         PublishSize();
-        _trustTimer = world.Clock.CreateTimer(_ => Database.ForgetVerifiedPages(), null, PageTrustTime, PageTrustTime);
+        _trustTimer = TimerThread.ForPolling(world.Clock)
+            .CreateTimer(_ => Database.ForgetVerifiedPages(), null, PageTrustTime, PageTrustTime);
     }
 
     /// <summary>

@@ -233,6 +233,9 @@ public sealed record MemberOptions
     /// <summary><c>--backend-batch-interval</c>.</summary>
     public TimeSpan BackendBatchInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Whether small commits may wait longer, because <c>--backend-batch-interval</c> is not set.</summary>
+    internal bool DefersCommits { get; init; }
+
     /// <summary><c>--backend-batch-limit</c>.</summary>
     public int BackendBatchLimit { get; init; } = 10_000;
 

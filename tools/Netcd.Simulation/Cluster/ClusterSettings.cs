@@ -158,6 +158,7 @@ public sealed record ClusterSettings
         SnapshotCount = SnapshotCount,
         SnapshotCatchUpEntries = CatchUpEntries,
         BackendBatchInterval = BatchInterval,
+        DefersCommits = BatchInterval == TimeSpan.FromMilliseconds(100),
         BackendBatchLimit = BatchLimit,
         CompactionBatchLimit = CompactionBatch,
         CompactionSleepInterval = CompactionPause,

@@ -59,6 +59,7 @@ internal static class MemberSettings
         Map(m => m.BackendBatchInterval, (m, o) => m with
         {
             BackendBatchInterval = OrDefault(o.Storage.BatchInterval, Defaults.BackendBatchInterval),
+            DefersCommits = o.Storage.BatchInterval <= TimeSpan.Zero,
         }),
         Map(m => m.BackendBatchLimit,
             (m, o) => m with { BackendBatchLimit = OrDefault(o.Storage.BatchLimit, Defaults.BackendBatchLimit) }),
