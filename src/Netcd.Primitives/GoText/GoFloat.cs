@@ -20,6 +20,13 @@ public static class GoFloat
     /// <returns>Bytes written.</returns>
     public static int FormatG(double value, Span<byte> destination)
     {
+        // Most metrics are small counts, which need no search for their shortest digits.
+        if (double.IsPositive(value) && value < 1e6 && (int)value == value
+            && ((int)value).TryFormat(destination, out int length, provider: CultureInfo.InvariantCulture))
+        {
+            return length;
+        }
+
         if (TryFormatSpecial(value, destination, out int written))
         {
             return written;

@@ -13,6 +13,7 @@ public sealed class MetricsEndpoint : IHttpHandler
     private readonly MetricRegistry _registry;
     private readonly Gauge _inFlight;
     private readonly Counter _successes;
+    private ArrayBufferWriter<byte>? _spare;
 
     /// <summary>Creates the page of a registry.</summary>
     public MetricsEndpoint(MetricRegistry registry)
@@ -31,10 +32,12 @@ public sealed class MetricsEndpoint : IHttpHandler
         _inFlight.Add(1);
         try
         {
-            var page = new ArrayBufferWriter<byte>(256 * 1024);
+            ArrayBufferWriter<byte> page = Interlocked.Exchange(ref _spare, null) ?? new(256 * 1024);
             PrometheusText.Write(_registry, page);
             await SendAsync(exchange, page.WrittenMemory);
             _successes.Add();
+            page.ResetWrittenCount();
+            _spare = page;
         }
         finally
         {

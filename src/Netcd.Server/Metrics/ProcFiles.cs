@@ -15,10 +15,10 @@ internal static class ProcFiles
     public static double AddressSpaceLimit() => Limit("Max address space");
 
     /// <summary>Virtual memory in bytes.</summary>
-    public static double VirtualMemory() => Statistics().Length > 22 ? double.Parse(Statistics()[22], CultureInfo.InvariantCulture) : 0;
+    public static double VirtualMemory() => Statistics() is { Length: > 22 } all ? double.Parse(all[22], CultureInfo.InvariantCulture) : 0;
 
     /// <summary>Threads of the operating system.</summary>
-    public static double Threads() => Statistics().Length > 19 ? double.Parse(Statistics()[19], CultureInfo.InvariantCulture) : 0;
+    public static double Threads() => Statistics() is { Length: > 19 } all ? double.Parse(all[19], CultureInfo.InvariantCulture) : 0;
 
     /// <summary>When the process started, in seconds since the Unix epoch.</summary>
     public static double StartTime()

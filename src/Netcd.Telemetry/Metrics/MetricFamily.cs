@@ -26,6 +26,9 @@ public abstract class MetricFamily
     /// <summary>Label names, in exposition order.</summary>
     public IReadOnlyList<string> LabelNames { get; }
 
+    /// <summary>The text of the current series.</summary>
+    internal virtual FamilyText Text => new(this);
+
     /// <summary>A snapshot of the series: label values and the <see cref="Counter"/>, <see cref="Gauge"/>, <see cref="Histogram"/>, <see cref="Func{Double}"/> or <see cref="Func{SummaryFigures}"/> behind them.</summary>
     public abstract IReadOnlyList<KeyValuePair<string[], object>> Series();
 }

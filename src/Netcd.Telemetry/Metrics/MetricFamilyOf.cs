@@ -11,9 +11,23 @@ public sealed class MetricFamilyOf<T> : MetricFamily
 {
     private readonly ConcurrentDictionary<string[], T> _series = new(LabelValuesComparer.Instance);
     private readonly Func<T> _create;
+    private readonly Lock _gate = new();
+    private FamilyText? _text;
 
     internal MetricFamilyOf(string name, string help, string type, string[] labelNames, Func<T> create)
         : base(name, help, type, labelNames) => _create = create;
+
+    /// <inheritdoc/>
+    internal override FamilyText Text
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _text ??= new FamilyText(this);
+            }
+        }
+    }
 
     /// <summary>The series with these label values, made at the first use. Hold on to it on hot paths.</summary>
     /// <exception cref="ArgumentException">The number of values differs from the number of label names.</exception>
@@ -24,14 +38,28 @@ public sealed class MetricFamilyOf<T> : MetricFamily
             throw new ArgumentException($"metric {Name} has {LabelNames.Count} labels, got {labelValues.Length}", nameof(labelValues));
         }
 
-        // The key is a copy, because the caller may reuse its array.
-        return _series.TryGetValue(labelValues, out T? series)
-            ? series
-            : _series.GetOrAdd([.. labelValues], static (_, create) => create(), _create);
+        if (_series.TryGetValue(labelValues, out T? series))
+        {
+            return series;
+        }
+
+        lock (_gate)
+        {
+            // The key is a copy, because the caller may reuse its array.
+            _text = null;
+            return _series.GetOrAdd([.. labelValues], static (_, create) => create(), _create);
+        }
     }
 
     /// <summary>Drops a series, for example of a removed peer.</summary>
-    public void Remove(params string[] labelValues) => _series.TryRemove(labelValues, out _);
+    public void Remove(params string[] labelValues)
+    {
+        lock (_gate)
+        {
+            _text = null;
+            _series.TryRemove(labelValues, out _);
+        }
+    }
 
     /// <inheritdoc/>
     public override IReadOnlyList<KeyValuePair<string[], object>> Series() =>

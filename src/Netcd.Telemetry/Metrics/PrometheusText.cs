@@ -26,111 +26,61 @@ public static class PrometheusText
 
     private static void WriteFamily(MetricFamily family, IBufferWriter<byte> output)
     {
-        IReadOnlyList<KeyValuePair<string[], object>> series = family.Series();
-        if (series.Count == 0)
+        FamilyText text = family.Text;
+        output.Write(text.Series.Length > 0 ? text.Header : []);
+        foreach ((byte[][] starts, object value) in text.Series)
         {
-            return;
-        }
-
-        WriteText(output, "# HELP ");
-        WriteText(output, family.Name);
-        output.Write(" "u8);
-        WriteText(output, family.Help.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal));
-        WriteText(output, "\n# TYPE ");
-        WriteText(output, family.Name);
-        output.Write(" "u8);
-        WriteText(output, family.Type);
-        output.Write("\n"u8);
-
-        int[] order = [.. Enumerable.Range(0, family.LabelNames.Count).OrderBy(i => family.LabelNames[i], StringComparer.Ordinal)];
-        IEnumerable<(string Labels, object Value)> lines =
-            series.Select(s => (Labels: Labels(family, order, s.Key), s.Value)).OrderBy(l => l.Labels, StringComparer.Ordinal);
-        foreach ((string labels, object value) in lines)
-        {
-            WriteSeries(family.Name, labels, value, output);
-        }
-    }
-
-    private static void WriteSeries(string name, string labels, object value, IBufferWriter<byte> output)
-    {
-        switch (value)
-        {
-            case Counter counter:
-                WriteSample(output, name, labels, counter.Value);
-                break;
-            case Gauge gauge:
-                WriteSample(output, name, labels, gauge.Value);
-                break;
-            case Func<double> read:
-                WriteSample(output, name, labels, read());
-                break;
-            case Histogram histogram:
-                WriteHistogram(name, labels, histogram, output);
-                break;
-            case Func<SummaryFigures> read:
-                WriteSummary(name, labels, read(), output);
-                break;
+            switch (value)
+            {
+                case Counter counter:
+                    WriteSample(output, starts[0], counter.Value);
+                    break;
+                case Gauge gauge:
+                    WriteSample(output, starts[0], gauge.Value);
+                    break;
+                case Func<double> read:
+                    WriteSample(output, starts[0], read());
+                    break;
+                case Histogram histogram:
+                    WriteHistogram(starts, histogram, output);
+                    break;
+                case Func<SummaryFigures> read:
+                    WriteSummary(family.Name, starts, read(), output);
+                    break;
+            }
         }
     }
 
-    private static void WriteHistogram(string name, string labels, Histogram histogram, IBufferWriter<byte> output)
+    private static void WriteHistogram(byte[][] starts, Histogram histogram, IBufferWriter<byte> output)
     {
         long total = 0;
-        ReadOnlySpan<double> bounds = histogram.Bounds;
-        for (int i = 0; i <= bounds.Length; i++)
+        for (int i = 0; i <= histogram.Bounds.Length; i++)
         {
             total += histogram.CountIn(i);
-            string bound = i < bounds.Length ? GoFloat.ToStringG(bounds[i]) : "+Inf";
-            WriteSample(output, name + "_bucket", With(labels, "le", bound), total);
+            WriteSample(output, starts[i], total);
         }
 
-        WriteSample(output, name + "_sum", labels, histogram.Sum);
-        WriteSample(output, name + "_count", labels, total);
+        WriteSample(output, starts[^2], histogram.Sum);
+        WriteSample(output, starts[^1], total);
     }
 
-    private static void WriteSummary(string name, string labels, SummaryFigures figures, IBufferWriter<byte> output)
+    private static void WriteSummary(string name, byte[][] starts, SummaryFigures figures, IBufferWriter<byte> output)
     {
         foreach ((double quantile, double value) in figures.Quantiles)
         {
-            WriteSample(output, name, With(labels, "quantile", GoFloat.ToStringG(quantile)), value);
+            WriteSample(output, Encoding.UTF8.GetBytes($"{name}{{quantile=\"{GoFloat.ToStringG(quantile)}\"}} "), value);
         }
 
-        WriteSample(output, name + "_sum", labels, figures.Sum);
-        WriteSample(output, name + "_count", labels, figures.Count);
+        WriteSample(output, starts[0], figures.Sum);
+        WriteSample(output, starts[1], figures.Count);
     }
 
-    private static void WriteSample(IBufferWriter<byte> output, string name, string labels, double value)
+    private static void WriteSample(IBufferWriter<byte> output, byte[] start, double value)
     {
-        WriteText(output, name);
-        WriteText(output, labels);
-        output.Write(" "u8);
-        output.Advance(GoFloat.FormatG(value, output.GetSpan(GoFloat.MaxUtf8LengthG)));
-        output.Write("\n"u8);
+        Span<byte> line = output.GetSpan(start.Length + GoFloat.MaxUtf8LengthG + 1);
+        start.CopyTo(line);
+        int length = start.Length + GoFloat.FormatG(value, line[start.Length..]);
+        line[length] = (byte)'\n';
+        output.Advance(length + 1);
     }
-
-    private static string Labels(MetricFamily family, int[] order, string[] values)
-    {
-        if (values.Length == 0)
-        {
-            return "";
-        }
-
-        var text = new StringBuilder("{");
-        foreach (int i in order)
-        {
-            text.Append(text.Length > 1 ? "," : "").Append(family.LabelNames[i]).Append("=\"").Append(Escape(values[i])).Append('"');
-        }
-
-        return text.Append('}').ToString();
-    }
-
-    private static string With(string labels, string name, string value) =>
-        labels.Length == 0 ? $"{{{name}=\"{value}\"}}" : $"{labels[..^1]},{name}=\"{value}\"}}";
-
-    private static string Escape(string value) => value
-        .Replace("\\", "\\\\", StringComparison.Ordinal)
-        .Replace("\"", "\\\"", StringComparison.Ordinal)
-        .Replace("\n", "\\n", StringComparison.Ordinal);
-
-    private static void WriteText(IBufferWriter<byte> output, string text) => Encoding.UTF8.GetBytes(text, output);
 }
