@@ -15,8 +15,9 @@ namespace Netcd.Network.Peers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerHttpClient : IDisposable
 {
-    // Go's servers close a connection that is silent for 5 s; a request must not meet that.
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(3);
+    // Go's servers close a connection that is silent for 5 s, and a request must not race with that. Peers are probed
+    // every 4 s, so a shorter timeout would cost a TLS handshake for each probe.
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(4.25);
     private static readonly HttpRequestOptionsKey<GoUrl> PeerUrl = new("peer-url");
 
     // A path goes out with the escapes it came in with.

@@ -20,8 +20,7 @@ internal sealed class PeerLink : IPeerLink
     private readonly SnapshotSender _snapshots;
     private readonly PeerStreamReader _msgAppReader;
     private readonly PeerStreamReader _messageReader;
-    private readonly Prober _postProber;
-    private readonly Prober _streamProber;
+    private readonly Prober _prober;
 
     /// <summary>Begins to connect.</summary>
     public PeerLink(LinkContext context)
@@ -37,8 +36,7 @@ internal sealed class PeerLink : IPeerLink
         _messageReader = new PeerStreamReader(StreamKind.Message, context);
         context.Status.HasAllStreams =
             () => _msgAppWriter.IsOpen && _messageWriter.IsOpen && _msgAppReader.IsOpen && _messageReader.IsOpen;
-        _postProber = new Prober(Prober.Snapshots, context);
-        _streamProber = new Prober(Prober.RaftMessages, context);
+        _prober = new Prober(context);
         context.Log.Info("started remote peer", [("remote-peer-id", context.PeerText)]);
     }
 
@@ -94,8 +92,7 @@ internal sealed class PeerLink : IPeerLink
             _snapshots.StopAsync(),
             _msgAppReader.StopAsync(),
             _messageReader.StopAsync(),
-            _postProber.StopAsync(),
-            _streamProber.StopAsync());
+            _prober.StopAsync());
         _context.Status.Deactivate("read", StreamKind.Message.Text(), "context canceled");
         _context.Log.Info("stopped remote peer", [("remote-peer-id", _context.PeerText)]);
     }

@@ -11,28 +11,23 @@ namespace Netcd.Server.Peers.Links;
 /// </summary>
 internal sealed class Prober
 {
-    /// <summary>Prober of the connections for streams.</summary>
-    public const string RaftMessages = "ROUND_TRIPPER_RAFT_MESSAGE";
-
-    /// <summary>Prober of the connections for posts.</summary>
-    public const string Snapshots = "ROUND_TRIPPER_SNAPSHOT";
-
     private const double Smoothing = 0.125;
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan HealthyReport = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan UnhealthyReport = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxClockDrift = TimeSpan.FromSeconds(1);
 
-    private readonly string _name;
+    // etcd probes two connection pools and reports each. Here, one pool serves both purposes.
+    private static readonly string[] RoundTrippers = ["ROUND_TRIPPER_SNAPSHOT", "ROUND_TRIPPER_RAFT_MESSAGE"];
+
     private readonly LinkContext _context;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
     private ProbeState _state = new(false, TimeSpan.Zero, TimeSpan.Zero, "");
 
     /// <summary>Begins to probe.</summary>
-    public Prober(string name, LinkContext context)
+    public Prober(LinkContext context)
     {
-        _name = name;
         _context = context;
         _running = Task.WhenAll(
             Task.Run(() => UntilStoppedAsync(ProbeAllAsync)).Observe(context.Log, "peer prober"),
@@ -117,19 +112,34 @@ internal sealed class Prober
             await Task.Delay(interval, _context.Clock, _stop.Token);
             ProbeState state = _state;
             interval = state.IsHealthy ? HealthyReport : UnhealthyReport;
-            if (!state.IsHealthy)
-            {
-                _context.Log.Warn("prober detected unhealthy status", [("round-tripper-name", _name), ("remote-peer-id", _context.PeerText), ("rtt", state.RoundTrip), ("error", state.Error)]);
-            }
-
-            if (state.ClockDrift > MaxClockDrift)
-            {
-                _context.Log.Warn("prober found high clock drift", [("round-tripper-name", _name), ("remote-peer-id", _context.PeerText), ("clock-drift", state.ClockDrift), ("rtt", state.RoundTrip)]);
-            }
-
-            _context.Metrics.RoundTrip.With(_context.PeerText).Observe(state.RoundTrip.TotalSeconds);
-            _context.Statistics.Timers?.Heartbeat(_context.PeerText, state.RoundTrip);
+            Array.ForEach(RoundTrippers, name => Report(name, state));
         }
+    }
+
+    private void Report(string name, ProbeState state)
+    {
+        if (!state.IsHealthy)
+        {
+            _context.Log.Warn(
+                "prober detected unhealthy status",
+                [
+                    ("round-tripper-name", name), ("remote-peer-id", _context.PeerText), ("rtt", state.RoundTrip),
+                    ("error", state.Error),
+                ]);
+        }
+
+        if (state.ClockDrift > MaxClockDrift)
+        {
+            _context.Log.Warn(
+                "prober found high clock drift",
+                [
+                    ("round-tripper-name", name), ("remote-peer-id", _context.PeerText),
+                    ("clock-drift", state.ClockDrift), ("rtt", state.RoundTrip),
+                ]);
+        }
+
+        _context.Metrics.RoundTrip.With(_context.PeerText).Observe(state.RoundTrip.TotalSeconds);
+        _context.Statistics.Timers?.Heartbeat(_context.PeerText, state.RoundTrip);
     }
 
     private sealed record ProbeState(bool IsHealthy, TimeSpan RoundTrip, TimeSpan ClockDrift, string Error);
