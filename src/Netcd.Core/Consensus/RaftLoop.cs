@@ -77,7 +77,7 @@ public sealed partial class RaftLoop : ILogObserver
         _metrics = metrics;
         _diagnostics = diagnostics;
         _loop = world.CreateLoop("raft", Turn, onFault);
-        _clock = new TurnClock(world.Clock, options.TickInterval, _loop.Wake);
+        _clock = new TurnClock(world.TickClock, options.TickInterval, _loop.Wake);
         _views = new RaftViewPublisher(node, options, world.Clock, metrics, diagnostics);
         _election = new EarlyElection(node, options, metrics, diagnostics);
         _handover = new SlowDiskHandover(node, options, diagnostics);

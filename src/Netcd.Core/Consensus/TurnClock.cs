@@ -64,8 +64,9 @@ internal sealed class TurnClock : IDisposable
     public void WakeAt(TimeSpan? time)
     {
         // An earlier alarm is kept, because the turn that it causes asks again. This spares a busy member from setting
-        // the timer in every turn. Timers count whole milliseconds, so the delay is rounded up.
-        if (time is { } at && (Volatile.Read(ref _hasAlarmFired) || at < _alarmAt))
+        // the timer in every turn. So does the next tick, if it comes first. Timers count whole milliseconds, so the
+        // delay is rounded up.
+        if (time is { } at && at - Now < 1.25 * _tickInterval && (Volatile.Read(ref _hasAlarmFired) || at < _alarmAt))
         {
             _alarmAt = at;
             Volatile.Write(ref _hasAlarmFired, false);

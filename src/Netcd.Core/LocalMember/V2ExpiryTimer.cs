@@ -2,6 +2,7 @@ using Netcd.Core.Api;
 using Netcd.Core.Consensus;
 using Netcd.Core.Proposals;
 using Netcd.Core.V2;
+using Netcd.Primitives;
 
 namespace Netcd.Core.LocalMember;
 
@@ -20,7 +21,8 @@ internal sealed class V2ExpiryTimer : IDisposable
         _v2 = v2;
         _raft = raft;
         _proposer = proposer;
-        _timer = clock.CreateTimer(static state => ((V2ExpiryTimer)state!).Tick(), this, Interval, Interval);
+        _timer = TimerThread.ForPolling(clock)
+            .CreateTimer(static state => ((V2ExpiryTimer)state!).Tick(), this, Interval, Interval);
     }
 
     public void Dispose() => _timer.Dispose();

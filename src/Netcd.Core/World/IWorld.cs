@@ -18,6 +18,9 @@ public interface IWorld
     /// </summary>
     TimeProvider ExpiryClock => Clock;
 
+    /// <summary>The same time as <see cref="Clock"/>, for timers that do nothing but wake the Raft loop.</summary>
+    internal TimeProvider TickClock => Clock;
+
     /// <summary>The only file system.</summary>
     IDisk Disk { get; }
 

@@ -1,3 +1,5 @@
+using Netcd.Primitives;
+
 namespace Netcd.Rpc.Connections;
 
 /// <summary>The connections that this server serves itself: their time limits and their end. Thread-safe.</summary>
@@ -17,7 +19,8 @@ internal sealed class ConnectionManager : IDisposable
     public ConnectionManager(TimeProvider clock)
     {
         _clock = clock;
-        _timer = clock.CreateTimer(static state => ((ConnectionManager)state!).CheckTime(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = TimerThread.ForPolling(clock)
+            .CreateTimer(static state => ((ConnectionManager)state!).CheckTime(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Serves a connection until it ends.</summary>

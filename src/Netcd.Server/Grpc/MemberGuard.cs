@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Netcd.Core.Api;
+using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -31,7 +32,8 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     {
         _cluster = cluster;
         _errors = new CallErrors(cluster.Release);
-        _timer = clock.CreateTimer(static state => ((MemberGuard)state!).Look(), this, electionTimeout, electionTimeout);
+        _timer = TimerThread.ForPolling(clock)
+            .CreateTimer(static state => ((MemberGuard)state!).Look(), this, electionTimeout, electionTimeout);
     }
 
     /// <inheritdoc/>

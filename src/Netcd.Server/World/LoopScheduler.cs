@@ -89,12 +89,7 @@ internal static class LoopScheduler
                     Hand(waiting);
                 }
 
-                loop.RunTurn();
-                while (_afterTurn?.TryDequeue(out IThreadPoolWorkItem? work) == true)
-                {
-                    work.Execute();
-                }
-
+                RunTurn(loop);
                 (previous, loop) = (loop, _next);
                 _next = null;
             }
@@ -107,5 +102,56 @@ internal static class LoopScheduler
         _completions?.Deliver();
     }
 
+    /// <summary>
+    /// Makes the loop that the caller wakes next run one turn on this thread, when the result is disposed. Whatever
+    /// follows from that turn runs elsewhere, so the thread never waits for the disk.
+    /// </summary>
+    public static InlineTurn RunNextTurnHere()
+    {
+        var turn = new InlineTurn(isActive: !_running);
+        _running = true;
+        return turn;
+    }
+
+    private static void RunTurn(PoolLoop? loop)
+    {
+        loop?.RunTurn();
+        while (_afterTurn?.TryDequeue(out IThreadPoolWorkItem? work) == true)
+        {
+            work.Execute();
+        }
+    }
+
+    private static void RunInline()
+    {
+        try
+        {
+            RunTurn(_next is { Blocks: false } ? Interlocked.Exchange(ref _next, null) : null);
+        }
+        finally
+        {
+            _running = false;
+        }
+
+        Interlocked.Exchange(ref _next, null)?.RunElsewhere();
+        if (_completions is { Count: > 0 } waiting)
+        {
+            _completions = null;
+            Hand(waiting);
+        }
+    }
+
     private static void Hand(CompletionBatch batch) => ThreadPool.UnsafeQueueUserWorkItem(batch, preferLocal: false);
+
+    /// <summary>The scope of <see cref="RunNextTurnHere"/>. The default value does nothing.</summary>
+    public readonly ref struct InlineTurn(bool isActive)
+    {
+        public void Dispose()
+        {
+            if (isActive)
+            {
+                RunInline();
+            }
+        }
+    }
 }

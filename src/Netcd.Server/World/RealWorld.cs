@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Security.Cryptography;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Server.World;
@@ -12,6 +13,11 @@ public sealed class RealWorld : IWorld, IDisposable
     private const int WaitingThreads = 6;
 
     private readonly LoopThreads? _threads;
+    private readonly TimerThread _ticks = new("ticks", static (callback, state) =>
+    {
+        using LoopScheduler.InlineTurn turn = LoopScheduler.RunNextTurnHere();
+        callback(state);
+    });
 
     /// <summary>Creates the world over a disk.</summary>
     public RealWorld(IDisk disk)
@@ -44,6 +50,9 @@ public sealed class RealWorld : IWorld, IDisposable
 
     /// <inheritdoc/>
     public TimeProvider ExpiryClock { get; }
+
+    /// <inheritdoc/>
+    TimeProvider IWorld.TickClock => _threads is null ? Clock : _ticks;
 
     /// <inheritdoc/>
     public IDisk Disk { get; }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Threading.Channels;
 using Netcd.Network.Peers;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Rpc.Http;
 using Netcd.Server.Peers.Streams;
@@ -48,7 +49,8 @@ internal sealed class OutgoingStream(StreamKind kind, HttpExchange exchange, Lin
         {
             await exchange.StartAsync();
             await exchange.FlushAsync();
-            await using ITimer heartbeat = context.Clock.CreateTimer(_ => TryQueue(LinkHeartbeat.Message), null, context.Options.LinkHeartbeatInterval, context.Options.LinkHeartbeatInterval);
+            await using ITimer heartbeat = TimerThread.ForPolling(context.Clock)
+                .CreateTimer(_ => TryQueue(LinkHeartbeat.Message), null, context.Options.LinkHeartbeatInterval, context.Options.LinkHeartbeatInterval);
             using CancellationTokenRegistration aborted = exchange.Aborted.UnsafeRegister(_ => _queued.Set(), null);
             while (!_end.IsCancellationRequested)
             {

@@ -7,6 +7,7 @@ using Netcd.Core.Peers;
 using Netcd.Network.Peers;
 using Netcd.Raft;
 using Netcd.Server.Peers.Streams;
+using Netcd.Server.World;
 using Netcd.Telemetry.Failpoints;
 using Netcd.Telemetry.Logging;
 
@@ -17,11 +18,14 @@ internal sealed class PeerStreamReader
 {
     private const int BufferSize = 256 << 10;
 
+    private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(10);
+
     private readonly StreamKind _kind;
     private readonly LinkContext _context;
     private readonly DialLimiter _limiter;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _reading;
+    private long _lastReadAt;
     private bool _wasConnected;
     private volatile bool _isOpen;
 
@@ -188,11 +192,7 @@ internal sealed class PeerStreamReader
             limit.CancelAfter(_context.Options.ReadTimeout);
             ReadResult result = await pipe.ReadAsync(limit.Token);
             ReadOnlySequence<byte> buffer = result.Buffer;
-            while (decoder.TryDecode(ref buffer, out Message message))
-            {
-                Deliver(message);
-            }
-
+            DeliverAll(decoder, ref buffer);
             _context.ReceivedBytes.Add(result.Buffer.Slice(0, buffer.Start).Length);
             bool torn = result.IsCompleted && !buffer.IsEmpty;
             pipe.AdvanceTo(buffer.Start, buffer.End);
@@ -205,6 +205,19 @@ internal sealed class PeerStreamReader
             {
                 return;
             }
+        }
+    }
+
+    private void DeliverAll(IMessageDecoder decoder, ref ReadOnlySequence<byte> buffer)
+    {
+        // On a quiet stream, waking a thread costs more than Raft's turn. On a busy one, it lets messages form batches.
+        long now = _context.Clock.GetTimestamp();
+        bool isQuiet = _context.Clock.GetElapsedTime(_lastReadAt, now) > QuietTime;
+        _lastReadAt = now;
+        using LoopScheduler.InlineTurn turn = isQuiet ? LoopScheduler.RunNextTurnHere() : default;
+        while (decoder.TryDecode(ref buffer, out Message message))
+        {
+            Deliver(message);
         }
     }
 
