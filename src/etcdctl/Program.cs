@@ -15,5 +15,6 @@ var context = new CtlContext
     IsWatched = error.IsWatched,
     Environment = ProcessEnvironment.Read(),
     Interrupts = new ProcessInterrupts(),
+    HideSystemRoots = SystemRoots.Hide,
 };
 Environment.Exit(await CtlMain.RunAsync(context, ArgumentBytes.Recover(args)));

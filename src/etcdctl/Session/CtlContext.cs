@@ -15,6 +15,9 @@ internal sealed class CtlContext : ToolContext
     /// <summary>Whether a person types at standard input, whom passwords can be hidden from others for.</summary>
     public bool InIsTerminal { get; init; }
 
+    /// <summary>Is called if the command trusts only <c>--cacert</c>. It may affect the whole process.</summary>
+    public Action? HideSystemRoots { get; init; }
+
     /// <summary>Held while the events of one of several watches are printed.</summary>
     public Lock Printing { get; } = new();
 }

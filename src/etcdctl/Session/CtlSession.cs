@@ -80,6 +80,11 @@ internal sealed class CtlSession : IAsyncDisposable
         }
 
         EtcdClientOptions options = ClientSettings.From(context, invocation.Flags);
+        if (SystemRoots.AreUnused(options, invocation.Words.Concat(context.Environment.Values)))
+        {
+            context.HideSystemRoots?.Invoke();
+        }
+
         return new CtlSession(context, invocation.Flags, Printer.From(context, invocation.Flags), options);
     }
 
