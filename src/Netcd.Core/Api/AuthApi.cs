@@ -330,24 +330,27 @@ public sealed class AuthApi
         return (error, result.Revision, token);
     }
 
-    private async Task<EtcdError> CheckPasswordAsync(AuthView view, AuthenticateRequest request, RequestOrigin origin)
+    /// <summary>Compares a password with a hash, in the queue of logins.</summary>
+    /// <returns><see cref="EtcdError.AuthFailed"/> for a mismatch. Any other error means it was not compared.</returns>
+    internal async Task<EtcdError> VerifyAsync(string password, ReadOnlyMemory<byte> hash, RequestOrigin origin)
     {
         using ResourcePool.Reservation? thread =
             Logins is null ? null : await Logins.ReserveAsync(origin, origin.FlowOf(), 1);
-        if (thread is { Error: not EtcdError.None })
-        {
-            return thread.Error;
-        }
-
-        AuthUser? user = view.Find(request.Name);
-        EtcdError error = user is { HasNoPassword: true } ? EtcdError.NoPasswordUser
-            : await _hashing.VerifyAsync(request.Password, user?.PasswordHash ?? default) switch
+        return thread is { Error: not EtcdError.None } ? thread.Error
+            : await _hashing.VerifyAsync(password, hash) switch
             {
                 true => EtcdError.None,
                 false => EtcdError.AuthFailed,
                 null => EtcdError.TooManyRequests,
             };
-        if (error != EtcdError.None)
+    }
+
+    private async Task<EtcdError> CheckPasswordAsync(AuthView view, AuthenticateRequest request, RequestOrigin origin)
+    {
+        AuthUser? user = view.Find(request.Name);
+        EtcdError error = user is { HasNoPassword: true } ? EtcdError.NoPasswordUser
+            : await VerifyAsync(request.Password, user?.PasswordHash ?? default, origin);
+        if (error is EtcdError.AuthFailed or EtcdError.NoPasswordUser)
         {
             _log.Warn("invalid authentication was requested", [("user", request.Name), ("error", error.Message())]);
         }

@@ -7,6 +7,7 @@ using Netcd.Core.Api;
 using Netcd.Core.Scheduling;
 using Netcd.Core.V2;
 using Netcd.Network.Http;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
@@ -20,6 +21,7 @@ internal sealed class ClassicApi : IHttpHandler
 
     private readonly ClusterApi _cluster;
     private readonly bool _redirectsWrites;
+    private readonly V2Access _access;
     private readonly KeysHandler _keys;
     private readonly KeyValuePair<string, IPathHandler>[] _others;
 
@@ -31,13 +33,14 @@ internal sealed class ClassicApi : IHttpHandler
     /// <param name="clock">Time of statistics.</param>
     /// <param name="log">Log of refusals.</param>
     /// <param name="work">The queue in which large responses are encoded.</param>
+    /// <param name="logins">Checks passwords.</param>
     public ClassicApi(
         V2Api v2, ClusterApi cluster, EtcdOptions options, PeerStatistics peers, TimeProvider clock, ILog log,
-        HeavyWork work)
+        HeavyWork work, AuthApi logins)
     {
         _cluster = cluster;
         _redirectsWrites = options.V2.RedirectWrites;
-        var access = new V2Access(v2.Store, options.Tls.Client.ClientCertAuth, log);
+        V2Access access = _access = new V2Access(v2.Store, options.Tls.Client.ClientCertAuth, log, logins);
         var stats = new StatsHandler(cluster, v2, peers, clock);
         var machines = new MachinesHandler(cluster);
         var locks = new LockHandler(v2, access, log);
@@ -62,7 +65,15 @@ internal sealed class ClassicApi : IHttpHandler
     }
 
     /// <inheritdoc/>
-    public ValueTask HandleAsync(HttpExchange exchange)
+    public ValueTask HandleAsync(HttpExchange exchange) =>
+        exchange.RequestHeaders.Authorization.Count > 0 ? LogInAndRouteAsync(exchange) : RouteAsync(exchange);
+
+    private async ValueTask LogInAndRouteAsync(HttpExchange exchange) =>
+        await (await _access.PrepareAsync(exchange)
+            ? RouteAsync(exchange)
+            : V2Responses.Error(exchange, new(V2ErrorCode.RaftInternal, EtcdError.TooManyRequests.Message(), 0)));
+
+    private ValueTask RouteAsync(HttpExchange exchange)
     {
         if (!GoPath.TrySplit(exchange.RawTarget, out string path, out ReadOnlyMemory<char> query))
         {

@@ -1,8 +1,11 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Classic.V2.Auth;
+using Netcd.Core.Api;
 using Netcd.Core.V2;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Uploads;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Classic.V2;
@@ -11,12 +14,36 @@ namespace Netcd.Classic.V2;
 /// <param name="store">Where the auth records are.</param>
 /// <param name="usesCertificates">Whether a client certificate names the user of a request without credentials.</param>
 /// <param name="log">Log of refusals.</param>
-internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log)
+/// <param name="logins">Checks passwords in the queue that v3 logins use.</param>
+internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log, AuthApi logins)
 {
     private readonly V2Passwords _passwords = new();
 
     /// <summary>The records behind the decisions.</summary>
     public V2AuthRecords Records { get; } = new(store);
+
+    /// <summary>Checks the request's password in the background, so that the decisions below are quick.</summary>
+    /// <returns>False if too many checks are waiting.</returns>
+    public async ValueTask<bool> PrepareAsync(HttpExchange exchange)
+    {
+        // A wrong password is checked again, so that the response time does not reveal who else has tried it.
+        if (!Records.IsEnabled
+            || !TryReadBasic(exchange.RequestHeaders.Authorization.ToString(), out string name, out string password)
+            || Records.FindUser(name) is not { Password: var hash } || _passwords.Recall(password, hash) == true)
+        {
+            return true;
+        }
+
+        EtcdError error =
+            await logins.VerifyAsync(password, Encoding.ASCII.GetBytes(hash), HttpCalls.OriginOf(exchange));
+        if (error is not (EtcdError.None or EtcdError.AuthFailed))
+        {
+            return false;
+        }
+
+        _passwords.Remember(password, hash, error == EtcdError.None);
+        return true;
+    }
 
     /// <summary>Whether the request may read or change a key.</summary>
     /// <param name="exchange">The request.</param>

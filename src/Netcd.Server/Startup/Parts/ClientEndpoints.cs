@@ -38,7 +38,12 @@ internal sealed class ClientEndpoints
         KeyValuePair<string, IHttpHandler>[] debugging = options.Monitoring.EnablePprof
             ? [new(ProfileEndpoints.Path, new ProfileEndpoints(TimeProvider.System)), new("/config/local/log", new LogLevelEndpoint(options.Log.Switch, log))]
             : [];
-        var classic = options.V2.Enable ? new V2RequestMetrics(new ClassicApi(member.V2, member.Members, options, peers, TimeProvider.System, log, member.Scheduler.Work), metrics, TimeProvider.System) : null;
+        var classic = !options.V2.Enable ? null : new V2RequestMetrics(
+            new ClassicApi(
+                member.V2, member.Members, options, peers, TimeProvider.System, log, member.Scheduler.Work,
+                member.Auth),
+            metrics,
+            TimeProvider.System);
         var endpoints = new AccessControl(
             options.Http,
             new PathRouter(

@@ -6,8 +6,8 @@ using Netcd.Core.V2;
 namespace Netcd.Classic.V2.Auth;
 
 /// <summary>
-/// Hashes and checks passwords. Clients send theirs with every request, so the last ones that matched are remembered (as keyed
-/// hashes), at most <see cref="Remembered"/>; anything else costs a whole bcrypt. Thread-safe.
+/// Hashes and checks passwords. Clients send theirs with every request, so recent results are remembered, under keyed
+/// hashes. Thread-safe.
 /// </summary>
 internal sealed class V2Passwords
 {
@@ -15,7 +15,7 @@ internal sealed class V2Passwords
     private const int Cost = 10;
 
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
-    private readonly Dictionary<string, byte[]> _matched = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Digest, string Hash), bool> _results = [];
     private readonly Lock _lock = new();
 
     /// <summary>Hashes a password for storage; bytes after the 72nd do not count.</summary>
@@ -25,34 +25,36 @@ internal sealed class V2Passwords
         return Encoding.ASCII.GetString(Bcrypt.Hash(bytes.AsSpan(0, Math.Min(bytes.Length, Bcrypt.MaxPasswordBytes)), Cost, RandomNumberGenerator.GetBytes(Bcrypt.SaltSize)));
     }
 
-    /// <summary>Whether the password is the one behind a stored hash.</summary>
-    public bool Matches(string password, string hash)
+    /// <summary>Returns whether a password matches a stored hash. This is slow unless it is remembered.</summary>
+    public bool Matches(string password, string hash) =>
+        Recall(password, hash)
+        ?? Remember(password, hash, Bcrypt.Verify(Encoding.UTF8.GetBytes(password), Encoding.ASCII.GetBytes(hash)));
+
+    /// <summary>Returns the result of a recent check, or null if there is none.</summary>
+    public bool? Recall(string password, string hash)
     {
-        byte[] bytes = Encoding.UTF8.GetBytes(password);
-        byte[] digest = HMACSHA256.HashData(_key, bytes);
+        string digest = DigestOf(password);
         lock (_lock)
         {
-            if (_matched.TryGetValue(hash, out byte[]? known) && CryptographicOperations.FixedTimeEquals(known, digest))
-            {
-                return true;
-            }
+            return _results.TryGetValue((digest, hash), out bool matches) ? matches : null;
         }
-
-        if (!Bcrypt.Verify(bytes, Encoding.ASCII.GetBytes(hash)))
-        {
-            return false;
-        }
-
-        lock (_lock)
-        {
-            if (_matched.Count >= Remembered)
-            {
-                _matched.Clear();
-            }
-
-            _matched[hash] = digest;
-        }
-
-        return true;
     }
+
+    /// <summary>Stores the result of a check, and returns it.</summary>
+    public bool Remember(string password, string hash, bool matches)
+    {
+        string digest = DigestOf(password);
+        lock (_lock)
+        {
+            if (_results.Count >= Remembered)
+            {
+                _results.Clear();
+            }
+
+            return _results[(digest, hash)] = matches;
+        }
+    }
+
+    private string DigestOf(string password) =>
+        Convert.ToBase64String(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes(password)));
 }
