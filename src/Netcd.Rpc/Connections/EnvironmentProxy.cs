@@ -66,11 +66,19 @@ public sealed class EnvironmentProxy : IWebProxy, ICredentials
             : null;
     }
 
-    private static Uri? Parse(string text) =>
-        Uri.TryCreate(text.Contains("://") ? text : "http://" + text, UriKind.Absolute, out Uri? url)
-        && url.Scheme is "http" or "https" or "socks4" or "socks4a" or "socks5"
-            ? url
-            : null;
+    private static Uri? Parse(string text)
+    {
+        string[] parts = text.Split("://", 2);
+        string scheme = parts.Length == 2 ? parts[0].ToLowerInvariant() : "http";
+
+        // As in Go, the last @ ends the password. With socks5, .NET already lets the proxy resolve names.
+        int at = Math.Max(0, parts[^1].LastIndexOf('@'));
+        string rest = parts[^1][..at].Replace("@", "%40") + parts[^1][at..];
+        return scheme is "http" or "https" or "socks4" or "socks4a" or "socks5" or "socks5h"
+            && Uri.TryCreate($"{scheme.TrimEnd('h')}://{rest}", UriKind.Absolute, out Uri? url)
+                ? url
+                : null;
+    }
 
     private static bool Matches(string entry, string host, IPAddress? address, int port)
     {

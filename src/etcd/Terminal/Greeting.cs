@@ -35,7 +35,7 @@ internal static class Greeting
 
         TlsEndpointOptions tls = options.Tls.Client;
 
-        // As in etcd 3.5, etcdctl ignores --insecure-skip-tls-verify unless another flag asks for TLS.
+        // The etcdctl of etcd 3.5 ignores --insecure-skip-tls-verify unless another flag asks for TLS.
         string authority = tls.TrustedCaFile.Length > 0
             ? $"--cacert={tls.TrustedCaFile} "
             : "--insecure-transport=false --insecure-skip-tls-verify ";

@@ -64,6 +64,11 @@ internal static class KvCommands
         RangeRequest request = KvArguments.ToRange(invocation);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         bool isStreamed = invocation.Flags.Bool("stream") && session.Printer.Format == OutputFormat.Simple && !invocation.Flags.Bool("count-only");
+        if (invocation.Flags.Bool("stream") && session.Printer.Format != OutputFormat.Simple)
+        {
+            context.Warn("Warning: --stream only applies to --write-out=simple, so the range is read in one piece.");
+        }
+
         RangeResponse response = isStreamed ? new RangeResponse() : await session.TryAsync(session.Client.Kv.GetAsync(request));
         if (invocation.Flags.Bool("count-only") && session.Printer.Format != OutputFormat.Fields)
         {

@@ -22,9 +22,10 @@ internal static class ClientSettings
             throw CommandException.BadArguments("--auth-jwt-token and --user cannot be set at the same time, choose one");
         }
 
+        IReadOnlyList<string> endpoints = EndpointList.From(context, flags);
         return new EtcdClientOptions
         {
-            Endpoints = EndpointList.From(context, flags),
+            Endpoints = endpoints,
             RequestTimeout = flags.Duration(GlobalFlags.CommandTimeout),
             DialTimeout = flags.Duration(GlobalFlags.DialTimeout),
             KeepAliveTime = flags.Duration(GlobalFlags.KeepAliveTime),
@@ -32,7 +33,7 @@ internal static class ClientSettings
             User = user,
             Password = password,
             Token = token.Length > 0 ? token : null,
-            Tls = Tls(flags),
+            Tls = Tls(flags, endpoints),
             MaxSendBytes = Size(flags, GlobalFlags.MaxRequestBytes, 2 * 1024 * 1024),
             MaxReceiveBytes = Size(flags, GlobalFlags.MaxReceiveBytes, int.MaxValue),
             Proxy = EnvironmentProxy.ForEtcd(context.Environment),
@@ -88,7 +89,7 @@ internal static class ClientSettings
         return colon >= 0 ? (user[..colon], user[(colon + 1)..]) : (user, PasswordPrompt.Ask(context, prompt));
     }
 
-    private static EtcdTlsOptions? Tls(FlagValues flags)
+    private static EtcdTlsOptions? Tls(FlagValues flags, IReadOnlyList<string> endpoints)
     {
         foreach (string name in new[] { GlobalFlags.Cert, GlobalFlags.Key, GlobalFlags.CaCert })
         {
@@ -98,13 +99,16 @@ internal static class ClientSettings
             }
         }
 
+        // Scripts pass --insecure-skip-tls-verify for plain endpoints too, so the flag alone must not turn TLS on.
+        bool skipsForUrl = flags.Bool(GlobalFlags.InsecureSkipVerify)
+            && endpoints.Any(static endpoint => endpoint.Contains("s://", StringComparison.OrdinalIgnoreCase));
         string domain = flags.Text(GlobalFlags.DiscoverySrv);
         return Tls(
             flags.Text(GlobalFlags.Cert),
             flags.Text(GlobalFlags.Key),
             flags.Text(GlobalFlags.CaCert),
             flags.Bool(GlobalFlags.InsecureDiscovery) ? null : NullIfEmpty(domain),
-            flags.Bool(GlobalFlags.InsecureTransport),
+            flags.Bool(GlobalFlags.InsecureTransport) && !skipsForUrl,
             flags.Bool(GlobalFlags.InsecureSkipVerify));
     }
 

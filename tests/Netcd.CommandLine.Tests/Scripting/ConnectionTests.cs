@@ -51,6 +51,48 @@ public sealed class ConnectionTests(SharedServer server)
         Assert.Null(EnvironmentProxy.ForEtcd(variables)?.GetProxy(new Uri($"https://{endpoint}")));
     }
 
+    [Theory]
+    [InlineData("u:p@ss@proxy:3128", "http")]
+    [InlineData("SOCKS5H://u:p@ss@proxy:3128", "socks5")]
+    public void A_proxy_is_parsed_as_Go_parses_it(string value, string scheme)
+    {
+        var proxy = new EnvironmentProxy(name => name == "ALL_PROXY" ? value : null);
+        Uri url = proxy.GetProxy(new Uri("https://etcd.invalid"))!;
+
+        Assert.Equal((scheme, "proxy:3128"), (url.Scheme, url.Authority));
+        Assert.Equal("p@ss", proxy.GetCredential(url, "Basic")!.Password);
+    }
+
+    [LinuxFact]
+    public async Task Skipping_verification_needs_no_other_flag()
+    {
+        await using EtcdProcess secure = await EtcdProcess.StartAsync(
+            NetcdServer.Path, new EtcdOptions { Arguments = ["--auto-tls"], HasClientTls = true });
+        foreach (string endpoint in (string[])[secure.ClientUrl, server.Process.Endpoint])
+        {
+            ToolRun run = await new ToolRun().RunAsync(
+                "etcdctl", "--endpoints", endpoint, "--insecure-skip-tls-verify", "--command-timeout=30s", "get", "k");
+            Assert.True(run.ExitCode == 0, run.ToString());
+        }
+    }
+
+    [Theory]
+    [InlineData("ca.crt", "get k", true)]
+    [InlineData(null, "get k", false)]
+    [InlineData("ca.crt", "make-mirror https://other.invalid", false)]
+    [InlineData("ca.crt", "backup S3://bucket", false)]
+    public void System_roots_stay_if_any_server_needs_them(string? ca, string command, bool areUnused) =>
+        Assert.Equal(areUnused, SystemRoots.AreUnused(new() { Tls = new() { CaFile = ca } }, command.Split(' ')));
+
+    [LinuxFact]
+    public async Task A_format_that_cannot_stream_says_so()
+    {
+        ToolRun run = await new ToolRun().RunAsync(["etcdctl", .. server.Flags, "get", "k", "--stream", "-w=json"]);
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Contains("--stream only applies to", run.Error);
+    }
+
     [LinuxFact]
     public async Task A_snapshot_waits_for_its_member_and_goes_to_standard_output()
     {

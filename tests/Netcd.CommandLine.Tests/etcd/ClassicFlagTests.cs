@@ -45,6 +45,11 @@ public sealed class ClassicFlagTests
     public void A_verbose_flag_that_is_false_keeps_the_log_level(string flag) =>
         Assert.Equal(Start.With("-n=a").Options.Log.Level, Start.With("-n=a", flag).Options.Log.Level);
 
+    [Fact]
+    public void An_old_address_that_has_no_effect_is_reported() => Assert.Contains(
+        Start.With("-bind-addr=127.0.0.1", "--advertise-client-urls=http://127.0.0.1:4001").Log,
+        static line => line.Message.Contains("ignored because --advertise-client-urls is set"));
+
     [Theory]
     [InlineData("Set only one of flags -name and -n", "-n", "a", "-name", "b")]
     [InlineData("Set only one of flags -addr and -c", "-c", "4001", "-addr", "127.0.0.1:4001")]

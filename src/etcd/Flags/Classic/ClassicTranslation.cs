@@ -33,6 +33,7 @@ internal static class ClassicTranslation
                 [("setting", setting.Origin), ("replacement", setting.Spec.ReplacedBy)]);
         }
 
+        WarnAboutIgnoredAddresses(settings, log);
         Default(settings, "enable-v2", "true");
         Default(settings, "name", Environment.MachineName);
         string error = Tls(settings);
@@ -50,6 +51,24 @@ internal static class ClassicTranslation
         }
 
         return error;
+    }
+
+    private static void WarnAboutIgnoredAddresses(FlagSettings settings, ILog log)
+    {
+        (string Old, string Current)[] pairs =
+        [
+            ("addr", "listen-client-urls"), ("bind-addr", "advertise-client-urls"),
+            ("peer-addr", "listen-peer-urls"), ("peer-bind-addr", "initial-advertise-peer-urls"),
+        ];
+        foreach ((string old, string current) in pairs)
+        {
+            if (settings.Find(old) is { } ignored && settings.IsSet(current))
+            {
+                log.Warn(
+                    $"this setting is ignored because --{current} is set; use its replacement",
+                    [("setting", ignored.Origin), ("replacement", ignored.Spec.ReplacedBy)]);
+            }
+        }
     }
 
     private static string Addresses(FlagSettings settings)
