@@ -17,7 +17,7 @@ public sealed class LostFileTests
 
         File.Copy(database, database + ".copy");
         File.Move(database + ".copy", database, overwrite: true);
-        await Soon.TrueAsync(() => server.Log.ToString().Contains("the data directory is lost"));
+        await server.Log.LineAsync("the data directory is lost");
         await Soon.TrueAsync(() => Ctl("put", "late", "v").StderrText.Contains("deleted or replaced"));
         Assert.Equal(0, Ctl("snapshot", "save", folder["rescued"]).ExitCode);
         await server.TerminateAsync();
