@@ -80,6 +80,8 @@ public static class Profiles
         {
             Voters = (2, 5),
             ChangesSettings = true,
+            FaultRate = 0.4,
+            Length = TimeSpan.FromSeconds(20),
             KvClients = 1,
             RegisterClients = 0,
         },

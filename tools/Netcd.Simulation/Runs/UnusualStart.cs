@@ -25,7 +25,10 @@ internal sealed class UnusualStart(SimCluster cluster, Random random, Func<Func<
         // etcd 3.4 can read neither a later snapshot nor the entries that later versions write in its absence.
         bool isModern = cluster.Settings.Releases is { Oldest: 0, ServesV2: false };
         EtcdRelease? restored = isModern && random.Next(3) == 0 ? Restore() : null;
-        SimMachine? absent = isModern && random.Next(3) == 0 ? cluster.Machines[random.Next(cluster.Count)] : null;
+
+        // An absence matters most if the members choose their version themselves.
+        bool hasAbsent = random.Next(3) == 0 || cluster.Settings.Releases == ReleaseMix.Own;
+        SimMachine? absent = isModern && hasAbsent ? cluster.Machines[random.Next(cluster.Count)] : null;
         SimMachine[] present = [.. cluster.Machines.Where(machine => machine != absent)];
         cluster.StartAll(except: absent);
         for (int restarts = absent is null ? 0 : random.Next(1, 5); restarts > 0 && wait(AreReady); restarts--)

@@ -16,6 +16,7 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
     private static readonly TimeSpan Think = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
+    private readonly List<ulong> _added = [];
     private SimMachine? _doubtful;
     private long _doubtfulUntil;
 
@@ -65,6 +66,11 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
             view = error == EtcdError.None && seen.Voters().Contains(member.MemberId) ? seen : null;
             return default;
         });
+        foreach (ulong id in _added.Where(id => view is not null && view.Find(id) is null && !view.IsRemoved(id)))
+        {
+            Cluster.Violations.Add("equal state", $"member {id:x} was added, but a voter does not know it");
+        }
+
         return view;
     }
 
@@ -117,7 +123,7 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
     {
         int voters = view.Members.Count(static m => !m.IsLearner);
         Member? learner = view.Members.FirstOrDefault(static m => m.IsLearner);
-        int first = Random.Next(4);
+        int first = ChangesSettings && view.Learners().Length < 2 && Random.Next(4) > 0 ? 0 : Random.Next(4);
         for (int i = 0; i < 4 && !await TryAsync((first + i) % 4, view, voters, learner); i++)
         {
         }
@@ -154,7 +160,9 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
     private async Task AddAsync(bool isLearner)
     {
         SimMachine machine = Cluster.LayOut();
-        EtcdError? error = await AskAsync(async m => (await m.Members.AddAsync([machine.PeerUrl], isLearner, out _)).Error);
+        Member? added = null;
+        EtcdError? error =
+            await AskAsync(async m => (await m.Members.AddAsync([machine.PeerUrl], isLearner, out added)).Error);
         if (error is null or EtcdError.Timeout or EtcdError.TimeoutConnectionLost or EtcdError.TimeoutLeaderFailure or EtcdError.Stopped)
         {
             _doubtful = machine;
@@ -164,6 +172,10 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
         {
             machine.Retire($"not added: {error}");
             return;
+        }
+        else if (ChangesSettings)
+        {
+            _added.Add(added!.Id);
         }
 
         machine.Start();
