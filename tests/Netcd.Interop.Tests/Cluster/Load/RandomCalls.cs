@@ -16,7 +16,7 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
     private static readonly string[] Users = ["root", "alice", "bob"];
 
     private readonly Random _random = new(seed);
-    private readonly Dictionary<string, string> _tokens = [];
+    private readonly Dictionary<(ClusterMember, string), string> _tokens = [];
     private long _revision;
 
     /// <summary>The member that receives all calls, or null if each goes to a random one.</summary>
@@ -51,7 +51,13 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
         await DoAsync("Auth/AuthEnable", new AuthEnableRequest());
         foreach (string user in Users)
         {
-            _tokens[user] = AuthenticateResponse.Parser.ParseFrom(await DoAsync("Auth/Authenticate", new AuthenticateRequest { Name = user, Password = user })).Token;
+            // etcd 3.4 numbers its tokens differently than later versions, so each issuer gets its own back.
+            var login = new AuthenticateRequest { Name = user, Password = user };
+            foreach (ClusterMember issuer in cluster.Members.Select(IssuerFor).Distinct())
+            {
+                byte[] response = await SendAsync(issuer, "Auth/Authenticate", login, user);
+                _tokens[(issuer, user)] = AuthenticateResponse.Parser.ParseFrom(response).Token;
+            }
         }
 
         for (int i = 0; i < count; i++)
@@ -165,6 +171,8 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
 
     private DeleteRangeRequest Delete() => new() { Key = Key(), RangeEnd = _random.Next(3) == 0 ? Key() : ByteString.Empty };
 
+    private ClusterMember IssuerFor(ClusterMember member) => member == Through ? member : subject;
+
     private string Guest() => $"guest{_random.Next(3)}";
 
     private ByteString Key() => ByteString.CopyFromUtf8($"k{_random.Next(Keys):D2}");
@@ -183,6 +191,6 @@ internal sealed class RandomCalls(ProcessCluster cluster, ClusterMember subject,
         await through.Channel.UnaryAsync($"/etcdserverpb.{method}", request.ToByteArray(), new RpcCallOptions
         {
             Timeout = TimeSpan.FromSeconds(20),
-            Metadata = _tokens.TryGetValue(user, out string? token) ? [new("token", token)] : null,
+            Metadata = _tokens.TryGetValue((IssuerFor(through), user), out string? token) ? [new("token", token)] : null,
         });
 }
