@@ -2,13 +2,10 @@ using Netcd.Core.Apply;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
 using Netcd.Core.Integrity;
-using Netcd.Core.Leases;
 using Netcd.Core.Maintenance;
-using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
-using Netcd.Core.Watch;
 using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Raft;
@@ -19,40 +16,6 @@ namespace Netcd.Core.LocalMember;
 /// <content>Parts that need much of the rest.</content>
 public sealed partial class EtcdMember
 {
-    private Lessor NewLessor()
-    {
-        MemberOptions options = _environment.Options;
-        var limits = new LessorOptions { MinTtlSeconds = (long)Math.Ceiling(1.5 * options.ElectionTimeout.TotalSeconds), Checkpoints = options.LeaseCheckpoint };
-        limits = limits with { ExpiresInBulk = options.FairScheduling };
-        if (_environment.World.Buggify(BuggifyPoint.SmallLeaseIntervals))
-        {
-            limits = limits with { CheckpointInterval = TimeSpan.FromSeconds(1), RevokeRate = 10 };
-        }
-
-        var lessor = new Lessor(_environment.World.ExpiryClock, limits, _environment.Metrics, _environment.Log);
-        lessor.Restore(Backend);
-        return lessor;
-    }
-
-    private MvccStore NewStore(CheckpointLoad keyIndex)
-    {
-        MemberOptions options = _environment.Options;
-        var settings = new MvccOptions
-        {
-            CompactionBatchLimit = options.CompactionBatchLimit,
-            CompactionPause = options.CompactionSleepInterval,
-            CheckpointPath = IsRepairing ? null : MemberFiles.KeyIndexPath(options),
-            EarlyLoad = keyIndex,
-            CountsRangesTwice = !Membership.Release.IsSince(EtcdRelease.V36.Line),
-        };
-        if (_environment.World.Buggify(BuggifyPoint.SmallCheckpointInterval))
-        {
-            settings = settings with { CheckpointChanges = 5, CheckpointPause = TimeSpan.FromMilliseconds(500) };
-        }
-
-        return MvccStore.Open(_environment.World, Backend, settings, Lessor, _environment.Metrics, _environment.Log);
-    }
-
     private RaftLoop NewRaftLoop(RaftLoopOptions options, RaftMetrics raftMetrics, DivergentMembers divergent)
     {
         (MemberOptions member, IWorld world, BootstrappedMember files, IPeerTransport peers, _, _, ILog log) = _environment;
@@ -71,22 +34,6 @@ public sealed partial class EtcdMember
             ExpireQueued = (limit, hasLeader) => Scheduler.Expire(limit - options.ElectionTimeout, hasLeader),
             Repair = IsRepairing ? new SnapshotRequest(Membership, Connections, options, world.Random, log) : null,
         };
-    }
-
-    private WatchHub NewWatchHub()
-    {
-        MemberOptions options = _environment.Options;
-        var bounds = new WatchOptions { ProgressInterval = options.WatchProgressInterval, FragmentBytes = options.MaxRequestBytes + (512 << 10) };
-        bounds = bounds with { CancelsOnDamage = () => !Membership.HasOtherVoters };
-
-        // A stream is not read until a whole batch of entries has been applied, which is often more than 128.
-        bounds = bounds with { MaxQueuedResponses = 1024 };
-        if (_environment.World.Buggify(BuggifyPoint.SmallWatchBounds))
-        {
-            bounds = bounds with { MaxQueuedResponses = 2, MaxQueuedAnswers = 1, MaxRevisionsPerScan = 2, MaxBytesPerScan = 100, MaxRecentChanges = 2 };
-        }
-
-        return new WatchHub(_environment.World, Store, Header, bounds, _environment.Metrics, _environment.Log, Fault);
     }
 
     private V3Applier NewApplier(SpaceAlarm spaceAlarm) => new(

@@ -31,8 +31,9 @@ public sealed partial class EtcdMember
         _auth.Restore(Backend);
         Alarms = new AlarmStore(metrics, log);
         Alarms.Restore(Backend);
-        Lessor = NewLessor();
-        Store = NewStore(keyIndex);
+        var stores = new StoreFactory(_environment);
+        Lessor = stores.NewLessor();
+        Store = stores.NewStore(keyIndex, Lessor);
         _rules = new RuleSwitch(Backend, Store, log);
         Storage = new StorageVersion(Backend, Membership, log);
         Quota = new SpaceQuota(Backend, options.QuotaBackendBytes, log);
@@ -91,7 +92,7 @@ public sealed partial class EtcdMember
         var leader = new LeaderCalls(Raft, Membership, clock, shared.Timing) { Turns = Scheduler.Forwards };
         Releases = new PeerReleases(Membership, calls);
         Header = new HeaderSource(ClusterId, MemberId, Raft, Store);
-        _watchHub = NewWatchHub();
+        _watchHub = new StoreFactory(_environment).NewWatchHub(Store, Header, Fault);
         Store.Observe(_watchHub);
         Auth = new AuthApi(
             _auth, shared.Tokens, shared.Passwords, Proposer, Raft, AppliedIndex, Membership, Store,

@@ -1,0 +1,80 @@
+using Netcd.Core.Api;
+using Netcd.Core.Bootstrap;
+using Netcd.Core.Leases;
+using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
+using Netcd.Core.Watch;
+using Netcd.Core.World;
+
+namespace Netcd.Core.LocalMember;
+
+/// <summary>Creates a member's leases, keys and watches from its settings.</summary>
+internal sealed class StoreFactory(MemberEnvironment environment)
+{
+    private BootstrappedMember Files => environment.Files;
+
+    public Lessor NewLessor()
+    {
+        MemberOptions options = environment.Options;
+        var limits = new LessorOptions
+        {
+            MinTtlSeconds = (long)Math.Ceiling(1.5 * options.ElectionTimeout.TotalSeconds),
+            Checkpoints = options.LeaseCheckpoint,
+        };
+        limits = limits with { ExpiresInBulk = options.FairScheduling };
+        if (environment.World.Buggify(BuggifyPoint.SmallLeaseIntervals))
+        {
+            limits = limits with { CheckpointInterval = TimeSpan.FromSeconds(1), RevokeRate = 10 };
+        }
+
+        var lessor = new Lessor(environment.World.ExpiryClock, limits, environment.Metrics, environment.Log);
+        lessor.Restore(Files.Backend);
+        return lessor;
+    }
+
+    public MvccStore NewStore(CheckpointLoad keyIndex, Lessor lessor)
+    {
+        MemberOptions options = environment.Options;
+        var settings = new MvccOptions
+        {
+            CompactionBatchLimit = options.CompactionBatchLimit,
+            CompactionPause = options.CompactionSleepInterval,
+            CheckpointPath = Files.IsRepairing ? null : MemberFiles.KeyIndexPath(options),
+            EarlyLoad = keyIndex,
+            CountsRangesTwice = !Files.Membership.Release.IsSince(EtcdRelease.V36.Line),
+        };
+        if (environment.World.Buggify(BuggifyPoint.SmallCheckpointInterval))
+        {
+            settings = settings with { CheckpointChanges = 5, CheckpointPause = TimeSpan.FromMilliseconds(500) };
+        }
+
+        return MvccStore.Open(environment.World, Files.Backend, settings, lessor, environment.Metrics, environment.Log);
+    }
+
+    public WatchHub NewWatchHub(MvccStore store, HeaderSource header, Action<Exception> onFault)
+    {
+        MemberOptions options = environment.Options;
+        var bounds = new WatchOptions
+        {
+            ProgressInterval = options.WatchProgressInterval,
+            FragmentBytes = options.MaxRequestBytes + (512 << 10),
+        };
+        bounds = bounds with { CancelsOnDamage = () => !Files.Membership.HasOtherVoters };
+
+        // A stream is not read until a whole batch of entries has been applied, which is often more than 128.
+        bounds = bounds with { MaxQueuedResponses = 1024 };
+        if (environment.World.Buggify(BuggifyPoint.SmallWatchBounds))
+        {
+            bounds = bounds with
+            {
+                MaxQueuedResponses = 2,
+                MaxQueuedAnswers = 1,
+                MaxRevisionsPerScan = 2,
+                MaxBytesPerScan = 100,
+                MaxRecentChanges = 2,
+            };
+        }
+
+        return new WatchHub(environment.World, store, header, bounds, environment.Metrics, environment.Log, onFault);
+    }
+}
