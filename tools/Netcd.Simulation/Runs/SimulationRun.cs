@@ -168,6 +168,9 @@ public sealed class SimulationRun
         {
             var loss = new SiteLoss(_cluster, new Random(_cluster.Schedule.Random.Next()));
             loss.Begin();
+
+            // Injected timeouts can fail every attempt of a busy member to publish itself.
+            _cluster.Schedule.Add(TimeSpan.FromMinutes(2), () => _rareBranches.IsOver = true);
             Wait(() => loss.IsOver, TimeSpan.FromMinutes(3), "the takeover");
         }
 
