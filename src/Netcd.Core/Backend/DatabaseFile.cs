@@ -47,7 +47,7 @@ internal sealed class DatabaseFile : IDisposable
         }
 
         PublishSize();
-        _trustTimer = TimerThread.ForPolling(world.Clock)
+        _trustTimer = world.ForPolling(world.Clock)
             .CreateTimer(_ => Database.ForgetVerifiedPages(), null, PageTrustTime, PageTrustTime);
     }
 

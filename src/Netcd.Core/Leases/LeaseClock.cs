@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Netcd.Primitives;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -49,8 +48,7 @@ public sealed class LeaseClock : IDisposable
         _log = log;
         _batch = new long[Math.Max(1, lessor.Options.RevokeRate / 2)];
         _expired = metrics.Counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
-        _timer = TimerThread.ForPolling(clock)
-            .CreateTimer(static state => ((LeaseClock)state!).Tick(), this, Interval, Interval);
+        _timer = clock.CreateTimer(static state => ((LeaseClock)state!).Tick(), this, Interval, Interval);
     }
 
     /// <summary>Stops ticking. Proposals in flight still complete.</summary>

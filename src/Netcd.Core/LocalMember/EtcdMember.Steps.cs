@@ -190,9 +190,9 @@ public sealed partial class EtcdMember
             versions,
             new RuleMonitor(_environment, _rules, Releases, Connections, Raft, Proposer),
             .. compactors,
-            new LeaseClock(Lessor, Leases, world.ExpiryClock, metrics, log),
+            new LeaseClock(Lessor, Leases, world.ForPolling(world.ExpiryClock), metrics, log),
             new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store),
-            new V2ExpiryTimer(V2, Raft, Proposer, world.ExpiryClock),
+            new V2ExpiryTimer(V2, Raft, Proposer, world.ForPolling(world.ExpiryClock)),
             new CorruptionMonitor(options, _corruption, Raft, world.Clock, log),
         ];
         var duties = new LeaderDuties(Raft, Lessor, compactors, versions, shared.Timing);

@@ -3,7 +3,6 @@ using Netcd.Core.Consensus;
 using Netcd.Core.Leases;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
-using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -48,8 +47,7 @@ internal sealed class LaggingLeaderMonitor : IDisposable
         // A test that advances its own lease clock expects every step to count, however busy the machine is.
         _lessor = environment.World.ExpiryClock == environment.Clock ? leases.Lessor : null;
         _graceTicks = ApplyLag.LimitTicks + (int)Math.Ceiling(environment.Options.ElectionTimeout / Interval);
-        _timer = TimerThread.ForPolling(environment.Clock)
-            .CreateTimer(_ => OnTimer(), null, Interval, Interval);
+        _timer = environment.World.ForPolling(environment.Clock).CreateTimer(_ => OnTimer(), null, Interval, Interval);
     }
 
     /// <summary>Stops watching.</summary>

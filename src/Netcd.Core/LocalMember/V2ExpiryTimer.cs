@@ -2,7 +2,6 @@ using Netcd.Core.Api;
 using Netcd.Core.Consensus;
 using Netcd.Core.Proposals;
 using Netcd.Core.V2;
-using Netcd.Primitives;
 
 namespace Netcd.Core.LocalMember;
 
@@ -21,8 +20,7 @@ internal sealed class V2ExpiryTimer : IDisposable
         _v2 = v2;
         _raft = raft;
         _proposer = proposer;
-        _timer = TimerThread.ForPolling(clock)
-            .CreateTimer(static state => ((V2ExpiryTimer)state!).Tick(), this, Interval, Interval);
+        _timer = clock.CreateTimer(static state => ((V2ExpiryTimer)state!).Tick(), this, Interval, Interval);
     }
 
     public void Dispose() => _timer.Dispose();

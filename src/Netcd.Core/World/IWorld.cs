@@ -72,4 +72,7 @@ public interface IWorld
     void PauseBackground(TimeSpan time)
     {
     }
+
+    /// <summary>Returns the same time as a clock, with cheaper timers for periodic checks that never block.</summary>
+    internal TimeProvider ForPolling(TimeProvider clock) => clock;
 }

@@ -1,5 +1,3 @@
-using Netcd.Primitives;
-
 namespace Netcd.Rpc.Connections;
 
 /// <summary>The connections that this server serves itself: their time limits and their end. Thread-safe.</summary>
@@ -20,7 +18,7 @@ internal sealed class ConnectionManager : IDisposable
     {
         _clock = clock;
         _timer = TimerThread.ForPolling(clock)
-            .CreateTimer(static state => ((ConnectionManager)state!).CheckTime(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            .CreateTimer(_ => CheckTime(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Serves a connection until it ends.</summary>

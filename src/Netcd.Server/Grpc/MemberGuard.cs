@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using Netcd.Core.Api;
-using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Rpc.Connections;
 
 namespace Netcd.Server.Grpc;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Security.Cryptography;
 using Netcd.Core.World;
-using Netcd.Primitives;
+using Netcd.Rpc.Connections;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Server.World;
@@ -97,4 +97,7 @@ public sealed class RealWorld : IWorld, IDisposable
 
     /// <summary>Ends the threads. After the member has stopped.</summary>
     public void Dispose() => _threads?.Dispose();
+
+    /// <inheritdoc/>
+    TimeProvider IWorld.ForPolling(TimeProvider clock) => TimerThread.ForPolling(clock);
 }

@@ -109,7 +109,7 @@ public sealed partial class BoltDatabase : IDisposable
     private Snapshot Current => Volatile.Read(ref _current) ?? throw Unusable();
 
     /// <inheritdoc cref="IDiskFile.IsMissingAt"/>
-    public bool IsMissingAt(string location) => _file.Value.IsMissingAt(location);
+    internal bool IsMissingAt(string location) => _file.Value.IsMissingAt(location);
 
     /// <summary>
     /// Starts a read transaction on the last commit. This is thread-safe, never blocks, and costs one interlocked

@@ -68,7 +68,7 @@ public sealed partial class WriteAheadLog : IDisposable
     public ulong LastIndex { get; private set; }
 
     /// <summary>Whether the segment that is being written was deleted, moved or replaced. Thread-safe.</summary>
-    public bool IsMissing => _namedTail is var tail
+    internal bool IsMissing => _namedTail is var tail
         && tail.File.IsMissingAt(Path.Combine(_directory, tail.Name.ToString())) && tail == _namedTail;
 
     /// <summary>The newest hard state appended.</summary>

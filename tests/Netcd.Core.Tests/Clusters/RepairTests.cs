@@ -1,17 +1,16 @@
-using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Storage.Disk.Memory;
+using static Netcd.Core.Tests.Clusters.DatabaseEdits;
 
 namespace Netcd.Core.Tests.Clusters;
 
 /// <summary>A repair leaves the cluster no worse than doing nothing would.</summary>
 public sealed class RepairTests
 {
-    private const string Database = "/data/member/snap/db";
     private const string Replaced = "replaced the damaged database";
     private const string Sent = "sending merged snapshot";
 
@@ -340,34 +339,6 @@ public sealed class RepairTests
 
         Assert.True(stream.IsClosed);
         Assert.Equal(EtcdError.None, Range(_follower, "k20"));
-    }
-
-    private static string ValueOf(string key) => $"<{key}>".PadRight(500, 'v');
-
-    private static List<int> OffsetsOf(TestMember member, string key)
-    {
-        byte[] file = member.Disk.ReadFile(Database);
-        byte[] mark = Encoding.ASCII.GetBytes($"<{key}>");
-        List<int> offsets = [];
-        for (int at = 0; file.AsSpan(at).IndexOf(mark) is >= 0 and var next; at += next + 1)
-        {
-            offsets.Add(at + next);
-        }
-
-        Assert.NotEmpty(offsets);
-        return offsets;
-    }
-
-    private static void Flip(TestMember member, string key) =>
-        OffsetsOf(member, key).ForEach(at => member.Disk.Corrupt(Database, at));
-
-    private static byte[] Swap(TestMember member, byte[] database)
-    {
-        member.Stop();
-        byte[] before = member.Disk.ReadFile(Database).AsSpan(0, 1 << 20).ToArray();
-        member.Disk.WriteFile(Database, database.AsSpan(0, 1 << 20));
-        member.Start();
-        return before;
     }
 
     private static bool AsksForRestart(TestMember member) => member.StartError is RepairRestartException

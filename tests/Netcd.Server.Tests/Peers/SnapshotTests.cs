@@ -180,7 +180,7 @@ public sealed class SnapshotTests : IDisposable
         int pageSize = BinaryPrimitives.ReadInt32LittleEndian(image.AsSpan(24));
         foreach (int meta in (int[])[0, pageSize])
         {
-            Span<byte> digest = image.AsSpan(meta + 88, 16);
+            Span<byte> digest = image.AsSpan(meta + 88, 24);
             Assert.True(digest.ContainsAnyExcept((byte)0));
             digest.Clear();
         }

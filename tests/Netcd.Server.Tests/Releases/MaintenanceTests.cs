@@ -48,9 +48,9 @@ public sealed class MaintenanceTests
     }
 
     [Theory]
-    [InlineData("3.5", "", "3.5.0")]
+    [InlineData("3.5", "", null)]
     [InlineData("3.6", "3.6.0", "3.6")]
-    public async Task Snapshots_and_downgrades_name_their_version(string line, string ofSnapshot, string ofDowngrade)
+    public async Task Snapshots_and_downgrades_name_their_version(string line, string ofSnapshot, string? ofDowngrade)
     {
         await using RunningServer server = await RunningServer.StartAsync(EtcdRelease.Parse(line)!);
         var versions = new List<string>();
@@ -66,10 +66,17 @@ public sealed class MaintenanceTests
         Assert.All(versions, version => Assert.Equal(ofSnapshot, version));
 
         EtcdVersion target = EtcdVersion.Cluster(3, EtcdRelease.Parse(line)!.Line.Minor - 1);
+        if (ofDowngrade is null)
+        {
+            await Assert.ThrowsAsync<Netcd.Rpc.RpcException>(
+                () => DowngradeAsync(server, DowngradeRequest.Types.DowngradeAction.Enable, target.MajorMinor));
+            return;
+        }
+
         await DowngradeAsync(server, DowngradeRequest.Types.DowngradeAction.Validate, target.MajorMinor);
         Assert.Equal(ofDowngrade, await DowngradeAsync(server, DowngradeRequest.Types.DowngradeAction.Enable, target.MajorMinor));
         StatusResponse status = await server.Channel.UnaryAsync(Maintenance + "Status", new StatusRequest(), StatusResponse.Parser);
-        Assert.Equal(line == "3.5" ? null : new Protocol.Rpc.DowngradeInfo { Enabled = true, TargetVersion = target.ToString() }, status.DowngradeInfo);
+        Assert.Equal(new() { Enabled = true, TargetVersion = target.ToString() }, status.DowngradeInfo);
         await DowngradeAsync(server, DowngradeRequest.Types.DowngradeAction.Cancel, "");
     }
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Netcd.Core.World;
-using Netcd.Primitives;
+using Netcd.Rpc.Connections;
 using Netcd.Server.World;
 using Netcd.Storage.Disk.Memory;
 using Netcd.TestSupport;

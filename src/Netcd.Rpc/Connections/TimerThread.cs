@@ -1,4 +1,4 @@
-namespace Netcd.Primitives;
+namespace Netcd.Rpc.Connections;
 
 /// <summary>
 /// The system's clock, with timers that run their callbacks one after another on one thread. A timer of .NET wakes
