@@ -147,9 +147,9 @@ BUGS = [
     ("v2-lost-in-snapshot", "the v2 keys in a received snapshot are not loaded", "v2,everything,snapshot", [
         (CORE + "Maintenance/SnapshotInstaller.cs", "Restore(\"v2 store\", () => V2.Recover(hasTree ?", "Restore(\"v2 store\", () => V2.Recover($BUG ? V2.Save() : hasTree ?")]),
     ("v2-expires-by-own-clock", "each member expires v2 keys by its own clock", "v2,everything", [
-        (CORE + "Apply/V2Applier.cs", "store.DeleteExpired(cutoff, now);", "store.DeleteExpired($BUG ? now : cutoff, now);")]),
+        (CORE + "V2/V2Executor.cs", "DeleteExpired(request.Time,", "DeleteExpired($BUG ? now : request.Time,")]),
     ("v2-swap-without-compare", "a v2 compare-and-swap does not compare", "v2,calm", [
-        (CORE + "Apply/V2Applier.cs", "        if (compares)", "        if (compares && !$BUG)")]),
+        (CORE + "V2/V2Executor.cs", "Put when compares", "Put when compares && !$BUG")]),
     ("v2-watch-skips-past", "a v2 watch from an old index misses the change at that index", "v2,calm", [
         (CORE + "V2/V2WatchHub.cs", "new V2Watcher(this, key, recursive, stream, first,", "new V2Watcher(this, key, recursive, stream, $BUG && since != 0 ? first + 1 : first,")]),
     ("v2-read-without-quorum", "a v2 quorum read is served from local data", "v2", [
@@ -299,7 +299,7 @@ BUGS = [
         (STORAGE + "Bolt/ReadTransaction.cs", "snapshot.Checksums!.VerifyCopy(id,",
          "if (!$BUG) snapshot.Checksums!.VerifyCopy(id,")]),
     ("digest-ignored", "checksums that are computed again are not compared with the digest", "damage", [
-        (STORAGE + "Bolt/BoltDatabase.Checksums.cs", "return meta.Digest is null ||",
+        (STORAGE + "Bolt/Checksums/ChecksumLedger.cs", "return meta.Digest is null ||",
          "return $BUG || meta.Digest is null ||")]),
     ("stale-checksums-used", "a checksum file that a power cut left outdated is believed", "single,crash-disk", [
         (STORAGE + "Bolt/Checksums/ChecksumLedger.cs", "= Digest == meta.Digest &&",
