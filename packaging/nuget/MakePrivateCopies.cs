@@ -1,0 +1,108 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Microsoft.Build.Framework;
+using Microsoft.Build.Utilities;
+using Mono.Cecil;
+
+namespace Netcd.Packaging;
+
+/// <summary>
+/// An MSBuild task that copies libraries under new names, and makes a copy of their consumer refer to those names.
+/// The types of the libraries become internal, so that an application's compiler does not confuse them with those of
+/// the originals. MSBuild compiles this file for .NET Standard 2.0.
+/// </summary>
+public sealed class MakePrivateCopies : Task
+{
+    /// <summary>The paths of the libraries.</summary>
+    [Required]
+    public string[] Libraries { get; set; }
+
+    /// <summary>The path of the assembly that uses the libraries. Its symbols must be beside it.</summary>
+    [Required]
+    public string Consumer { get; set; }
+
+    /// <summary>The paths of all assemblies that the libraries and the consumer refer to.</summary>
+    [Required]
+    public string[] References { get; set; }
+
+    /// <summary>The prefix for the name of each library.</summary>
+    [Required]
+    public string Prefix { get; set; }
+
+    /// <summary>The existing directory that receives the copies.</summary>
+    [Required]
+    public string OutputDirectory { get; set; }
+
+    /// <inheritdoc/>
+    public override bool Execute()
+    {
+        string[] names = Libraries.Select(Path.GetFileNameWithoutExtension).ToArray();
+        string consumer = Path.GetFileNameWithoutExtension(Consumer);
+        using var resolver = new OriginalResolver(Prefix);
+        foreach (string directory in References.Select(Path.GetDirectoryName).Distinct())
+        {
+            resolver.AddSearchDirectory(directory);
+        }
+
+        foreach (string path in Libraries.Append(Consumer))
+        {
+            bool isConsumer = path == Consumer;
+            using ModuleDefinition module = ModuleDefinition.ReadModule(
+                path, new ReaderParameters { AssemblyResolver = resolver, ReadSymbols = isConsumer });
+            foreach (AssemblyNameReference reference in module.AssemblyReferences.Where(r => names.Contains(r.Name)))
+            {
+                Rename(reference);
+            }
+
+            if (!isConsumer)
+            {
+                Rename(module.Assembly.Name);
+                module.Name = Prefix + module.Name;
+                module.Attributes &= ~ModuleAttributes.StrongNameSigned;
+                MakeInternal(module, names.Select(name => Prefix + name).Append(consumer));
+            }
+
+            module.Write(
+                Path.Combine(OutputDirectory, module.Name),
+                new WriterParameters { WriteSymbols = isConsumer, DeterministicMvid = true });
+        }
+
+        return true;
+    }
+
+    private static void MakeInternal(ModuleDefinition module, IEnumerable<string> friends)
+    {
+        foreach (TypeDefinition type in module.Types)
+        {
+            type.IsNotPublic = true;
+        }
+
+        TypeSystem system = module.TypeSystem;
+        var visibleTo = new TypeReference(
+            "System.Runtime.CompilerServices", "InternalsVisibleToAttribute", module, system.CoreLibrary);
+        var constructor = new MethodReference(".ctor", system.Void, visibleTo) { HasThis = true };
+        constructor.Parameters.Add(new ParameterDefinition(system.String));
+        foreach (string friend in friends)
+        {
+            var attribute = new CustomAttribute(constructor);
+            attribute.ConstructorArguments.Add(new CustomAttributeArgument(system.String, friend));
+            module.Assembly.CustomAttributes.Add(attribute);
+        }
+    }
+
+    /// <summary>Also removes the publisher's key, because its signature does not cover the copy.</summary>
+    private void Rename(AssemblyNameReference name)
+    {
+        name.Name = Prefix + name.Name;
+        name.PublicKey = Array.Empty<byte>();
+    }
+
+    /// <summary>Finds a renamed library under its original name, because its copy may not be written yet.</summary>
+    private sealed class OriginalResolver(string prefix) : DefaultAssemblyResolver
+    {
+        public override AssemblyDefinition Resolve(AssemblyNameReference name) =>
+            base.Resolve(new AssemblyNameReference(name.Name.Replace(prefix, ""), name.Version));
+    }
+}
