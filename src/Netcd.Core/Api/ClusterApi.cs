@@ -145,8 +145,7 @@ public sealed class ClusterApi(
             return Refuse(EtcdError.MemberBadUrls);
         }
 
-        ulong id = MemberIds.Compute(urls, "", clock.GetUtcNow().ToUnixTimeSeconds());
-        added = new Member { Id = id, PeerUrls = [.. urls], IsLearner = isLearner };
+        added = new Member { Id = NewId(urls), PeerUrls = [.. urls], IsLearner = isLearner };
         EtcdError error = MayAdd(isLearner);
         return error != EtcdError.None ? Refuse(error)
             : isLearner ? AddLearnerAsync(MembershipChange.AddLearner(added, membership.MaxLearners))
@@ -242,6 +241,22 @@ public sealed class ClusterApi(
         return error == EtcdError.None ? await ProposeAsync(change) : (error, membership.View);
 
         bool IsSurplus() => membership.Validate(change) == MembershipError.TooManyLearners;
+    }
+
+    /// <summary>
+    /// Derives an ID from the URLs and the time in seconds, as etcd does. A member that is replaced twice within a
+    /// second would get the ID of its removed predecessor, which the cluster rejects, so such IDs are skipped.
+    /// </summary>
+    private ulong NewId(string[] urls)
+    {
+        for (long time = clock.GetUtcNow().ToUnixTimeSeconds(); ; time++)
+        {
+            ulong id = MemberIds.Compute(urls, "", time);
+            if (!membership.View.IsRemoved(id))
+            {
+                return id;
+            }
+        }
     }
 
     private EtcdError MayAdd(bool isLearner)
