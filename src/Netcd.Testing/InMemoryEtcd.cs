@@ -1,4 +1,5 @@
 using Netcd.Client;
+using Netcd.Core.Leases;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Embedded;
@@ -25,6 +26,7 @@ namespace Netcd.Testing;
 public sealed class InMemoryEtcd : IAsyncDisposable
 {
     private const int MostMembers = 7;
+    private const int ConcurrentRevocations = 256;
 
     private readonly InMemoryEtcdOptions _options;
     private readonly Elections _elections;
@@ -84,6 +86,34 @@ public sealed class InMemoryEtcd : IAsyncDisposable
     /// <param name="options">The client's options, or null for the defaults. The endpoints are ignored.</param>
     public EtcdClient CreateClient(EtcdClientOptions? options = null) => ClientOf(options, Members);
 
+    /// <summary>
+    /// Waits until every lease that has expired by the cluster's clock is revoked. Call it after advancing the clock.
+    /// When the task completes, the keys of those leases are gone, also for a read through another member unless that
+    /// read is serializable.
+    /// </summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The cluster has no quorum, or cannot revoke a lease.</exception>
+    public async Task WaitForExpiryAsync(CancellationToken cancellation = default)
+    {
+        if (!await ElectAsync().WaitAsync(cancellation) || Leader?.Member is not { } leader)
+        {
+            throw new InvalidOperationException(
+                "Leases do not expire without a quorum. Restart or rejoin a majority of the members first.");
+        }
+
+        // The leader looks for expired leases twice a second, but the test's clock may never reach its next check.
+        ILeaseProposer proposer = leader.Leases;
+        foreach (long[] leases in leader.Lessor.Expired().Chunk(ConcurrentRevocations))
+        {
+            await Task.WhenAll(leases.Select(id => proposer.RevokeAsync(id).AsTask())).WaitAsync(cancellation);
+            if (leases.Any(leader.Lessor.Exists))
+            {
+                throw new InvalidOperationException(
+                    "An expired lease was not revoked, because the leader was lost or the cluster refuses writes.");
+            }
+        }
+    }
+
     /// <summary>Stops all members immediately and discards their data.</summary>
     public async ValueTask DisposeAsync() => await Task.WhenAll(Members.Select(static member => member.DisposeAsync()));
 
@@ -130,7 +160,7 @@ public sealed class InMemoryEtcd : IAsyncDisposable
     /// <summary>How a member is started.</summary>
     internal EtcdOptions OptionsOf(InMemoryMember member)
     {
-        EtcdUrl[] clientUrls = [UrlOf(_options.OpenPorts ? "http://127.0.0.1:0" : InProcessClient.UrlOf(member.Name))];
+        EtcdUrl[] clientUrls = [UrlOf(_options.OpenPorts ? member.ReserveUrl() : InProcessClient.UrlOf(member.Name))];
         var options = new EtcdOptions
         {
             Name = member.Name,

@@ -21,6 +21,7 @@ public sealed class InMemoryMember
     private readonly InMemoryEtcd _cluster;
     private readonly SemaphoreSlim _gate = new(1);
     private MemberRun? _run;
+    private ReservedPort? _port;
     private ulong _id;
     private bool _hasLostDisk;
 
@@ -48,7 +49,7 @@ public sealed class InMemoryMember
 
     /// <summary>
     /// The URL for other programs, such as <c>http://127.0.0.1:43210</c>, or null without
-    /// <see cref="InMemoryEtcdOptions.OpenPorts"/>. The port changes at each restart.
+    /// <see cref="InMemoryEtcdOptions.OpenPorts"/> and while the member is down. A restart keeps the port.
     /// </summary>
     public string? Url => _run?.Server.ClientListeners.FirstOrDefault()?.BoundEndPoint is IPEndPoint port ? $"http://{port}" : null;
 
@@ -128,6 +129,9 @@ public sealed class InMemoryMember
         }
     }
 
+    /// <summary>Returns the URL of the member's client port, which the first call chooses.</summary>
+    internal string ReserveUrl() => (_port ??= new ReservedPort()).Url;
+
     /// <summary>Builds the member on its disk.</summary>
     internal async Task OpenAsync(CancellationToken cancellation)
     {
@@ -169,6 +173,11 @@ public sealed class InMemoryMember
                 {
                     await run.StopAsync();
                 }
+            }
+
+            if (isLast)
+            {
+                _port?.Dispose();
             }
 
             if (losesDisk)

@@ -74,6 +74,9 @@ public sealed partial class Lessor
         return ids;
     }
 
+    /// <summary>Returns the leases that have expired on this primary but still exist. Thread-safe.</summary>
+    internal long[] Expired() => [.. _leases.Values.Where(lease => lease.Deadline <= Now).Select(lease => lease.Id)];
+
     /// <inheritdoc cref="Lease.KeySize"/>
     internal (int Count, long Bytes) KeySize(long id) =>
         _leases.TryGetValue(id, out Lease? lease) ? lease.KeySize : default;

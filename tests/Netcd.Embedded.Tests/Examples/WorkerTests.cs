@@ -14,10 +14,10 @@ public class WorkerTests
         await using EtcdClient client = etcd.CreateClient();
         long lease = (await client.Leases.GrantAsync(60)).ID;    // nobody renews it
         await client.PutAsync("workers/1", "here", new PutOptions { LeaseId = lease });
-        await using EtcdWatch watch = await client.WatchAsync("workers/1");
 
         clock.Advance(TimeSpan.FromSeconds(60));
+        await etcd.WaitForExpiryAsync();
 
-        Assert.Null((await watch.FirstAsync()).Entry);    // deleted
+        Assert.Null(await client.GetAsync("workers/1"));
     }
 }
