@@ -5,7 +5,8 @@ using Netcd.Client;
 namespace Netcd.Embedded;
 
 /// <summary>Runs a member for the lifetime of a host, and stops the host if the member stops.</summary>
-internal sealed class EmbeddedEtcdService(EmbeddedEtcdOptions options, IHostApplicationLifetime host, ILogger<EmbeddedEtcd> logger) : IHostedService
+internal sealed class EmbeddedEtcdService(EarlyStart early, IHostApplicationLifetime host, ILogger<EmbeddedEtcd> logger)
+    : IHostedService
 {
     private readonly TaskCompletionSource<EmbeddedEtcd> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -15,15 +16,21 @@ internal sealed class EmbeddedEtcdService(EmbeddedEtcdOptions options, IHostAppl
     /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        MemberLaunch launch = early.HandOver();
         try
         {
-            EmbeddedEtcd etcd = await (options.Log is null ? EmbeddedEtcd.StartAsync(options, new HostLog(logger), cancellationToken) : EmbeddedEtcd.StartAsync(options, cancellationToken));
+            launch.Log.SendTo(logger);
+            EmbeddedEtcd etcd = await launch.Started.WaitAsync(cancellationToken);
             _started.SetResult(etcd);
             _ = WatchAsync(etcd);
         }
         catch (Exception e)
         {
             _started.TrySetException(e);
+
+            // The host reports the failure, and there may be no client that awaits this task.
+            _ = _started.Task.Exception;
+            await launch.StopAsync();
             throw;
         }
     }

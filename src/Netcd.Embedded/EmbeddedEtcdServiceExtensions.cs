@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Netcd.Client;
@@ -12,7 +13,8 @@ public static class EmbeddedEtcdServiceExtensions
     /// Adds an etcd member that starts and stops with the host. Hosted services that you add afterward start once the
     /// member serves clients. If the member fails or is removed from its cluster, the host stops. This also registers
     /// an in-process client as <see cref="IEtcdClient"/> and <see cref="EtcdClient"/>, unless one is already
-    /// registered.
+    /// registered. If you call <c>Configuration.AddEtcd</c> afterward to read settings from this member, the member
+    /// starts during that call.
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="options">
@@ -21,7 +23,12 @@ public static class EmbeddedEtcdServiceExtensions
     /// </param>
     public static IServiceCollection AddEmbeddedEtcd(this IServiceCollection services, EmbeddedEtcdOptions options)
     {
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<EmbeddedEtcdService>(provider, options));
+        var early = new EarlyStart(options);
+        HostBuilderContext? host = services.Where(static service => !service.IsKeyedService)
+            .Select(static service => service.ImplementationInstance).OfType<HostBuilderContext>().LastOrDefault();
+        (host?.Configuration as IConfigurationBuilder)?.Add(early);
+
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<EmbeddedEtcdService>(provider, early));
         services.AddSingleton<IHostedService>(static provider => provider.GetRequiredService<EmbeddedEtcdService>());
         services.TryAddSingleton(static provider => provider.GetRequiredService<EmbeddedEtcdService>().CreateClient());
         services.TryAddSingleton<IEtcdClient>(static provider => provider.GetRequiredService<EtcdClient>());

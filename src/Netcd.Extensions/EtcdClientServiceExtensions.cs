@@ -64,7 +64,13 @@ public static class EtcdClientServiceExtensions
         services.AddKeyedSingleton<IEtcdClient>(added.Key, (provider, _) => provider.GetRequiredKeyedService<EtcdClient>(added.Key));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ClientStartCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ConfigurationLog>());
-        services.AddHealthChecks().Add(new(added.Name, provider => new EtcdHealthCheck(provider.GetRequiredKeyedService<IEtcdClient>(added.Key)), failureStatus: null, tags: ["etcd"]));
+        services.AddKeyedSingleton(
+            added.Name, (provider, _) => new EtcdHealthCheck(provider.GetRequiredKeyedService<IEtcdClient>(added.Key)));
+        services.AddHealthChecks().Add(new(
+            added.Name,
+            provider => provider.GetRequiredKeyedService<EtcdHealthCheck>(added.Name),
+            failureStatus: null,
+            tags: ["etcd"]));
         return services;
     }
 

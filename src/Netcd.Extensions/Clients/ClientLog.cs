@@ -9,7 +9,13 @@ internal sealed partial class ClientLog(ILogger log)
 {
     public void OnRetry(FailedAttempt attempt) => LogRetry(attempt.Method, attempt.Endpoint, attempt.Status.Code, attempt.Status.Message);
 
-    public void OnFailure(string method, RpcStatus status) => LogFailure(method, status.Code, status.Message);
+    public void OnFailure(string method, RpcStatus status)
+    {
+        if (!EtcdHealthCheck.Expects(status))
+        {
+            LogFailure(method, status.Code, status.Message);
+        }
+    }
 
     [LoggerMessage(3, LogLevel.Error, "{Description}")]
     public partial void OnBackgroundError(string description, Exception cause);

@@ -11,11 +11,24 @@ namespace Netcd.Extensions.Clients;
 /// </summary>
 internal sealed class EtcdHealthCheck(IEtcdClient etcd) : IHealthCheck
 {
+    private static readonly AsyncLocal<bool> IsProbing = new();
+
+    // A denied call is not repeated, because it would fill the server's audit log and its failure metrics.
+    private volatile bool _isReadDenied;
+    private volatile bool _isStatusDenied;
+
+    /// <summary>Returns whether the current call is a probe that was denied, as is normal for a limited user.</summary>
+    public static bool Expects(RpcStatus failure) => IsProbing.Value && IsDenial(failure.Message);
+
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
+        IsProbing.Value = true;
         try
         {
-            await etcd.GetAsync("health", cancellation: cancellationToken).ConfigureAwait(false);
+            if (!_isReadDenied)
+            {
+                await etcd.GetAsync("health", cancellation: cancellationToken).ConfigureAwait(false);
+            }
         }
         catch (EtcdException e) when (e.Code != RpcStatusCode.PermissionDenied)
         {
@@ -24,6 +37,7 @@ internal sealed class EtcdHealthCheck(IEtcdClient etcd) : IHealthCheck
         catch (EtcdException)
         {
             // Who may not read the key has got an answer from the leader all the same.
+            _isReadDenied = etcd is EtcdClient;
         }
 
         if (etcd is not EtcdClient client)
@@ -33,8 +47,16 @@ internal sealed class EtcdHealthCheck(IEtcdClient etcd) : IHealthCheck
 
         try
         {
+            if (_isReadDenied)
+            {
+                // This needs a quorum as a read does. etcd 3.4 responds without one, but then its status says so.
+                await client.Cluster.ListAsync(linearizable: true, cancellationToken).ConfigureAwait(false);
+            }
+
             return await AlarmsAsync(client, cancellationToken).ConfigureAwait(false) switch
             {
+                var errors when _isReadDenied && errors.Contains("no leader", StringComparison.Ordinal) => new(
+                    context.Registration.FailureStatus, "The cluster has no leader. Run `etcdctl doctor`."),
                 var alarms when alarms.Contains("alarm:CORRUPT", StringComparison.OrdinalIgnoreCase) => new(
                     context.Registration.FailureStatus, "The cluster has a CORRUPT alarm. Run `etcdctl doctor`."),
                 var alarms when alarms.Contains("alarm:NOSPACE", StringComparison.OrdinalIgnoreCase) => new(
@@ -50,17 +72,25 @@ internal sealed class EtcdHealthCheck(IEtcdClient etcd) : IHealthCheck
         }
     }
 
+    private static bool IsDenial(string message) => message.Contains("permission denied", StringComparison.Ordinal);
+
     /// <summary>Prefers the status, because listing the alarms writes to the Raft log.</summary>
-    private static async Task<string> AlarmsAsync(EtcdClient client, CancellationToken cancellation)
+    private async Task<string> AlarmsAsync(EtcdClient client, CancellationToken cancellation)
     {
         try
         {
-            return string.Join(' ', (await client.Maintenance.StatusAsync(cancellation).ConfigureAwait(false)).Errors);
+            if (!_isStatusDenied)
+            {
+                StatusResponse status = await client.Maintenance.StatusAsync(cancellation).ConfigureAwait(false);
+                return string.Join(' ', status.Errors);
+            }
         }
-        catch (RpcException e) when (e.Message.Contains("permission denied", StringComparison.Ordinal))
+        catch (RpcException e) when (IsDenial(e.Message))
         {
-            AlarmResponse active = await client.Maintenance.AlarmsAsync(cancellation).ConfigureAwait(false);
-            return string.Join(' ', active.Alarms.Select(static alarm => $"alarm:{alarm.Alarm}"));
+            _isStatusDenied = true;
         }
+
+        AlarmResponse active = await client.Maintenance.AlarmsAsync(cancellation).ConfigureAwait(false);
+        return string.Join(' ', active.Alarms.Select(static alarm => $"alarm:{alarm.Alarm}"));
     }
 }

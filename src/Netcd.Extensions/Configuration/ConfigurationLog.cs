@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>Gives the parts of the configuration that come from etcd the application's log, when there is one.</summary>
-internal sealed partial class ConfigurationLog(ILoggerFactory logs, IConfiguration? configuration = null) : IHostedService
+/// <summary>Connects the configuration sources that read from etcd to the host's log and to its start.</summary>
+internal sealed partial class ConfigurationLog(
+    ILoggerFactory logs, IConfiguration? configuration = null, IHostApplicationLifetime? host = null) : IHostedService
 {
     private readonly ILogger _log = logs.CreateLogger("Netcd.Extensions.Configuration");
 
@@ -14,6 +15,7 @@ internal sealed partial class ConfigurationLog(ILoggerFactory logs, IConfigurati
         foreach (EtcdConfigurationProvider part in (configuration as IConfigurationRoot)?.Providers.OfType<EtcdConfigurationProvider>() ?? [])
         {
             part.Problems.SendTo(LogProblem);
+            host?.ApplicationStarted.Register(part.Confirm);
         }
 
         return Task.CompletedTask;

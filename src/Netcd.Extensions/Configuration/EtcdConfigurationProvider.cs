@@ -13,6 +13,9 @@ namespace Netcd.Extensions.Configuration;
 /// </remarks>
 internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDisposable
 {
+    /// <summary>How long a host that does not report its start must survive before its settings are saved.</summary>
+    private static readonly TimeSpan TrialPeriod = TimeSpan.FromSeconds(10);
+
     private readonly EtcdConfigurationSource _source;
     private readonly EtcdConfigurationOptions _options;
     private readonly LastGoodCopy? _copy;
@@ -23,6 +26,9 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
 
     /// <summary>Shared by concurrent calls of <see cref="Load"/>. The newest mirror completes it.</summary>
     private TaskCompletionSource? _loaded;
+
+    /// <summary>Runs while the settings from startup wait for <see cref="Confirm"/>.</summary>
+    private Timer? _trial;
 
     private bool _isDisposed;
     private volatile string _lastFailure = "";
@@ -58,12 +64,29 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         }
     }
 
+    /// <summary>Saves the settings from startup, if the running application accepts them.</summary>
+    public void Confirm()
+    {
+        IReadOnlyDictionary<string, string>? entries;
+        lock (_gate)
+        {
+            entries = _trial is null ? null : _current;
+            EndTrial();
+        }
+
+        if (entries is not null)
+        {
+            Save(entries, Announce());
+        }
+    }
+
     /// <summary>Stops following the cluster. The last good copy is not written after this returns.</summary>
     public void Dispose()
     {
         lock (_gate)
         {
             _isDisposed = true;
+            EndTrial();
             _loaded?.TrySetResult();
             _following?.Cancel();
             if (_etcd is { } etcd)
@@ -132,7 +155,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
                     Dispose();
                 }
 
-                throw new InvalidDataException(problem, cause);
+                throw new InvalidDataException(problem + (cause is InvalidDataException ? "" : _source.Advice), cause);
             }
 
             problem += _current is not null ? " The application keeps its current settings."
@@ -207,6 +230,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
     /// <exception cref="InvalidDataException">The entries are not valid settings.</exception>
     private bool Apply(IReadOnlyDictionary<string, string> entries, bool isFirst, CancellationToken stop)
     {
+        bool isStartup;
         lock (_gate)
         {
             if (stop.IsCancellationRequested)
@@ -220,34 +244,87 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
             }
 
             Data = Convert(entries);
+            isStartup = _current is null;
             _current = entries;
+            EndTrial();
         }
 
+        bool isAccepted = Announce();
+        if (isAccepted && isStartup && _copy?.DiffersFrom(entries) == true)
+        {
+            SaveFromStartup(_copy, entries);
+        }
+        else
+        {
+            Save(entries, isAccepted);
+        }
+
+        return true;
+    }
+
+    /// <summary>At startup, no listener exists yet that could have rejected the settings.</summary>
+    private void SaveFromStartup(LastGoodCopy copy, IReadOnlyDictionary<string, string> entries)
+    {
+        if (copy.IsRejected(entries))
+        {
+            Problems.Add(
+                $"{Subject} still has a change that the application rejected, so {copy.FilePath} is not updated. "
+                + $"Correct the value in etcd. If it is valid now, delete {copy.RejectedPath} and restart.");
+        }
+        else if (_source.IsOfHost)
+        {
+            lock (_gate)
+            {
+                _trial = _isDisposed ? null : new Timer(_ => Confirm(), null, TrialPeriod, Timeout.InfiniteTimeSpan);
+            }
+        }
+        else
+        {
+            Save(entries, isAccepted: true);
+        }
+    }
+
+    private void EndTrial()
+    {
+        _trial?.Dispose();
+        _trial = null;
+    }
+
+    /// <summary>Notifies the listeners, and returns whether all of them accept the current settings.</summary>
+    private bool Announce()
+    {
         try
         {
             OnReload();
+            return true;
         }
         catch (Exception e)
         {
             // A listener such as IOptionsMonitor could not bind a value. As with a JSON file, the value stays in the
             // configuration and later changes still arrive. It is not saved as the last good copy.
             Problems.Add($"{Subject} has a change that the application rejects: {e.GetBaseException().Message}");
-            return true;
+            return false;
         }
-
-        Save(entries);
-        return true;
     }
 
-    private void Save(IReadOnlyDictionary<string, string> entries)
+    private void Save(IReadOnlyDictionary<string, string> entries, bool isAccepted)
     {
         try
         {
             lock (_gate)
             {
-                if (!_isDisposed && ReferenceEquals(entries, _current))
+                if (_isDisposed || !ReferenceEquals(entries, _current))
+                {
+                    return;
+                }
+
+                if (isAccepted)
                 {
                     _copy?.Write(entries);
+                }
+                else
+                {
+                    _copy?.Reject(entries);
                 }
             }
         }

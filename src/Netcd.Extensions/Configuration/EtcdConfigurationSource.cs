@@ -11,6 +11,12 @@ namespace Netcd.Extensions.Configuration;
 /// <param name="Connect">Makes the client, which tells its failed attempts.</param>
 internal sealed record EtcdConfigurationSource(string Key, bool IsFile, EtcdConfigurationOptions Options, Func<Action<FailedAttempt>, IEtcdClient> Connect) : IConfigurationSource
 {
+    /// <summary>Whether the builder is of the kind that hosts use, whose services check the settings later.</summary>
+    public bool IsOfHost { get; private init; }
+
+    /// <summary>A sentence to add to the error if the cluster cannot be reached, or an empty string.</summary>
+    public string Advice { get; private init; } = "";
+
     /// <summary>Describes a part of the configuration.</summary>
     /// <param name="builder">The configuration so far, which tells where the cluster is.</param>
     /// <param name="key">The prefix, or the key of the file.</param>
@@ -21,13 +27,20 @@ internal sealed record EtcdConfigurationSource(string Key, bool IsFile, EtcdConf
     {
         var options = new EtcdConfigurationOptions();
         configure?.Invoke(options);
-        return new EtcdConfigurationSource(key, isFile, options, options.Client is { } make ? _ => make() : ConnectTo(builder, options.ConnectionName));
+        return new EtcdConfigurationSource(
+            key, isFile, options, options.Client is { } make ? _ => make() : ConnectTo(builder, options))
+        {
+            IsOfHost = builder is IConfigurationManager,
+            Advice = options.Client is null ? EmbeddedMember.Advice(builder) : "",
+        };
     }
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => new EtcdConfigurationProvider(this);
 
-    private static Func<Action<FailedAttempt>, IEtcdClient> ConnectTo(IConfigurationBuilder builder, string name)
+    private static Func<Action<FailedAttempt>, IEtcdClient> ConnectTo(
+        IConfigurationBuilder builder, EtcdConfigurationOptions given)
     {
+        string name = given.ConnectionName;
         EtcdClientOptions options;
         if (builder is IConfiguration ready)
         {
@@ -49,7 +62,11 @@ internal sealed record EtcdConfigurationSource(string Key, bool IsFile, EtcdConf
             options = ReadAhead(others, name);
         }
 
-        return onRetry => ClientSettings.CreateClient(options with { OnRetry = onRetry }, name);
+        // A connection with another name and no endpoint is a mistake, and does not mean the embedded member.
+        bool mayBeEmbedded = options.Endpoints.Count > 0 || name.Equals("etcd", StringComparison.OrdinalIgnoreCase);
+        var embedded = mayBeEmbedded ? EmbeddedMember.Find(builder) : null;
+        return onRetry => embedded?.Invoke(options with { OnRetry = onRetry }, given.StartTimeout)
+            ?? ClientSettings.CreateClient(options with { OnRetry = onRetry }, name);
     }
 
     /// <summary>Reads the client's settings from sources that the application's own build will load again.</summary>

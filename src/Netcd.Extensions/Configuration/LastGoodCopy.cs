@@ -11,6 +11,9 @@ internal sealed partial class LastGoodCopy(string path)
     /// <summary>The file.</summary>
     public string FilePath => _path;
 
+    /// <summary>The file with the settings that the application has rejected since this copy was written.</summary>
+    public string RejectedPath => _path + ".rejected";
+
     /// <summary>Reads it.</summary>
     /// <returns>Null: there is none.</returns>
     /// <exception cref="IOException">It cannot be read.</exception>
@@ -22,6 +25,50 @@ internal sealed partial class LastGoodCopy(string path)
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">This process may not write it.</exception>
     public void Write(IReadOnlyDictionary<string, string> entries)
+    {
+        Replace(_path, entries);
+        File.Delete(RejectedPath);
+    }
+
+    /// <summary>Records settings that the application has rejected, so that its next run knows.</summary>
+    /// <inheritdoc cref="Write" path="/exception"/>
+    public void Reject(IReadOnlyDictionary<string, string> entries)
+    {
+        // The earliest record has the fewest unrelated changes.
+        if (!IsRejected(entries))
+        {
+            Replace(RejectedPath, entries);
+        }
+    }
+
+    /// <summary>Returns whether the settings still contain the change that was rejected.</summary>
+    public bool IsRejected(IReadOnlyDictionary<string, string> entries) =>
+        TryRead(_path) is { } good && TryRead(RejectedPath) is { } rejected
+        && Differences(good, rejected).ToArray() is [_, ..] suspects
+        && !Differences(rejected, entries).Intersect(suspects).Any();
+
+    /// <summary>Returns whether there is a usable copy with other settings.</summary>
+    public bool DiffersFrom(IReadOnlyDictionary<string, string> entries) =>
+        TryRead(_path) is { } good && Differences(good, entries).Any();
+
+    private static IEnumerable<string> Differences(
+        IReadOnlyDictionary<string, string> one, IReadOnlyDictionary<string, string> other) =>
+        one.Keys.Union(other.Keys).Where(key => one.GetValueOrDefault(key) != other.GetValueOrDefault(key));
+
+    private static Dictionary<string, string>? TryRead(string file)
+    {
+        try
+        {
+            return new LastGoodCopy(file).Read();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        {
+            // A file that cannot be read is not worth protecting.
+            return null;
+        }
+    }
+
+    private void Replace(string target, IReadOnlyDictionary<string, string> entries)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
         string next = $"{_path}.{Environment.ProcessId}.tmp";
@@ -38,7 +85,7 @@ internal sealed partial class LastGoodCopy(string path)
             file.Flush(flushToDisk: true);
         }
 
-        File.Move(next, _path, overwrite: true);
+        File.Move(next, target, overwrite: true);
     }
 
     [JsonSourceGenerationOptions(WriteIndented = true)]
