@@ -103,4 +103,22 @@ public sealed class InMemoryEtcdTests
 
         Assert.Contains(lines, static line => line.Contains("ready to serve client requests", StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("3.7", "/v1/keys/a", "etcd --enable-v2 --data-dir v2.etcd")]
+    [InlineData("3.5", "/v2/keys", "restart this member with --enable-v2")]
+    public async Task The_log_says_once_how_to_enable_the_old_APIs(string version, string path, string advice)
+    {
+        var log = new System.Collections.Concurrent.ConcurrentQueue<string>();
+        await using var etcd = await InMemoryEtcd.StartAsync(
+            options: new() { OpenPorts = true, Release = version, Log = log.Enqueue });
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        for (int i = 0; i < 2; i++)
+        {
+            using HttpResponseMessage response = await http.GetAsync(etcd.Members[0].Url + path);
+            Assert.Equal("404 page not found\n", await response.Content.ReadAsStringAsync());
+        }
+
+        Assert.Single(log, line => line.Contains(advice, StringComparison.Ordinal));
+    }
 }

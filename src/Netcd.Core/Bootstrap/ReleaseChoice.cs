@@ -63,7 +63,7 @@ internal sealed class ReleaseChoice(MemberOptions options)
         : options.ServesV2 ? throw new BootstrapException(
             $"--enable-v2: the v2 API was removed after etcd 3.5, but this member emulates {release.Line.MajorMinor}. "
             + "Remove the flag, or use --emulated-version=3.5. If the cluster version is above 3.5, first downgrade "
-            + "the cluster with `etcdctl downgrade enable`")
+            + "the cluster with `etcdctl downgrade enable`. To try the v2 API without your data, use a new --data-dir")
         : HoldsV2Keys && !options.IgnoresV2Keys ? throw new BootstrapException(
             "detected disallowed custom content in v2store: the store contains v2 keys, which are not accessible in "
             + $"etcd {release.Line.MajorMinor}. {V2Remedy}")

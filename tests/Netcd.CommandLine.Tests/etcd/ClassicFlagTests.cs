@@ -96,4 +96,17 @@ public sealed class ClassicFlagTests
         Assert.False(options.V2.Enable);
         Assert.Equal("http://localhost:2379", Assert.Single(options.Urls.AdvertiseClient).Text);
     }
+
+    [Theory]
+    [InlineData("7002", "127.0.0.1:7001", "-7002")]
+    [InlineData("10.0.0.1:7002", "10.0.0.1:7001", "-7002")]
+    [InlineData("10.0.0.2:7002", "10.0.0.1:7001,10.0.0.2:7002", "")]
+    public void Members_on_one_host_get_different_default_names(string own, string peers, string suffix)
+    {
+        EtcdOptions options = Start.With("-s", own, "-C", peers).Options;
+
+        Assert.Equal(Environment.MachineName + suffix, options.Name);
+        Assert.Equal(Environment.MachineName + ".etcd", options.DataDir);
+        Assert.Equal("given", Start.With("-s", own, "-C", peers, "-n", "given").Options.Name);
+    }
 }

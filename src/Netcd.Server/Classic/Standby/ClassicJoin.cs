@@ -8,6 +8,7 @@ using Netcd.Core.V2;
 using Netcd.Network.Peers;
 using Netcd.Network.Tls;
 using Netcd.Primitives.GoText;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc.Connections;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
@@ -24,6 +25,16 @@ internal static class ClassicJoin
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PauseWhileSettling = TimeSpan.FromMilliseconds(500);
+
+    private enum Admission
+    {
+        Failed,
+
+        /// <summary>Another voter would endanger the quorum now, as is normal just after a member has joined.</summary>
+        TooEarly,
+        Added,
+    }
 
     /// <summary>Tries all peers, several times.</summary>
     /// <param name="options">How the server was started.</param>
@@ -43,9 +54,11 @@ internal static class ClassicJoin
         var calls = new HttpPeerCalls(peers);
         string scheme = peerTls is null ? "http://" : "https://";
         var waited = Stopwatch.StartNew();
+        bool hasExplained = false;
         for (int attempt = 1; ;)
         {
             bool wasReached = false;
+            bool isTooEarly = false;
             foreach (string peer in options.Classic.Peers)
             {
                 PeerResult<PeerMembers> known = await calls.GetMembersAsync(scheme + peer, CallTimeout, cancellation);
@@ -56,7 +69,9 @@ internal static class ClassicJoin
                 }
 
                 wasReached = true;
-                if (!await BecomeMemberAsync(options, known.Value!, clients, log, cancellation))
+                Admission admission = await BecomeMemberAsync(options, known.Value!, clients, log, cancellation);
+                isTooEarly |= admission == Admission.TooEarly;
+                if (admission != Admission.Added)
                 {
                     continue;
                 }
@@ -69,40 +84,59 @@ internal static class ClassicJoin
                 }
             }
 
+            if (isTooEarly && !hasExplained)
+            {
+                hasExplained = true;
+                log.Warn(
+                    "waiting to join: to protect its quorum, the cluster accepts another member once enough of its "
+                    + "members have been connected for 5 seconds. If this takes longer, start those that are down");
+            }
+
             // Servers that are started together are let in one after the other.
             if ((!wasReached || waited.Elapsed >= patience) && attempt++ >= options.Classic.JoinAttempts)
             {
                 throw new BootstrapException($"cannot join the cluster via given peers after {attempt - 1} retries");
             }
 
-            await Task.Delay(options.Classic.JoinInterval, cancellation);
+            bool isSettling = isTooEarly && waited.Elapsed < patience;
+            await Task.Delay(isSettling ? PauseWhileSettling : options.Classic.JoinInterval, cancellation);
         }
     }
 
-    private static async Task<bool> BecomeMemberAsync(EtcdOptions options, PeerMembers known, HttpClient clients, ILog log, CancellationToken cancellation)
+    private static async Task<Admission> BecomeMemberAsync(
+        EtcdOptions options, PeerMembers known, HttpClient clients, ILog log, CancellationToken cancellation)
     {
         Member? self = known.Members.FirstOrDefault(m => IsSelf(m, options));
         CheckNames(options.Name, self, known);
         if (self is not null)
         {
-            return true;
+            return Admission.Added;
         }
 
+        string[] peerUrls = [.. options.Urls.AdvertisePeer.Select(static u => u.Text)];
+        bool isTooEarly = false;
         foreach (string url in known.Members.SelectMany(static m => m.ClientUrls))
         {
-            if (await AddAsync(clients, url, [.. options.Urls.AdvertisePeer.Select(static u => u.Text)], log, cancellation))
+            Admission admission = await AddAsync(clients, url, peerUrls, log, cancellation);
+            if (admission == Admission.Added)
             {
-                return true;
+                return admission;
             }
+
+            isTooEarly |= admission == Admission.TooEarly;
         }
 
-        return false;
+        return isTooEarly ? Admission.TooEarly : Admission.Failed;
     }
 
     private static EtcdOptions Joining(EtcdOptions options, PeerMembers known, ILog log)
     {
-        // Who was added and has not started yet has no name, and needs one here; the log brings the real one.
-        string cluster = string.Join(',', known.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(IsSelf(m, options) ? options.Name : m.IsStarted ? m.Name : MemberIds.ToText(m.Id))}={url}")));
+        // Each member needs a unique name here. The ID stands in for a missing or shared one until the log is applied.
+        string NameOf(Member member) => IsSelf(member, options) ? options.Name
+            : member.IsStarted && known.Members.Count(other => other.Name == member.Name) == 1 ? member.Name
+            : MemberIds.ToText(member.Id);
+
+        string cluster = string.Join(',', known.Members.SelectMany(m => m.PeerUrls.Select(u => $"{NameOf(m)}={u}")));
         log.Info("joining a running cluster", [("initial-cluster", cluster)]);
         return options with { Cluster = options.Cluster with { InitialCluster = cluster, IsNew = false } };
     }
@@ -126,7 +160,8 @@ internal static class ClassicJoin
         }
     }
 
-    private static async Task<bool> AddAsync(HttpClient clients, string url, string[] peerUrls, ILog log, CancellationToken cancellation)
+    private static async Task<Admission> AddAsync(
+        HttpClient clients, string url, string[] peerUrls, ILog log, CancellationToken cancellation)
     {
         string body = $"{{\"peerURLs\":[{string.Join(',', peerUrls.Select(static url => GoJson.Quote(url)))}]}}";
         using var content = new StringContent(body, Encoding.UTF8, new MediaTypeHeaderValue("application/json"));
@@ -135,16 +170,25 @@ internal static class ClassicJoin
             using HttpResponseMessage answer = await clients.PostAsync(url + "/v3/cluster/member/add", content, cancellation);
             if (answer.IsSuccessStatusCode)
             {
-                return true;
+                return Admission.Added;
             }
 
-            log.Warn("the cluster refused this member", [("url", url), ("status", (int)answer.StatusCode), ("reason", await answer.Content.ReadAsStringAsync(cancellation))]);
+            string reason = await answer.Content.ReadAsStringAsync(cancellation);
+            if (reason.Contains(EtcdError.Unhealthy.Message(), StringComparison.Ordinal)
+                || reason.Contains(EtcdError.NotEnoughStartedMembers.Message(), StringComparison.Ordinal))
+            {
+                return Admission.TooEarly;
+            }
+
+            log.Warn(
+                "the cluster refused this member",
+                [("url", url), ("status", (int)answer.StatusCode), ("reason", reason)]);
         }
         catch (Exception e) when (e is HttpRequestException or IOException || (e is TaskCanceledException && !cancellation.IsCancellationRequested))
         {
             log.Warn("failed to add this member to the cluster", [("url", url), ("error", e.Message)]);
         }
 
-        return false;
+        return Admission.Failed;
     }
 }

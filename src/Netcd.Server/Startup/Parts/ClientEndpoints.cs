@@ -9,6 +9,7 @@ using Netcd.Network.Http;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
 using Netcd.Server.Audit;
+using Netcd.Server.Classic;
 using Netcd.Server.Gateway;
 using Netcd.Server.Hosting;
 using Netcd.Server.Http;
@@ -63,7 +64,9 @@ internal sealed class ClientEndpoints
         {
             CertificatesNameUsers = () => options.Tls.Client.ClientCertAuth && options.Http.EnableGateway && member.Auth.View.IsEnabled,
         };
-        Client = new BodyBudget(endpoints, member.Scheduler);
+        Client = new BodyBudget(
+            classic is null ? new DisabledApiHint(endpoints, member.Members.Release, log) : endpoints,
+            member.Scheduler);
     }
 
     /// <summary>The client port.</summary>

@@ -17,6 +17,12 @@ internal static class ClassicAddress
         return ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out _);
     }
 
+    /// <summary>Returns whether an address is another port of the machine that has the given host and port.</summary>
+    public static bool IsOtherPortOf(string address, string host, string port) =>
+        TryParse(address.ToLowerInvariant(), out string otherHost, out string otherPort) && otherPort != port
+        && (otherHost is Everywhere or "127.0.0.1" or "localhost" or "[::1]"
+            || otherHost.Equals(host, StringComparison.OrdinalIgnoreCase));
+
     /// <summary>The address to listen on: parts that the bind address leaves out come from the advertised port and "everywhere".</summary>
     /// <param name="bind">Bind address: <c>host:port</c>, <c>host</c> or empty.</param>
     /// <param name="port">Advertised port.</param>

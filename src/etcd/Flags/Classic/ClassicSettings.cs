@@ -11,7 +11,7 @@ internal static class ClassicSettings
     /// <summary>Builds the options.</summary>
     public static ClassicOptions Build(FlagSettings settings) => new()
     {
-        Peers = [.. settings["peers"].Text.Split([',', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)],
+        Peers = Peers(settings),
         JoinAttempts = Number(settings, "max-retry-attempts", 3),
         JoinInterval = TimeSpan.FromSeconds(Number(settings, "retry-interval", 5)),
         DropData = settings["f"].IsTrue || settings["i"].IsTrue || (settings.IsClassic && settings.Find("force") is { Value.Text: "true" }),
@@ -24,6 +24,10 @@ internal static class ClassicSettings
         CpuProfile = settings["cpuprofile"].Text,
         Size = settings.IsClassic ? Size(settings) : null,
     };
+
+    /// <summary>Returns the addresses of the members to join through.</summary>
+    public static string[] Peers(FlagSettings settings) => settings["peers"].Text
+        .Split([',', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     private static SizeConfig? Size(FlagSettings settings)
     {

@@ -35,22 +35,42 @@ internal static class ClassicTranslation
 
         WarnAboutIgnoredAddresses(settings, log);
         Default(settings, "enable-v2", "true");
-        Default(settings, "name", Environment.MachineName);
         string error = Tls(settings);
         error = error.Length > 0 ? error : Addresses(settings);
         error = error.Length > 0 ? error : Timing(settings);
+        error = error.Length > 0 ? error : ReadPeersFile(settings);
         if (error.Length == 0)
         {
+            Name(settings);
             if (!settings.IsSet("discovery") && !settings.IsSet("discovery-srv"))
             {
                 Default(settings, "initial-cluster", $"{settings["name"].Text}={settings["initial-advertise-peer-urls"].Text}");
             }
 
             Rest(settings);
-            error = ReadPeersFile(settings);
         }
 
         return error;
+    }
+
+    /// <summary>
+    /// Names a member after its host. If it joins through another member on the same host, its peer port is appended,
+    /// because that member probably has the host's name.
+    /// </summary>
+    private static void Name(FlagSettings settings)
+    {
+        string own = settings["initial-advertise-peer-urls"].Text.Split("://")[^1];
+        if (!settings.IsSet("name") && !settings.IsSet("initial-cluster")
+            && ClassicAddress.TryParse(own, out string host, out string port)
+            && ClassicSettings.Peers(settings).Any(peer => ClassicAddress.IsOtherPortOf(peer, host, port)))
+        {
+            Default(settings, "name", $"{Environment.MachineName}-{port}");
+
+            // The default directory follows the name, but must not depend on the peers.
+            Default(settings, "data-dir", $"{Environment.MachineName}.etcd");
+        }
+
+        Default(settings, "name", Environment.MachineName);
     }
 
     private static void WarnAboutIgnoredAddresses(FlagSettings settings, ILog log)
