@@ -40,6 +40,19 @@ public sealed class GuideTests
         await ReadAsync(Moving, shell);
     }
 
+    [ExtendedFact]
+    public async Task The_Procfile_starts_three_members()
+    {
+        using var shell = new GuideShell();
+        foreach (string line in File.ReadLines(Path.Join(RepositoryPaths.Root, "Procfile")).Where(l => l[0] != '#'))
+        {
+            shell.Run($"{line.Split(':', 2)[1]} 2> /dev/null &", Patience);
+        }
+
+        var health = new Step("etcdctl endpoint health --cluster 2>&1 | grep -c 'is healthy'", "3");
+        await FollowAsync(shell, "Procfile", health, hasJobs: false);
+    }
+
     private static async Task ReadAsync(string page, GuideShell shell)
     {
         Assert.Contains(BlocksOf(page), b => b.Place.StartsWith(page, StringComparison.Ordinal) && b.Block.Steps.Count > 0);

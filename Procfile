@@ -1,0 +1,7 @@
+# Starts three members on this machine, with the ports and data directories of scripts/local-cluster.sh:
+#   dotnet build src/etcd
+#   goreman start
+# Set NETCD_SERVER to run another build of the server.
+etcd1: ${NETCD_SERVER:-src/etcd/bin/Release/net10.0/etcd} --name infra1 --data-dir local-cluster/infra1 --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 --listen-peer-urls http://127.0.0.1:12380 --initial-advertise-peer-urls http://127.0.0.1:12380 --initial-cluster-token local-cluster --initial-cluster infra1=http://127.0.0.1:12380,infra2=http://127.0.0.1:22380,infra3=http://127.0.0.1:32380
+etcd2: ${NETCD_SERVER:-src/etcd/bin/Release/net10.0/etcd} --name infra2 --data-dir local-cluster/infra2 --listen-client-urls http://127.0.0.1:22379 --advertise-client-urls http://127.0.0.1:22379 --listen-peer-urls http://127.0.0.1:22380 --initial-advertise-peer-urls http://127.0.0.1:22380 --initial-cluster-token local-cluster --initial-cluster infra1=http://127.0.0.1:12380,infra2=http://127.0.0.1:22380,infra3=http://127.0.0.1:32380
+etcd3: ${NETCD_SERVER:-src/etcd/bin/Release/net10.0/etcd} --name infra3 --data-dir local-cluster/infra3 --listen-client-urls http://127.0.0.1:32379 --advertise-client-urls http://127.0.0.1:32379 --listen-peer-urls http://127.0.0.1:32380 --initial-advertise-peer-urls http://127.0.0.1:32380 --initial-cluster-token local-cluster --initial-cluster infra1=http://127.0.0.1:12380,infra2=http://127.0.0.1:22380,infra3=http://127.0.0.1:32380
