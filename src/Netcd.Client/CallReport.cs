@@ -28,5 +28,11 @@ internal sealed record CallReport(IReadOnlyList<FailedAttempt> Attempts, bool Ma
     /// <summary>Whether a member that answered so surely did not do what it was asked for.</summary>
     public static bool IsRefusal(RpcException e) => e.IsUnsent || e.Code is RpcStatusCode.InvalidArgument or RpcStatusCode.NotFound or RpcStatusCode.AlreadyExists
         or RpcStatusCode.PermissionDenied or RpcStatusCode.ResourceExhausted or RpcStatusCode.FailedPrecondition or RpcStatusCode.OutOfRange
-        or RpcStatusCode.Unimplemented or RpcStatusCode.Unauthenticated;
+        or RpcStatusCode.Unimplemented or RpcStatusCode.Unauthenticated || NeedsAnotherMember(e);
+
+    /// <summary>Returns whether a member rejected a call unread, for a reason that applies only to itself.</summary>
+    public static bool NeedsAnotherMember(RpcException e) => e.Message
+        is "etcdserver: rpc not supported for learner"
+        or "etcdserver: the member is repairing its database"
+        or "etcdserver: the member's data directory was deleted or replaced; see the member's log";
 }

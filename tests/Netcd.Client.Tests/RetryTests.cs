@@ -12,6 +12,26 @@ public sealed class RetryTests
 {
     private int _dials;
 
+    [Theory]
+    [InlineData(RpcStatusCode.Unavailable)]
+    [InlineData(RpcStatusCode.FailedPrecondition)]
+    public async Task A_write_that_a_learner_rejects_goes_to_the_next_endpoint(RpcStatusCode code)
+    {
+        await using FakeMember learner = await FakeMember.StartAsync(t => t.Unary<PutRequest, PutResponse>(
+            FakeMember.Put,
+            PutRequest.Parser,
+            (_, _) => throw new RpcException(code, "etcdserver: rpc not supported for learner")));
+        await using FakeMember voter = await FakeMember.StartAsync(static t => t.Unary(
+            FakeMember.Put,
+            PutRequest.Parser,
+            static (_, _) => ValueTask.FromResult<PutResponse?>(new PutResponse { Header = FakeMember.Header(2) })));
+        await using var both = new EtcdClient(new EtcdClientOptions { Endpoints = [learner.Endpoint, voter.Endpoint] });
+        await using var alone = new EtcdClient(new EtcdClientOptions { Endpoints = [learner.Endpoint] });
+
+        Assert.Equal(2, (await both.Kv.PutAsync("a", "b")).Header.Revision);
+        Assert.Equal(code, (await Assert.ThrowsAsync<RpcException>(() => alone.Kv.PutAsync("a", "b"))).Code);
+    }
+
     [Fact]
     public async Task A_dead_endpoint_is_passed_over_for_reads_and_writes()
     {

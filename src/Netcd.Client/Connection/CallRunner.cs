@@ -146,6 +146,7 @@ internal sealed class CallRunner : IDisposable
     /// </summary>
     public bool IsFinal(RpcException e) => e.Code switch
     {
+        _ when CanTryAnother(e) => false,
         RpcStatusCode.Unauthenticated or RpcStatusCode.InvalidArgument =>
             !AuthTokenSource.CanRetry(_tokens, e) && _tokens?.MayBeRotating(e) != true,
         RpcStatusCode.ResourceExhausted => e.Message.Contains("larger than max", StringComparison.Ordinal),
@@ -161,7 +162,7 @@ internal sealed class CallRunner : IDisposable
         {
             _tokens?.Refused(token);
         }
-        else if (failure.IsUnsent || failure.IsRefused)
+        else if (failure.IsUnsent || failure.IsRefused || CanTryAnother(failure))
         {
             member.Failed(_options.Clock, failure.IsLasting);
         }
@@ -252,6 +253,11 @@ internal sealed class CallRunner : IDisposable
                     throw;
                 }
             }
+            catch (RpcException e) when (CanTryAnother(e))
+            {
+                member.Failed(_options.Clock);
+                (last, pause) = (e, TimeSpan.Zero);
+            }
             catch (RpcException e) when (AuthTokenSource.CanRetry(tokens, e) && refusals < MostRefusals)
             {
                 last = e;
@@ -280,6 +286,8 @@ internal sealed class CallRunner : IDisposable
             }
         }
     }
+
+    private bool CanTryAnother(RpcException e) => _members.HasChoice && CallReport.NeedsAnotherMember(e);
 
     /// <summary>Returns the delay that the server asked for, unless it exceeds the timeout.</summary>
     private TimeSpan? RetryDelay(RpcException e, long started)
