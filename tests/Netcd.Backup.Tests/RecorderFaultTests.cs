@@ -55,6 +55,20 @@ public sealed class RecorderFaultTests
     }
 
     [Fact]
+    public void Full_copies_continue_while_the_check_of_the_store_fails()
+    {
+        _member.Record(Hasty);
+        _store.Failing = "check";
+        _member.Pass(1);
+        int Copies() => _member.Log.ToString().Split("saved a full backup").Length;
+        int before = Copies();
+
+        _member.Pass(20);
+
+        Assert.True(Copies() > before + 1, _member.Log.ToString());
+    }
+
+    [Fact]
     public void A_hole_in_the_running_timeline_starts_a_new_one_within_a_minute()
     {
         _member.Record(new BackupSchedule());
@@ -211,6 +225,8 @@ public sealed class RecorderFaultTests
         public string Location => inner.Location;
 
         public IReadOnlyList<string> List(string folder) => inner.List(folder);
+
+        public IReadOnlyList<string> ListAfter(string folder, string name) => For("check").ListAfter(folder, name);
 
         public void Write(string name, IEnumerable<ReadOnlyMemory<byte>> pieces) => inner.Write(name, pieces);
 

@@ -34,6 +34,7 @@ public sealed class S3StoreTests : SdkTest, IDisposable
     [InlineData(429, "")]
     [InlineData(400, "RequestTimeout")]
     [InlineData(408, "")]
+    [InlineData(520, "")]
     [InlineData(409, "OperationAborted")]
     public void A_transient_error_is_retried_with_growing_pauses(int status, string code)
     {
@@ -93,6 +94,7 @@ public sealed class S3StoreTests : SdkTest, IDisposable
 
         Assert.Contains("start-after=t%2Fa%20%2B", _server.Requests.First());
         Assert.Contains("continuation-token=n%2B%2F%3D", _server.Requests.Last());
+        Assert.DoesNotContain("start-after", _server.Requests.Last());
     }
 
     [ExtendedFact]

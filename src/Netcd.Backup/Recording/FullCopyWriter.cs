@@ -43,9 +43,19 @@ internal sealed class FullCopyWriter(
     {
         if (_newest is { } last)
         {
-            await RequireCompleteAsync(last);
-            await files.ReportRivalAsync();
-            if (changes.Now - last.Copy.Time < context.Schedule.FullInterval)
+            bool IsDue() => changes.Now - last.Copy.Time >= context.Schedule.FullInterval;
+            try
+            {
+                await RequireCompleteAsync(last);
+                await files.ReportRivalAsync();
+            }
+            catch (IOException e) when (HasCopy && IsDue())
+            {
+                // A new copy does not depend on the files that could not be checked.
+                context.Log.Warn("failed to check the backup before a full copy", [("error", e.Message)]);
+            }
+
+            if (!IsDue())
             {
                 return;
             }

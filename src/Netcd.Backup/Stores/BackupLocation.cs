@@ -19,7 +19,11 @@ public static class BackupLocation
     {
         if (!location.StartsWith(S3Scheme, StringComparison.OrdinalIgnoreCase))
         {
-            return location.Length == 0 || location.Contains("://", StringComparison.Ordinal) ? throw Malformed() : new FolderStore(disk, location);
+            return location.Length == 0 || location.Contains("://", StringComparison.Ordinal) ? throw Malformed()
+                : MistakeIn(location) is { } mistake ? throw new IOException(
+                    $"\"{location}\" is not a backup location: {mistake}. If you do mean a local directory with that "
+                    + $"name, write ./{location}")
+                : new FolderStore(disk, location);
         }
 
         string[] parts = location[S3Scheme.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries);
@@ -38,5 +42,21 @@ public static class BackupLocation
 
         IOException Malformed() =>
             new($"\"{location}\" is not a backup location: name a directory, or s3://BUCKET/PREFIX");
+    }
+
+    /// <summary>Explains a relative path that was almost certainly meant as another place, or returns null.</summary>
+    private static string? MistakeIn(string location)
+    {
+        string first = location.Split('/', '\\')[0];
+
+        // A single letter before the colon is a drive on Windows, and a digit after it is part of a time.
+        int colon = first.IndexOf(':');
+        bool hasHost = colon > 1 && (first.Contains('@') || !char.IsAsciiDigit(first.ElementAtOrDefault(colon + 1)));
+        return location.ToLowerInvariant() switch
+        {
+            ['s', '3', ':', ..] or ['s', '3', '/', '/', ..] => "write s3://BUCKET/PREFIX",
+            ['~' or '$', ..] => "only a shell expands ~ and variables, so write the full path",
+            _ => hasHost ? "to use another machine, mount its directory here or write s3://BUCKET/PREFIX" : null,
+        };
     }
 }

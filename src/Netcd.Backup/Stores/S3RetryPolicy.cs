@@ -17,7 +17,7 @@ internal sealed class S3RetryPolicy(TimeProvider clock) : StandardRetryPolicy(Ba
         // S3 may send the status 200 before it knows the outcome, and then report an error in the body.
         bool isTransient = RetryForException(executionContext, exception)
             || (exception is AmazonServiceException error
-                && ((int)error.StatusCode is 200 or 408 or 509
+                && ((int)error.StatusCode is 200 or 408 or 499 or 509 or (>= 520 and <= 524)
                     || error.ErrorCode is "InternalError" or "ServiceUnavailable" or "TooManyRequests"
                         or "OperationAborted" or "BadDigest" or "IncompleteBody" or "XAmzContentSHA256Mismatch"));
         return Task.FromResult(isTransient && BackoffOf(executionContext).TrySchedule(RetryAfter(exception)));

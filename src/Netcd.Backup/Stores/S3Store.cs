@@ -39,7 +39,9 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
                 BucketName = bucket.Name,
                 Prefix = start,
                 Delimiter = "/",
-                StartAfter = name.Length == 0 ? null : start + name,
+
+                // Some servers reject a request that has both.
+                StartAfter = name.Length == 0 || token is not null ? null : start + name,
                 ContinuationToken = token,
             }));
             if (page is { IsTruncated: null, Name: null, KeyCount: null, CommonPrefixes: null, S3Objects: null })
