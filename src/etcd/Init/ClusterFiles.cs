@@ -14,6 +14,9 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
     /// <summary>The files of the clients.</summary>
     public ClientFiles Clients { get; } = new(folder, settings);
 
+    /// <summary>The settings that new members take over from the existing ones.</summary>
+    public InheritedSettings Inherited { get; } = new();
+
     /// <summary>The name of the member that the only new member replaces, or null if none is replaced.</summary>
     public string? Replaced { get; private set; }
 
@@ -76,7 +79,8 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
             IEnumerable<PlannedMember> listed = joins ? Members.Take(index + 1) : Members;
             Installation place = PlaceOf(member);
             folder.Write($"{member.Name}/{place.Unit}", MemberTexts.Unit(place));
-            folder.Write(ConfigurationOf(member), MemberTexts.Configuration(member, place, listed, _token, joins));
+            string generated = MemberTexts.Configuration(member, place, listed, _token, joins);
+            folder.Write(ConfigurationOf(member), Inherited.ApplyTo(generated));
         }
 
         return end < clients.End ? end : clients.End;
@@ -128,6 +132,7 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
                 ConfigDir = Path.GetDirectoryName(file.Settings["cert-file"].Text) ?? "",
                 DataDir = file.Settings["data-dir"].Text,
             });
+            Inherited.Add(found[^1], File.ReadAllText(path));
         }
 
         return found;

@@ -112,6 +112,18 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             Line($"\n{folder.PathOf(name)} is gone. These steps work only after you remove {name} from the cluster.");
         }
 
+        if (files.Inherited.Copied is { Count: > 0 } copied)
+        {
+            Line($"\nCopied from the other members' configuration: {string.Join(", ", copied)}.");
+            Line("A new machine also needs the files, directories and credentials that these settings use.");
+        }
+
+        if (files.Inherited.Omitted is { Count: > 0 } omitted)
+        {
+            Line($"\nNot copied, because the value depends on the member: {string.Join(", ", omitted)}.");
+        }
+
+        Line($"\nAdd any setting that is missing in the new {Installation.ConfigFile}, such as a backup location.");
         Step("Connect to the cluster:", Source(ClientFiles.Administrator));
         if (files.Replaced is { } old)
         {
@@ -119,7 +131,6 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             Step(
                 $"Replace {old}. This command waits for the new member, so do the next steps in another terminal:",
                 $"etcdctl member replace {old}{(name == old ? "" : " --name=" + name)} --peer-urls={Shell(url)}");
-            Line($"If {old} was already removed, run `etcdctl member add {name} --peer-urls={url}` instead.");
             Line($"The new member needs an empty data directory, {files.PlaceOf(members[0]).DataDir}.");
             Start(members);
             return;

@@ -79,6 +79,24 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public void A_new_member_gets_the_settings_that_the_others_share()
+    {
+        Run("a=10.0.0.1", "b=10.0.0.2");
+        foreach (string name in (string[])["a", "b"])
+        {
+            string path = Path.Join(Out, name, "etcd.conf.yml");
+            File.WriteAllText(path, File.ReadAllText(path).Replace("8589934592", "9000000000")
+                + $"backup-to: /copies\r\nlog-outputs:\n- stdout\nwal-dir: /{name}\ntake-over-from: abc\n");
+        }
+
+        Assert.Contains("depends on the member: wal-dir.", Run("c=10.0.0.3"));
+
+        EtcdOptions added = Start.With("--config-file", Path.Join(Out, "c/etcd.conf.yml")).Options;
+        Assert.Equal(("/copies", 9000000000), (added.Backup.Location, added.Storage.QuotaBytes));
+        Assert.Equal(("stdout", "", ""), (added.Log.Outputs.Single(), added.WalDir, added.Member.TakeOverFrom));
+    }
+
+    [Fact]
     public void A_machine_that_takes_the_place_of_another_joins_the_cluster()
     {
         Run("a=10.0.0.1", "b=10.0.0.2", "c=10.0.0.3");
