@@ -6,6 +6,7 @@ using Netcd.Etcd.Proxies;
 using Netcd.Etcd.Terminal;
 using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
+using Netcd.Server.Metrics;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -63,7 +64,13 @@ internal sealed class EtcdCommand(
         string? socket = environment.GetValueOrDefault("NOTIFY_SOCKET");
         IMemberFactory members = loaded.IsWatched ? new GreetingFactory(factory, streams) : factory;
         using var heap = new HeapOwner(clock, loaded.Log);
-        var process = new ServerProcess(loaded.Options, loaded.Log, new MetricRegistry(), members, signals, socket);
+        var metrics = new MetricRegistry();
+        if (loaded.IgnoredWithFile is { } ignored)
+        {
+            new ConfigurationMetrics(metrics).UseFile(ignored);
+        }
+
+        var process = new ServerProcess(loaded.Options, loaded.Log, metrics, members, signals, socket);
         return await process.RunAsync();
     }
 }

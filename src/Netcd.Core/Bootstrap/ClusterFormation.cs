@@ -37,6 +37,15 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
             throw new BootstrapException($"member {MemberIds.ToText(cluster.SelfId)} has already been bootstrapped: {RecoveryAdvice.AfterLoss(cluster.SelfId)}");
         }
 
+        Member self = cluster.Members.First(member => member.Id == cluster.SelfId);
+        if (running?.Members.FirstOrDefault(member => member.Id != self.Id && !member.IsStarted
+            && (member.IsLearner || running.ClusterId == cluster.ClusterId) && HasSameUrls(member, self)) is { } added)
+        {
+            throw new BootstrapException(
+                $"a running cluster is waiting for member {MemberIds.ToText(added.Id)} at this address, but this "
+                + "member is set to bootstrap a new cluster. Start it with --initial-cluster-state=existing");
+        }
+
         return options.Discovery is { } service ? await DiscoverAsync(service, cluster.SelfId, cancellation) : cluster;
     }
 

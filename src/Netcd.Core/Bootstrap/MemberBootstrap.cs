@@ -190,7 +190,7 @@ public sealed class MemberBootstrap
                 ? $"there is a snapshot at entry {snapshot} next to {_files.DatabasePath}"
                 : $"the database {_files.DatabasePath} has applied entry {database.AppliedIndex}";
             throw new BootstrapException(
-                $"{what}, but there is no write-ahead log in {_files.WalPath}: it was lost, is on a volume that is not mounted, or was not copied. {new RecoveryAdvice(database.IsBlank ? null : _files.DatabasePath).Anywhere}");
+                $"{what}, but there is no write-ahead log in {_files.WalPath}: it was lost, is on a volume that is not mounted, or was not copied. {new RecoveryAdvice(database.IsBlank ? null : _files.DatabasePath).Anywhere(_options.Name)}");
         }
     }
 

@@ -14,9 +14,9 @@ internal sealed class RecoveryAdvice(string? databasePath)
           + $"{databasePath} --skip-hash-check --data-dir NEW`)";
 
     /// <summary>For a member of which nothing tells who else belongs to the cluster.</summary>
-    public string Anywhere =>
+    public string Anywhere(string name) =>
         "Restore the missing files if you have them. Otherwise, if the cluster works without this member, "
-        + $"{Replace("ID")}; if there are no other members, {AsNewCluster}";
+        + $"{Replace("ID", name)}; if there are no other members, {AsNewCluster}";
 
     /// <summary>For a member whose log tells who else belongs to the cluster.</summary>
     /// <param name="self">Its id.</param>
@@ -41,6 +41,6 @@ internal sealed class RecoveryAdvice(string? databasePath)
         $"{damage.Message}. No other member can repair it, so check the disk and restore a backup "
         + $"(`{RestoreCommand(options)}`)");
 
-    private static string Replace(string id) =>
-        $"replace it (`etcdctl member replace {id}`; with etcd's tools `etcdctl member remove {id}` and `member add`) and start it with an empty data directory and --initial-cluster-state=existing";
+    private static string Replace(string id, string? name = null) =>
+        $"replace it (`etcdctl member replace {name ?? id}`; with etcd's tools `etcdctl member remove {id}` and `member add`) and start it with an empty data directory and --initial-cluster-state=existing";
 }

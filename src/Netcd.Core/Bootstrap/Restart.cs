@@ -348,7 +348,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
         }
         catch (WalException e) when (e.Failure != WalFailure.Locked)
         {
-            throw new WalException(e.Failure, $"{e.Message}: the write-ahead log in {files.WalPath} is damaged, or parts of it or the snapshot before it are missing. {new RecoveryAdvice(BoltDatabase.IsBlank(world.Disk, files.DatabasePath) ? null : files.DatabasePath).Anywhere}", e);
+            throw new WalException(e.Failure, $"{e.Message}: the write-ahead log in {files.WalPath} is damaged, or parts of it or the snapshot before it are missing. {new RecoveryAdvice(BoltDatabase.IsBlank(world.Disk, files.DatabasePath) ? null : files.DatabasePath).Anywhere(options.Name)}", e);
         }
     }
 

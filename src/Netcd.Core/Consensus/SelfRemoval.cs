@@ -48,14 +48,17 @@ internal sealed class SelfRemoval(RaftLoop raft, ClusterMembership membership, T
     {
         if (LastVoter is not { } last || last == by)
         {
-            if (!_ended.Task.IsCompleted && membership.View.Find(membership.LocalId) is not null)
+            if (!_ended.Task.IsCompleted && membership.View.Find(membership.LocalId) is { } self)
             {
                 // This member's own data does not record the removal. The data is an outdated copy, or was turned into
-                // a separate cluster.
+                // a separate cluster. A member without client URLs has never served, so it has no writes to rescue.
+                string remedy = self.ClientUrls.IsEmpty
+                    ? "If you are bootstrapping or restoring a cluster, stop the members of the old one"
+                    : "To keep using this member's data, stop the other member, or create a new cluster from the data: "
+                        + "`etcdutl snapshot restore DATA-DIR/member/snap/db --skip-hash-check --data-dir NEW "
+                        + "--initial-cluster-token OTHER`";
                 log.Warn(
-                    "another member reports that this member was removed from the cluster. To keep using this member's "
-                    + "data, stop the other member, or create a new cluster from the data: `etcdutl snapshot restore "
-                    + "DATA-DIR/member/snap/db --skip-hash-check --data-dir NEW --initial-cluster-token OTHER`",
+                    $"another member reports that this member was removed from the cluster. {remedy}",
                     [("local-member-id", MemberIds.ToText(membership.LocalId)), ("told-by", MemberIds.ToText(by))]);
             }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Netcd.Core.Backend;
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.V2;
@@ -170,6 +171,8 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
             }
 
             using WriteTransaction transaction = database.BeginWrite();
+            bool hasDefaultPeerUrl = options.InitialCluster == $"{options.Name}=http://localhost:2380";
+            RestoreWarnings.Write(transaction, hasDefaultPeerUrl, options.BumpRevision > 0, log);
             log.Info("Trimming membership information from the backend...");
             transaction.DeleteBucket(BucketNames.Of(BucketId.Members));
             transaction.DeleteBucket(BucketNames.Of(BucketId.MembersRemoved));

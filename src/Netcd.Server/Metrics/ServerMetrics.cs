@@ -20,6 +20,7 @@ public static class ServerMetrics
             "The netcd release and the newest etcd version that it can emulate. The value is always 1.",
             "version", "etcd_version", "commit")
             .With(BuildInfo.Netcd, BuildInfo.Etcd, BuildInfo.Commit).Set(1);
+        _ = new ConfigurationMetrics(registry);
         ReservedMetrics.Register(registry);
         ProcessMetrics.Register(registry);
         RuntimeMetrics.Register(registry);
@@ -38,6 +39,15 @@ public static class ServerMetrics
             cluster.Membership.ClusterVersion is { } version ? [new([version.MajorMinor], 1)] : []);
         registry.GaugeFrom(
             "netcd_leader_priority", "The member's --leader-priority.", () => options.Member.LeaderPriority);
+        registry.GaugesFrom(
+            "netcd_member_is_voter",
+            "1 for each voter and 0 for each learner that this member knows. It is available without a quorum.",
+            ["member_id", "name"],
+            () =>
+            [
+                .. cluster.Membership.Members.Select(static member => new KeyValuePair<string[], double>(
+                    [MemberIds.ToText(member.Id), member.Name], member.IsLearner ? 0 : 1)),
+            ]);
         V2StoreMetrics.Register(registry, v2.Store);
         if (cluster.Release.IsSince(EtcdRelease.V36.Line))
         {

@@ -38,6 +38,7 @@ public sealed class EtcdServer : IAsyncDisposable
     private readonly ServerOutputs _outputs;
     private readonly BackupRecorder? _backup;
     private readonly StatefulSetKeeper? _statefulSet;
+    private readonly SettingWarnings _warnings;
     private readonly IDisposable[] _monitors;
     private TaskCompletionSource? _stopped;
 
@@ -54,6 +55,8 @@ public sealed class EtcdServer : IAsyncDisposable
         _statefulSet = options.Cluster.StatefulSet is { Length: > 0 } name ? new(name, member, log) : null;
         Member = member;
         ServerMetrics.Register(metrics, options, member.Members, member.Maintenance, member.V2);
+        _warnings = new SettingWarnings(options, member.Members);
+        _warnings.Register(metrics);
         if (!member.IsRepairing)
         {
             listeners.Status.Begin(member.Members, member.Maintenance);
@@ -201,6 +204,8 @@ public sealed class EtcdServer : IAsyncDisposable
             await WaitAsync(EnableRootAsync(password(), cancellation), cancellation);
             _listeners.Peers.Open();
         }
+
+        _warnings.Write(_log);
 
         // Client requests that arrived during startup have been waiting, and are served from here on.
         _backup?.Start();

@@ -5,6 +5,7 @@ using Netcd.Network.Discovery;
 using Netcd.Network.Settings;
 using Netcd.Network.Startup;
 using Netcd.Server.Hosting;
+using Netcd.Server.Startup.Parts;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 using BootstrapCheck = Netcd.Network.Settings.BootstrapCheck;
@@ -147,7 +148,9 @@ public sealed class ServerProcess(
         catch (OperationCanceledException) when (!_firstSignal.Task.IsCompleted)
         {
             // The member stopped during startup because it was removed from its cluster.
-            return true;
+            await EndAsync(member);
+            FailStart(StartAdvice.AfterRemoval(options), null);
+            return false;
         }
         catch (Exception e)
         {
@@ -166,7 +169,7 @@ public sealed class ServerProcess(
         // etcd 3.5 logs "discovery failed" whatever the cause, and scripts look for it.
         if (unexpected is null)
         {
-            log.Fatal("discovery failed", [("error", error)]);
+            log.Fatal("discovery failed", [("error", error), .. StartAdvice.For(error, options)]);
         }
         else
         {
@@ -207,7 +210,10 @@ public sealed class ServerProcess(
     private void Fault(MemberFaultedException e) =>
         log.Fatal(
             "the member cannot continue and is stopping; fix the cause and restart it",
-            [("error", e.Message), ("stacktrace", e.InnerException?.ToString())]);
+            [
+                ("error", e.Message), .. StartAdvice.For(e.Message, options),
+                ("stacktrace", e.InnerException?.ToString()),
+            ]);
 
     private async Task StopAsync(IMember member)
     {

@@ -21,6 +21,7 @@ namespace Netcd.Etcd.Configuration;
 /// <param name="clock">Time of log lines.</param>
 internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDictionary<string, string> environment, TimeProvider clock)
 {
+    private readonly List<(string Setting, string Key)> _ignored = [];
     private ILog _defaultLog = LogSetup.Default(streams, clock);
 
     /// <summary>Whether the output goes to a terminal and no logging setting was given.</summary>
@@ -69,10 +70,11 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
         _isWatched &= !AsksForLog(file.Settings);
         foreach (UnknownKey unknown in file.UnknownKeys)
         {
+            _ignored.Add((unknown.Key, NearestFlag.ToKey(unknown.Key)?.ConfigKey ?? ""));
             _defaultLog.Warn("unknown key in the configuration file", [("path", path), ("line", unknown.Line), ("key", unknown.Key), ("nearest-key", NearestFlag.ToKey(unknown.Key)?.ConfigKey ?? "")]);
         }
 
-        WarnOfShadowed(path, given);
+        WarnOfShadowed(path, given, file.Settings);
         if (file.IsPlain)
         {
             streams.WriteError($"{file.Error} ({path}, line {file.Line})\n");
@@ -85,11 +87,11 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
     }
 
     /// <summary>Warns about flags and variables that are ignored because there is a configuration file.</summary>
-    private void WarnOfShadowed(string path, FlagSettings given)
+    private void WarnOfShadowed(string path, FlagSettings given, FlagSettings used)
     {
         foreach (FlagSetting setting in given.All.Where(static s => s.Spec.Name != "config-file" && s.Spec.Kind != FlagKind.Ignored))
         {
-            Warn(setting.Spec, setting.Origin);
+            Warn(setting.Spec, setting.Origin, setting.Value.Text);
         }
 
         string[] defaults = EnvironmentVariables.ImageDefaults(environment);
@@ -97,13 +99,20 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
             && environment.GetValueOrDefault(f.EnvironmentName, "").Length > 0
             && !defaults.Contains(f.EnvironmentName)))
         {
-            Warn(spec, spec.EnvironmentName);
+            Warn(spec, spec.EnvironmentName, environment[spec.EnvironmentName]);
         }
 
-        void Warn(FlagSpec spec, string origin) =>
+        void Warn(FlagSpec spec, string origin, string value)
+        {
+            if (value != used[spec.Target].Text)
+            {
+                _ignored.Add((origin, spec.ConfigKey));
+            }
+
             _defaultLog.Warn(
                 "setting is ignored because a configuration file is in use",
                 [("setting", origin), ("path", path), ("key", spec.ConfigKey)]);
+        }
     }
 
     private LoadedConfiguration? FromCommandLine(FlagSettings settings, string[] words, ref int exitCode)
@@ -168,6 +177,7 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
         }
 
         ILog log = _isWatched ? new TerminalLog(streams, level) : chosen!;
+        log = path is null ? log : new ConfigKeyLog(log, path);
 
         if (options.Urls.ListenClientHttp.Count == 0 && OptionsCheck.BindingError(options.Urls).Length == 0)
         {
@@ -190,7 +200,10 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
         }
 
         log.Info("Running: ", [("args", words)]);
-        return new LoadedConfiguration(WithDefaults(options, log), log, level, _isWatched);
+        return new LoadedConfiguration(WithDefaults(options, log), log, level, _isWatched)
+        {
+            IgnoredWithFile = path is null ? null : _ignored,
+        };
     }
 
     private static bool AsksForLog(FlagSettings settings) => settings.All.Any(static s => s.Spec.Group == FlagGroup.Logging || s.Spec.Target == "log-level");
@@ -267,6 +280,11 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
     private static LoadedConfiguration? Refuse(ILog log, string[] words, string error, params ReadOnlySpan<LogField> place)
     {
         log.Info("Running: ", [("args", words)]);
+        if (!log.IsEnabled(LogLevel.Warn))
+        {
+            log.Fatal("failed to verify flags", [("error", error), .. place]);
+        }
+
         log.Warn("failed to verify flags", [("error", error), .. place]);
         if (error == OptionsCheck.AdvertiseClientUrlsRequired)
         {

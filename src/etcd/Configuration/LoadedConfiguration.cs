@@ -8,4 +8,8 @@ namespace Netcd.Etcd.Configuration;
 /// <param name="Log">The log they ask for.</param>
 /// <param name="Level">Changes the log's level.</param>
 /// <param name="IsWatched">Whether a person has started the server by hand and reads what it says.</param>
-internal sealed record LoadedConfiguration(EtcdOptions Options, ILog Log, LogLevelSwitch Level, bool IsWatched);
+internal sealed record LoadedConfiguration(EtcdOptions Options, ILog Log, LogLevelSwitch Level, bool IsWatched)
+{
+    /// <summary>The settings without effect and the keys to use instead, or null if no file is in use.</summary>
+    public IReadOnlyList<(string Setting, string Key)>? IgnoredWithFile { get; init; }
+}
