@@ -37,6 +37,7 @@ public sealed class PrefixUserTests
             await GetAsync("load");
             await GetAsync("largest");
             Assert.Equal(["app/", "web/"], Keys(await GetAsync("keys"), "entries"));
+            Assert.True((await GetAsync("keys")).GetProperty("isComplete").GetBoolean());
             Assert.Equal(["app/1", "web/1"], Keys(await GetAsync("search?q=1"), "matches"));
             Assert.Equal(["web/1"], Keys(await GetAsync("search?q=1&after=YXBwLzE"), "matches"));
             Assert.Equal(["app/1", "web/1"], Keys(await GetAsync("export"), "keys"));
@@ -52,6 +53,19 @@ public sealed class PrefixUserTests
         string log = await File.ReadAllTextAsync(temp["audit.log"]);
         Assert.DoesNotContain("PermissionDenied", log, StringComparison.Ordinal);
         Assert.Matches("\"address\":\"127.*Authenticate.*InvalidArgument", log);
+    }
+
+    [Fact]
+    public async Task A_shortened_list_says_so()
+    {
+        await using InMemoryEtcd etcd = await InMemoryEtcd.StartAsync();
+        await using EtcdClient client = etcd.CreateClient();
+        var survey = new Live.LeaseSurvey(client, null, KeyAccess.Open);
+        Assert.True((await survey.ReadAsync(default)).Leases.IsComplete);
+
+        await Task.WhenAll(Enumerable.Range(0, 301).Select(_ => client.Leases.GrantAsync(3000)));
+
+        Assert.False((await survey.ReadAsync(default)).Leases.IsComplete);
     }
 
     [Theory]

@@ -38,7 +38,7 @@ internal sealed class MemberConsole : IAsyncDisposable
         };
         _site = new ConsoleSite(new ConsoleSettings(strangers)
         {
-            Source = new MemberSource(member.Members, sharing.Members),
+            Source = new MemberSource(member.Members, member.Maintenance, sharing.Members),
             Insight = _insight,
             ClientOfCertificate = name => new EtcdClient(strangers with { Token = callers.Vouch(name) }),
             IsReadOnly = options.Http.IsConsoleReadOnly,

@@ -1,5 +1,6 @@
 using Netcd.Client;
 using Netcd.Core.Api;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Server.Sharing;
@@ -11,7 +12,8 @@ namespace Netcd.Server.WebConsole;
 /// The members as one of them knows them, so also without a leader. The others are asked at their peer ports, because
 /// the cluster depends on those, and this member has the certificates for them.
 /// </summary>
-internal sealed class MemberSource(ClusterApi cluster, OperatorCalls calls) : IClusterSource, IMemberInspector
+internal sealed class MemberSource(ClusterApi cluster, MaintenanceApi maintenance, OperatorCalls calls)
+    : IClusterSource, IMemberInspector
 {
     /// <inheritdoc/>
     public bool IsDirect => true;
@@ -33,6 +35,10 @@ internal sealed class MemberSource(ClusterApi cluster, OperatorCalls calls) : IC
     /// <inheritdoc/>
     public Task<MemberReport> InspectAsync(InspectRequest request, CancellationToken cancellation) =>
         calls.AskAsync(request.MemberId, new OperatorRequest { Inspect = request }).WaitAsync(cancellation);
+
+    /// <inheritdoc/>
+    public async Task<bool> CanReadAsync(CancellationToken cancellation) =>
+        await maintenance.TryReadAsync(isSerializable: false).AsTask().WaitAsync(cancellation) == EtcdError.None;
 
     /// <inheritdoc/>
     public EtcdClientOptions? SettingsOf(Member member) =>

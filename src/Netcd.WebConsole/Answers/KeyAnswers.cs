@@ -12,9 +12,13 @@ internal sealed record LevelAnswer(long Revision, long Total, IReadOnlyList<Leve
     /// <summary>Whether this comes from one member's local data because the cluster has no quorum.</summary>
     public bool IsLocal { get; init; }
 
+    /// <summary>False if entries were left out that no further page will list.</summary>
+    public bool IsComplete { get; init; } = true;
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json
         .Put("revision", Revision)
+        .Put("isComplete", IsComplete)
         .Put("total", Total)
         .Put("entries", Entries)
         .Put("next", Next)

@@ -53,8 +53,12 @@ internal sealed record LockAnswer(string Name, byte[] Key, string Holder, string
 /// <param name="Soonest">Those that expire first unless they are renewed.</param>
 internal sealed record LeasesAnswer(long Total, IReadOnlyList<LeaseAnswer> Soonest) : IAnswer
 {
+    /// <summary>Whether every lease and every lock was examined.</summary>
+    public bool IsComplete { get; init; }
+
     /// <inheritdoc/>
-    public void WriteTo(Utf8JsonWriter json) => json.Put("total", Total).Put("soonest", Soonest);
+    public void WriteTo(Utf8JsonWriter json) =>
+        json.Put("total", Total).Put("soonest", Soonest).Put("isComplete", IsComplete);
 }
 
 /// <summary>A slow request.</summary>

@@ -8,11 +8,14 @@ namespace Netcd.WebConsole.Answers;
 /// <param name="Missing">The members that are not included, each with the reason.</param>
 internal sealed record LoadAnswer(IReadOnlyList<ClientCost>? Rows, IReadOnlyList<string> Missing) : IAnswer
 {
+    /// <summary>Returns whether an operator has throttled or blocked the client of a row.</summary>
+    public Func<ClientCost, bool> IsThrottled { get; init; } = static _ => false;
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) =>
-        json.Put("rows", Rows?.Select(static cost => new Row(cost)).ToArray()).Put("missing", Missing);
+        json.Put("rows", Rows?.Select(cost => new Row(cost, IsThrottled(cost))).ToArray()).Put("missing", Missing);
 
-    private sealed record Row(ClientCost Cost) : IAnswer
+    private sealed record Row(ClientCost Cost, bool IsThrottled) : IAnswer
     {
         public void WriteTo(Utf8JsonWriter json) => json
             .Put("user", Cost.User)
@@ -24,6 +27,7 @@ internal sealed record LoadAnswer(IReadOnlyList<ClientCost>? Rows, IReadOnlyList
             .Put("cpuMs", Cost.CpuSeconds * 1000)
             .Put("waitMs", Cost.WaitSeconds * 1000)
             .Put("refused", Cost.Refused)
+            .Put("isThrottled", IsThrottled)
             .Put("watches", Cost.Watches);
     }
 }

@@ -15,6 +15,9 @@ namespace Netcd.WebConsole.Answers;
 internal sealed record OverviewAnswer(
     string State, string Sentence, int CanFail, NextStep? Next, long Revision, long? Keys, IReadOnlyList<MemberAnswer> Members, IReadOnlyList<RiskAnswer> Risks, long At) : IAnswer
 {
+    /// <summary>The state of the backups, or null if the viewer may not see it.</summary>
+    public BackupAnswer? Backup { get; init; }
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json
         .Put("state", State)
@@ -25,7 +28,20 @@ internal sealed record OverviewAnswer(
         .Put("keys", Keys)
         .Put("members", Members)
         .Put("risks", Risks)
+        .Put("backup", Backup)
         .Put("at", At);
+}
+
+/// <summary>The state of the continuous backups.</summary>
+/// <param name="State"><c>running</c>, <c>starting</c>, <c>failing</c>, <c>none</c> or <c>unknown</c>.</param>
+/// <param name="Text">The state in words.</param>
+/// <param name="Revision">The newest revision that can be restored, or null.</param>
+/// <param name="At">When a backup or snapshot was last saved, in Unix milliseconds, or null.</param>
+internal sealed record BackupAnswer(string State, string Text, long? Revision, long? At) : IAnswer
+{
+    /// <inheritdoc/>
+    public void WriteTo(Utf8JsonWriter json) =>
+        json.Put("state", State).Put("text", Text).Put("revision", Revision).Put("at", At);
 }
 
 /// <summary>What to do.</summary>

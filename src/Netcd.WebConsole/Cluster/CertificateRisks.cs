@@ -8,7 +8,13 @@ namespace Netcd.WebConsole.Cluster;
 internal static class CertificateRisks
 {
     private const string Remedy =
-        "Clients and members reject an expired certificate. Replace the file; no restart is needed.";
+        "Clients and members reject an expired certificate. Replace the file; no restart is needed. If etcd init "
+        + "made it, delete the member's server.* and peer.* in that directory, and run `etcd init --dir DIR` again.";
+
+    /// <summary>Returns a finding for each member that could not be checked because of its certificate.</summary>
+    public static IEnumerable<RiskAnswer> OfUnreachable(ClusterSample sample) => sample.Members
+        .Where(static m => !m.Answers && m.Problem.Contains("certificate has expired", StringComparison.Ordinal))
+        .Select(static member => Of($"A certificate of {member.Name}", TimeSpan.Zero, Remedy, member.Name)!);
 
     /// <summary>Returns a finding for each such file of a member.</summary>
     public static IEnumerable<RiskAnswer> OfMember(string name, MemberFigures? figures, DateTimeOffset now)

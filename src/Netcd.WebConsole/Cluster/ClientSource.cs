@@ -1,5 +1,7 @@
 using System.ComponentModel;
 using Netcd.Client;
+using Netcd.Client.Kv;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
@@ -12,6 +14,8 @@ namespace Netcd.WebConsole.Cluster;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberInspector
 {
+    private static readonly TimeSpan ListDelay = TimeSpan.FromSeconds(1);
+
     private volatile IReadOnlyList<Member> _known = [];
 
     /// <summary>The endpoints that the user gave. They may be the only addresses that this machine can reach.</summary>
@@ -20,14 +24,26 @@ public sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberIns
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Member>> ListAsync(CancellationToken cancellation)
     {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<MemberListResponse> list = client.Cluster.ListAsync(linearizable: false, ended.Token);
         try
         {
-            return _known = (await client.Cluster.ListAsync(linearizable: false, cancellation)).Members;
+            // Without a leader, nobody can log in, and a member that has restarted holds all calls.
+            await Task.WhenAny(list, Task.Delay(ListDelay, client.Options.Clock, ended.Token));
+            return !list.IsCompletedSuccessfully && await ListWithoutLeaderAsync(cancellation) is [_, ..] members
+                && !list.IsCompletedSuccessfully
+                ? members
+                : _known = (await list).Members;
         }
         catch (RpcException e) when (e.Code is not (RpcStatusCode.InvalidArgument or RpcStatusCode.Unauthenticated or RpcStatusCode.PermissionDenied))
         {
             // No endpoint responds, so the last known members, or else the endpoints, stand in for the list.
             return _known.Count > 0 ? _known : [.. client.Options.Endpoints.Select(static (endpoint, i) => new Member { ID = (ulong)i + 1, Name = endpoint, ClientURLs = { endpoint } })];
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await ((Task)list).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -49,10 +65,55 @@ public sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberIns
         }
     }
 
+    async Task<bool> IMemberInspector.CanReadAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await client.Kv.GetAsync(new RangeRequest { Key = KeyRange.All.Start, CountOnly = true }, cancellation);
+            return true;
+        }
+        catch (RpcException e)
+        {
+            // A member checks permissions only after the quorum has confirmed the read.
+            return e.Code == RpcStatusCode.PermissionDenied || e.Message == EtcdError.UserEmpty.Message();
+        }
+    }
+
     /// <inheritdoc/>
     public StatusResponse? StatusOf(Member member) => null;
 
     /// <inheritdoc/>
     public Task<MetricsPage> ReadMetricsAsync(Member member, CancellationToken cancellation) =>
         MetricsPage.FetchAsync(member.ClientURLs.FirstOrDefault() ?? "", client.Options, cancellation);
+
+    /// <summary>Returns the members according to the endpoints' metrics, or none if an endpoint has a leader.</summary>
+    private async Task<IReadOnlyList<Member>> ListWithoutLeaderAsync(CancellationToken cancellation)
+    {
+        MemberFigures?[] pages = await Task.WhenAll(Endpoints.Select(url => TryReadAsync(url, cancellation)));
+        if (pages.Any(static page => page?.HasLeader == true)
+            || Array.Find(pages, static page => page is { WaitsForLeader: true }) is not { } witness)
+        {
+            return [];
+        }
+
+        return _known.Count > 0 ? _known :
+        [
+            .. witness.Members.Select(member => new Member(member)
+            {
+                ClientURLs = { Endpoints.Where((_, i) => pages[i]?.MemberId == $"{member.ID:x}").Take(1) },
+            }),
+        ];
+    }
+
+    private async Task<MemberFigures?> TryReadAsync(string url, CancellationToken cancellation)
+    {
+        try
+        {
+            return MemberFigures.Of(await MetricsPage.FetchAsync(url, client.Options, cancellation), default);
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
 }

@@ -20,7 +20,14 @@ internal sealed record ClusterSample(DateTimeOffset At, IReadOnlyList<MemberSamp
     public bool HasUnknown => Voters.Any(static member => member.IsUnknown);
 
     /// <summary>Whether the cluster is known to be unable to commit writes.</summary>
-    public bool IsDown => !HasLeader || Voters.Count(static member => !member.IsDown) < Quorum;
+    public bool IsDown =>
+        !HasServedRead && (!HasLeader || Voters.Count(static m => !m.IsDown && !m.HasLostDirectory) < Quorum);
+
+    /// <summary>Whether a linearizable read succeeded although too few members seemed to be up.</summary>
+    public bool HasServedRead { get; init; }
+
+    /// <summary>What the user's endpoints lead to.</summary>
+    public EndpointSurvey Endpoints { get; init; } = new([], []);
 
     /// <summary>Id of the leader that most members know; 0: none.</summary>
     public ulong Leader { get; } = Members.Where(static member => member.Status is { Leader: not 0 }).GroupBy(static member => member.Status!.Leader).MaxBy(static group => group.Count())?.Key ?? 0;

@@ -108,8 +108,9 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
     {
         IReadOnlyList<Member> members = await source.ListAsync(cancellation);
         Member[] given = [.. OtherEndpoints(members).Select(static url => new Member { ClientURLs = { url } })];
+        var endpoints = new EndpointSurvey([], []);
         MemberSample[] samples = await ProbeAsync(isFresh: !_wasHealthy);
-        if (_wasHealthy && !IsHealthy(samples))
+        if (_wasHealthy && (!IsHealthy(samples) || endpoints.IsSplit))
         {
             // The metrics may be from before the failure, and would then show connections that no longer exist.
             samples = await ProbeAsync(isFresh: true);
@@ -123,6 +124,7 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
         }
 
         var all = new ClusterSample(now, [.. samples.Select(WithLastSeen).OrderBy(static sample => sample.Name, StringComparer.Ordinal)]);
+        all = await ConfirmOutageAsync(all with { Endpoints = endpoints }, cancellation);
         History.Add(all);
         return all;
 
@@ -130,6 +132,7 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
         {
             MemberSample[] probes =
                 await Task.WhenAll(given.Concat(members).Select(member => LookAtAsync(member, isFresh, cancellation)));
+            endpoints = EndpointSurvey.Of([.. probes.Where(IsOfEndpoint)], members);
             MemberSample[] judged = _inspections is null
                 ? Liveness.Of(probes[..given.Length], probes[given.Length..])
                 : await _inspections.CompleteAsync(probes[..given.Length], probes[given.Length..], cancellation);
@@ -143,7 +146,21 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
     }
 
     private static bool IsHealthy(MemberSample[] members) =>
-        members.All(static member => member is { Answers: true, Status: null or { Leader: not 0 } });
+        members.All(static member => member is { Answers: true, IsLeaderless: false });
+
+    /// <summary>Members that accept no connections look down, but still vote over those that they open.</summary>
+    private async Task<ClusterSample> ConfirmOutageAsync(ClusterSample sample, CancellationToken cancellation) =>
+        sample is { IsDown: true, HasLeader: true } && _inspections is { } asked
+            && await asked.CanReadAsync(cancellation)
+            ? new(sample.At, [.. sample.Members.Select(static member => member with { IsUnknown = !member.IsUp })])
+            {
+                HasServedRead = true,
+                Endpoints = sample.Endpoints,
+            }
+            : sample;
+
+    private bool IsOfEndpoint(MemberSample probe) =>
+        source is ClientSource client && probe.Member.ClientURLs is [var url] && client.Endpoints.Contains(url);
 
     /// <summary>Returns the user's endpoints that no member advertises, such as a forwarded port.</summary>
     private IEnumerable<string> OtherEndpoints(IReadOnlyList<Member> members) => source is ClientSource client
@@ -157,7 +174,8 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
     {
         if (source.SettingsOf(member) is not { } settings)
         {
-            return Task.FromResult(new MemberSample(member, false) { Problem = "it has never started" });
+            string problem = member.PeerURLs.Count == 0 ? "no endpoint leads to it" : "it has never started";
+            return Task.FromResult(new MemberSample(member, false) { Problem = problem });
         }
 
         (ulong, string) key = (member.ID, member.ID == 0 ? member.ClientURLs[0] : "");

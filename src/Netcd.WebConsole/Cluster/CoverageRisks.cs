@@ -32,6 +32,17 @@ internal static class CoverageRisks
                     Member: member.Member.Name);
             }
 
+            if (member is { IsReachable: true, AdvertisedProblem: { } problem, Member.ClientURLs: [_, ..] urls })
+            {
+                yield return new(
+                    Severity.Warning,
+                    $"The advertised client URL of {member.Name} does not work from here",
+                    $"It responds at your endpoint, but not at {string.Join(", ", urls)}: {problem.TrimEnd('.')}. "
+                    + "Clients that use the member list fail if they cannot reach that URL either. In that case, "
+                    + "correct --advertise-client-urls.",
+                    Member: member.Member.Name);
+            }
+
             if (member.MetricsProblem is { } cause)
             {
                 yield return new(
@@ -42,7 +53,7 @@ internal static class CoverageRisks
                     Member: member.Member.Name);
             }
 
-            if (member.Status is null)
+            if (member is { Status: null, IsLeaderless: false })
             {
                 yield return new(
                     Severity.Warning,

@@ -16,4 +16,7 @@ internal interface IMemberInspector
 
     /// <summary>Returns the member's report, or one that says why there is none.</summary>
     Task<MemberReport> InspectAsync(InspectRequest request, CancellationToken cancellation);
+
+    /// <summary>Returns whether a linearizable read succeeds, which proves that a quorum is running.</summary>
+    Task<bool> CanReadAsync(CancellationToken cancellation);
 }

@@ -27,6 +27,8 @@ internal static class Liveness
         {
             if (Array.Find(responses, response => AuthorOf(response, advertised) == own.Id) is { } found)
             {
+                found = found with { AdvertisedProblem = own.Answers ? null : own.Problem };
+
                 // A load balancer can send the status request and the metrics request to different members.
                 return found.Figures?.MemberId == own.Id
                     ? found with
@@ -42,6 +44,7 @@ internal static class Liveness
             return new MemberSample(own.Member, false)
             {
                 Problem = own.Answers ? WrongMember(AuthorOf(own, advertised), advertised) : own.Problem,
+                PeerProblem = own.PeerProblem,
                 IsSeenByPeers = isSeen,
                 IsUnknown = witnesses.Length == 0,
 

@@ -1,4 +1,7 @@
 using System.ComponentModel;
+using System.Globalization;
+using Netcd.Protocol.Rpc;
+using static Netcd.WebConsole.Cluster.MetricsPage;
 
 namespace Netcd.WebConsole.Cluster;
 
@@ -17,7 +20,8 @@ public sealed record MemberFigures
         "netcd_certificate_file_expiry_timestamp_seconds", "netcd_leader_priority",
         "netcd_early_compactions_total", "netcd_last_early_compaction_timestamp_seconds",
         "netcd_history_needs_retention",
-        .. IntegrityReport.Names,
+        "netcd_data_directory_lost", "netcd_backup_revision", "netcd_member_is_voter",
+        .. IntegrityReport.Names, .. SettingsReport.Names,
     ];
 
     /// <summary>When it was read.</summary>
@@ -107,6 +111,22 @@ public sealed record MemberFigures
     /// <summary>What the member says about damaged data, or null if it does not check its data.</summary>
     internal IntegrityReport? Integrity { get; init; }
 
+    /// <summary>What the member says about its settings.</summary>
+    internal SettingsReport Settings { get; init; } = new();
+
+    /// <summary>The members that it knows, without their URLs.</summary>
+    internal IReadOnlyList<Member> Members { get; init; } = [];
+
+    /// <summary>Whether its files were deleted or replaced, so that it no longer votes.</summary>
+    internal bool HasLostDirectory { get; init; }
+
+    /// <summary>The newest revision in its continuous backup, or null if it has no such backup.</summary>
+    internal long? BackupRevision { get; init; }
+
+    /// <summary>Whether the page comes from a member that lacks only a leader to serve clients.</summary>
+    internal bool WaitsForLeader =>
+        this is { HasLeader: false, MemberId: not null, DiskStall: null, Integrity: not { IsRepairing: true } };
+
     /// <summary>Reads a page.</summary>
     public static MemberFigures Of(MetricsPage page, DateTimeOffset at)
     {
@@ -117,6 +137,10 @@ public sealed record MemberFigures
         return new MemberFigures
         {
             At = at,
+            Settings = SettingsReport.Of(page),
+            Members = [.. MembersOf(page)],
+            HasLostDirectory = page.Sum("netcd_data_directory_lost") > 0,
+            BackupRevision = (long?)page.Sum("netcd_backup_revision"),
             Keys = (long?)page.Sum("etcd_debugging_mvcc_keys_total"),
             Quota = page.Sum("etcd_server_quota_backend_bytes") is > 0 and var quota ? (long)quota : null,
             Puts = page.Sum("etcd_mvcc_put_total") ?? page.Sum("etcd_debugging_mvcc_put_total"),
@@ -142,12 +166,12 @@ public sealed record MemberFigures
                     .Select(static file => (LabelOf(file.Labels, "flag"), TimeOf(file.Value) ?? default)),
             ],
             ClockDifference = page.ClockDifference,
-            Reached = [.. LabelsOf(page, "etcd_network_active_peers", "Remote")],
-            MemberId = LabelsOf(page, "etcd_server_id", "server_id").FirstOrDefault(),
+            Reached = [.. page.LabelsOf("etcd_network_active_peers", "Remote")],
+            MemberId = page.LabelsOf("etcd_server_id", "server_id").FirstOrDefault(),
             HasLeader = page.Sum("etcd_server_has_leader") is { } hasLeader ? hasLeader > 0 : null,
             LeaderPriority = (long?)page.Sum("netcd_leader_priority"),
             DiskStall = DiskStallOf(page),
-            Integrity = IntegrityReport.Of(page, [.. LabelsOf(page, IntegrityReport.DivergentName, "member_id")]),
+            Integrity = IntegrityReport.Of(page, [.. page.LabelsOf(IntegrityReport.DivergentName, "member_id")]),
             Unreached = [.. page.Values("etcd_network_active_peers").Where(static peer => peer.Value <= 0).Select(static peer => LabelOf(peer.Labels, "Remote"))],
         };
     }
@@ -171,13 +195,20 @@ public sealed record MemberFigures
 
     private static DateTimeOffset? TimeOf(double? seconds) => seconds is > 0 and var known ? DateTimeOffset.FromUnixTimeMilliseconds((long)(known * 1000)) : null;
 
-    private static IEnumerable<string> LabelsOf(MetricsPage page, string metric, string label) =>
-        page.Values(metric).Where(static series => series.Value > 0).Select(series => LabelOf(series.Labels, label));
+    // etcd has no list of its members among its metrics, but names those that it knows or was connected to.
+    private static IEnumerable<Member> MembersOf(MetricsPage page) =>
+        page.Values("netcd_member_is_voter") is [_, ..] all
+            ? all.Select(static m => MemberOf(LabelOf(m.Labels, "member_id"), LabelOf(m.Labels, "name"), m.Value == 0))
+            : page.Values("etcd_network_active_peers").Select(static peer => LabelOf(peer.Labels, "Remote"))
+                .Where(id => page.Sum("etcd_network_known_peers", labels => LabelOf(labels, "Remote") == id) != 0)
+                .Union(page.LabelsOf("etcd_network_known_peers", "Remote"))
+                .Union(page.LabelsOf("etcd_server_id", "server_id"))
+                .Select(static id => MemberOf(id, id, isLearner: false));
 
-    private static string LabelOf(string labels, string name)
+    private static Member MemberOf(string id, string name, bool isLearner) => new()
     {
-        int start = labels.IndexOf(name + "=\"", StringComparison.Ordinal) + name.Length + 2;
-        int end = labels.IndexOf('"', start);
-        return end < 0 ? "" : labels[start..end];
-    }
+        ID = ulong.TryParse(id, NumberStyles.HexNumber, null, out ulong number) ? number : 0,
+        Name = name,
+        IsLearner = isLearner,
+    };
 }

@@ -8,6 +8,7 @@ namespace Netcd.WebConsole.Cluster;
 internal sealed class MemberInspections(IMemberInspector inspector, TimeProvider clock)
 {
     private static readonly TimeSpan MaxClockError = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<ulong, MemberFigures> _latest = new();
 
@@ -23,7 +24,12 @@ internal sealed class MemberInspections(IMemberInspector inspector, TimeProvider
         _latest.TryRemove(member.ID, out MemberFigures? before);
         if (report.Problem.Length > 0)
         {
-            return report.IsUnsupported ? null : new MemberSample(member, false) { Problem = report.Problem };
+            // A report without an ID means that the member which was asked has not tried the peer URL.
+            return report.IsUnsupported ? null : new MemberSample(member, false)
+            {
+                Problem = report.Problem,
+                PeerProblem = report.Id == 0 ? null : report.Problem,
+            };
         }
 
         DateTimeOffset own = DateTimeOffset.FromUnixTimeMilliseconds(report.UnixMilliseconds);
@@ -50,7 +56,7 @@ internal sealed class MemberInspections(IMemberInspector inspector, TimeProvider
         MemberSample[] given, MemberSample[] advertised, CancellationToken cancellation)
     {
         MemberSample[] first = Liveness.Of(given, advertised);
-        if (IsDirect || !first.Any(static member => member.Answers))
+        if (IsDirect || !first.Any(static m => m.Answers && m is not { Status: null, IsLeaderless: true }))
         {
             return first;
         }
@@ -68,8 +74,23 @@ internal sealed class MemberInspections(IMemberInspector inspector, TimeProvider
         [
             .. second.Select((member, i) => seen[i] is { Answers: true }
                 ? member with { RoundTrip = first[i].RoundTrip, Problem = first[i].Problem }
-                : member),
+                : member with { PeerProblem = seen[i]?.PeerProblem }),
         ];
+    }
+
+    /// <inheritdoc cref="IMemberInspector.CanReadAsync"/>
+    public async Task<bool> CanReadAsync(CancellationToken cancellation)
+    {
+        using var limit = new CancellationTokenSource(ReadTimeout, clock);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        try
+        {
+            return await inspector.CanReadAsync(ended.Token);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            return false;
+        }
     }
 
     // The first request has also paid for the connection and for the metrics.

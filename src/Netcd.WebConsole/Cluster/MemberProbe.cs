@@ -64,6 +64,11 @@ internal sealed class MemberProbe : IDisposable
 
         TimeSpan roundTrip = Settings.Clock.GetElapsedTime(begun);
         await reading;
+        if (!sample.Answers && _figures is { WaitsForLeader: true })
+        {
+            return new MemberSample(member, true) { Figures = _figures, FiguresBefore = _figuresBefore };
+        }
+
         sample = sample with { MetricsProblem = _figures is null ? _metricsProblem : null };
         return sample with { RoundTrip = sample.Answers ? roundTrip : null, Figures = _figures, FiguresBefore = _figuresBefore };
     }
@@ -72,7 +77,9 @@ internal sealed class MemberProbe : IDisposable
     public void Dispose() => _client.Dispose();
 
     /// <summary>Texts of failed connections go from what was tried to the cause.</summary>
-    private static string CauseIn(string message) => message[(message.LastIndexOf(": ", StringComparison.Ordinal) is var mark and >= 0 ? mark + 2 : 0)..].Trim('"');
+    private static string CauseIn(string message) => message.Split("x509: ", 2) is [_, var certificate]
+        ? certificate.Trim('"')
+        : message[(message.LastIndexOf(": ", StringComparison.Ordinal) is var mark and >= 0 ? mark + 2 : 0)..].Trim('"');
 
     private static string CauseOf(RpcException e) =>
         e.Code == RpcStatusCode.DeadlineExceeded ? "no response in time" : CauseIn(e.Message);

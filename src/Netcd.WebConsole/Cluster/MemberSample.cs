@@ -29,6 +29,18 @@ internal sealed record MemberSample(Member Member, bool Answers)
     /// <summary>Why its address gave no response, or empty. It may still have responded through a member.</summary>
     public string Problem { get; init; } = "";
 
+    /// <summary>Why its advertised client URL gave no response although another address did, or null.</summary>
+    public string? AdvertisedProblem { get; init; }
+
+    /// <summary>Why another member got no response at its peer URL, or null.</summary>
+    public string? PeerProblem { get; init; }
+
+    /// <summary>Whether it responds and reports that it has no leader.</summary>
+    public bool IsLeaderless => Answers && (Status is null ? Figures?.HasLeader == false : Status.Leader == 0);
+
+    /// <inheritdoc cref="MemberFigures.HasLostDirectory"/>
+    public bool HasLostDirectory => Figures?.HasLostDirectory == true;
+
     /// <summary>Time until it answered.</summary>
     public TimeSpan? RoundTrip { get; init; }
 

@@ -113,5 +113,13 @@ public sealed class MetricsPage(ReadOnlyMemory<byte> text)
         return found;
     }
 
+    /// <summary>Returns one label of each series of a metric whose value is positive.</summary>
+    internal IEnumerable<string> LabelsOf(string metric, string label) =>
+        Values(metric).Where(static series => series.Value > 0).Select(series => LabelOf(series.Labels, label));
+
+    /// <summary>Returns the value of a label, or an empty string if the series lacks it.</summary>
+    internal static string LabelOf(string labels, string name) =>
+        labels.Split(name + "=\"", 2) is [_, var rest] ? rest.Split('"')[0] : "";
+
     private static bool TryNumber(ReadOnlySpan<byte> text, out double value) => Utf8Parser.TryParse(text, out value, out int used) && used == text.Length;
 }

@@ -13,28 +13,34 @@ internal static class Overview
     /// <param name="more">The results of the checks that need calls of their own, or null for none.</param>
     public static OverviewAnswer Of(ClusterSample sample, double growth, Findings? more = null)
     {
-        IReadOnlyList<RiskAnswer> risks = RiskList.Of(sample, growth, more ?? Findings.None);
+        // After a split, the command of any other finding could reach the wrong cluster.
+        IReadOnlyList<RiskAnswer> risks =
+            sample.Endpoints.SplitRisk() is { } split ? [split] : RiskList.Of(sample, growth, more ?? Findings.None);
         Verdict verdict = Verdict.Of(sample, risks);
-        int working = sample.Voters.Count(static member => member is { IsUp: true, DiskStall: null });
+        int working = sample.Voters.Count(static member =>
+            member is { IsUp: true, DiskStall: null, HasLostDirectory: false, IsLeaderless: false, PeerProblem: null });
         return new OverviewAnswer(
             verdict.State,
             verdict.Sentence,
             sample.HasLeader ? Math.Max(0, working - sample.Quorum) : 0,
-            verdict.Next,
+            verdict.Next is { } next ? next with { Text = AdviceText.ForDeployment(next.Text, sample) } : null,
             sample.Revision,
             sample.Members.Max(static member => member.Figures?.Keys),
             [.. sample.Members.Select(member => Of(sample, member))],
-            risks,
-            sample.At.ToUnixTimeMilliseconds());
+            [.. risks.Select(risk => risk with { Reason = AdviceText.ForDeployment(risk.Reason, sample) })],
+            sample.At.ToUnixTimeMilliseconds())
+        {
+            Backup = BackupRisks.StateOf(sample),
+        };
     }
 
     /// <summary>The answer for strangers, whom etcd tells no more than whether it works.</summary>
     public static OverviewAnswer ForStrangers(ClusterSample sample)
     {
         (string state, string sentence) =
-            sample.IsDown ? ("down", "Down. The cluster cannot accept writes. Sign in for details.")
+            sample.IsDown ? ("down", "Down. The cluster cannot accept writes without a quorum. Run etcdctl doctor.")
             : sample.Up < sample.Quorum ? ("unknown", "Unknown. Too few members can be reached from here.")
-            : ("healthy", "Available. Sign in to see the members.");
+            : ("unknown", "Unknown. The cluster has a leader. Sign in to check its health.");
         return new OverviewAnswer(
             state,
             sentence,
@@ -68,7 +74,7 @@ internal static class Overview
 
     private static string StateOf(MemberSample member) =>
         member.IsUnknown ? "unknown"
-        : member.IsDown ? "down"
+        : member.IsDown || member.HasLostDirectory ? "down"
         : member.RoundTrip?.TotalMilliseconds >= SlowMs || member.SyncMs >= SlowMs ? "slow"
         : "ok";
 }

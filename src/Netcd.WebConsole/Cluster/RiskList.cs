@@ -11,7 +11,6 @@ internal static class RiskList
     private const long FarBehind = 5000;
 
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan BackupInterval = TimeSpan.FromDays(1);
 
     /// <summary>The risks, the worst first.</summary>
     /// <param name="sample">The newest look.</param>
@@ -23,12 +22,14 @@ internal static class RiskList
             .Concat(SpaceRisks.Of(sample, growth, more.Space))
             .Concat(IntegrityRisks.Of(sample))
             .Concat(StalledDisks(sample))
+            .Concat(MemberFaults.Of(sample))
             .Concat(Outages(sample))
             .Concat(sample.Members.Where(static member => member.Answers).SelectMany(member => OfMember(sample, member)))
             .Concat(CoverageRisks.Of(sample))
             .Concat(Connections(sample))
             .Concat(Clocks(sample))
-            .Concat(Backups(sample))
+            .Concat(BackupRisks.Of(sample))
+            .Concat(SettingRisks.Of(sample))
             .Concat(sample.Members.SelectMany(Records))
             .Concat(Settings(sample))
             .Concat(HistoryRisks.Of(sample))
@@ -81,11 +82,22 @@ internal static class RiskList
             yield return new(Severity.Critical, "The cluster has no leader", "Writes and linearizable reads fail.");
         }
 
+        foreach (RiskAnswer risk in sample.Endpoints.SilentRisks())
+        {
+            yield return risk;
+        }
+
         foreach (MemberSample member in sample.Members.Where(
             static m => m is { Answers: false, DiskStall: null, Integrity: not { IsRepairing: true } }))
         {
             string cause = member.Problem.TrimEnd('.');
-            yield return member.IsDown
+            yield return member.Member is { IsLearner: true, Name: "" }
+                ? new(
+                    Severity.Warning,
+                    $"The learner {member.Name} was added but has never started",
+                    "If member replace was interrupted, run it again, and it prints the settings to start the member "
+                    + $"with. If you do not need the learner, run `etcdctl member remove {member.Id}`.")
+                : member.IsDown
                 ? new(
                     sample.IsDown ? Severity.Critical : Severity.Warning,
                     $"{member.Name} is down",
@@ -179,47 +191,8 @@ internal static class RiskList
         }
     }
 
-    private static IEnumerable<RiskAnswer> Backups(ClusterSample sample)
-    {
-        MemberFigures[] figures = [.. sample.Members.Select(static member => member.Figures).OfType<MemberFigures>()];
-        if (figures.Length < sample.Members.Count || figures.Any(static f => f.Backups is null || f.Started is null))
-        {
-            yield break;
-        }
-
-        DateTimeOffset? last = figures.Max(static f => f.LastBackup);
-        bool hasNone = figures.All(static f => f.Backups == 0);
-        TimeSpan age = sample.At - (last ?? figures.Min(static f => f.Started!.Value));
-        if ((hasNone || last is not null) && age > BackupInterval)
-        {
-            yield return new(
-                Severity.Warning,
-                last is null ? $"No backup for at least {Amounts.Of(age)}" : $"The last backup is {Amounts.Of(age)} old",
-                "Replication does not protect against a wrong command or the loss of the whole cluster. This check "
-                + "cannot see backups made with disk snapshots. The following command overwrites backup.db if "
-                + "it exists.",
-                "etcdctl snapshot save backup.db");
-        }
-    }
-
     private static IEnumerable<RiskAnswer> Records(MemberSample member)
     {
-        if (member.Figures?.BackupFails == true)
-        {
-            yield return new(
-                Severity.Critical,
-                $"The backup of {member.Name} is failing",
-                "New writes may be missing from the backup. The member keeps retrying and logs the cause.",
-                "journalctl -u etcd -g backup",
-                member.Member.Name);
-        }
-
-        if (member.Figures?.BackupGaps is > 0 and var gaps)
-        {
-            yield return new(
-                Severity.Info, $"The backup of {member.Name} has {Amounts.Count((int)gaps, "gap")}", "The backup of another member may cover that time.", "etcdutl backup list LOCATION", member.Member.Name);
-        }
-
         if (member.Figures?.LostAuditEvents is > 0 and var lost)
         {
             yield return new(
@@ -258,7 +231,8 @@ internal static class RiskList
             yield return new(
                 Severity.Info,
                 "The cluster cannot tolerate a member failure",
-                "Run at least three members. Add each one as a learner, start it, and then promote it.",
+                "Run at least three members. Add each one as a learner, start it, and then promote it."
+                + (voters == 2 ? " If member replace was interrupted, run the command that it printed instead." : ""),
                 "etcdctl member add NAME --learner --peer-urls=http://HOST:2380");
         }
         else if (voters % 2 == 0)

@@ -20,11 +20,22 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         int total = sample.Voters.Count;
         int spare = sample.Up - sample.Quorum;
         string up = $"{sample.Up} of {total} members up";
+        if (sample.Endpoints.IsSplit)
+        {
+            return new("degraded", "Split. Clients see different data, depending on the endpoint.", First(risks));
+        }
+
         if (!sample.Members.Any(static member => member.Answers))
         {
             return sample.Members.Any(static member => member.Integrity is { IsRepairing: true })
                 ? new("unknown", "Unknown. The members that respond are waiting for a repair.", First(risks))
                 : new("unknown", "Unknown. Cannot connect to any member.", CheckConnection(sample));
+        }
+
+        RiskAnswer[] faults = [.. MemberFaults.Of(sample)];
+        if (sample.IsDown && faults is [var cause, ..])
+        {
+            return new("down", $"Quorum lost. {cause.Title}.", First(faults));
         }
 
         if (spare < 0 && !sample.HasUnknown)
@@ -60,6 +71,11 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
             return new("degraded", $"Degraded. {up}, but the disk of {stalled.Name} has stalled.", First(risks));
         }
 
+        if (faults is [var fault, ..])
+        {
+            return new("degraded", $"Degraded. {fault.Title}.", First(faults));
+        }
+
         if (sample.HasUnknown)
         {
             const string Check = "The other members may be running, but no member's /metrics page is available to "
@@ -69,13 +85,15 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         }
 
         bool isBlind = sample.Members.Any(static member => member is { Answers: true, MetricsProblem: not null })
-            || sample.Members.All(static member => member.Status is null);
+            || sample.Members.All(static member => member.Status is null)
+            || sample.Endpoints.Silent.Count > 0;
         string[] skipped = [.. sample.Members.Where(static m => m.IsUp && m.Status is null).Select(static m => m.Name)];
         string except = skipped.Length > 0 ? $" Not fully checked: {Amounts.List(skipped)}." : "";
         string tolerance =
             spare == 0 ? "One more failure stops writes" : $"Tolerates {Amounts.Count(spare, "more failure")}";
-        return down.Length > 0 ? new("degraded", $"Degraded. {up}. {tolerance}.", Restart(down, 1, sample.At))
-            : risks is [{ Severity: Severity.Critical }, ..]
+        return down.Length > 0
+                ? new("degraded", $"Degraded. {up}. {tolerance}.", WithReplacement(Restart(down, 1, sample.At), down))
+            : risks is [{ Severity: Severity.Critical }, ..] || sample.Alarms.Count > 0
                 ? new("degraded", $"At risk. {up}, but a critical problem needs attention.", First(risks))
             : isBlind ? new("unknown", $"Unknown. {up}, but some checks could not run.", First(risks))
             : total == 1 ? new("healthy", $"Healthy. Single member, no fault tolerance.{except}", First(risks))
@@ -100,13 +118,21 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         return new NextStep($"{causes.TrimEnd('.')}. {advice}", null);
     }
 
+    private static NextStep WithReplacement(NextStep restart, MemberSample[] down) =>
+        Array.Find(down, static member => member.Member.Name.Length > 0) is not { } lost ? restart : restart with
+        {
+            Text = $"{restart.Text} If {lost.Name} has lost its disk or its data, run "
+                + $"`etcdctl member replace {AdviceText.Argument(lost.Name, lost.Id)}` instead.",
+        };
+
     private static NextStep WithTakeover(NextStep restart, ClusterSample sample)
     {
         // A takeover waits for every member that it is not told about, including learners.
         string lost = string.Join(',', sample.Members.Where(static m => m.IsDown).Select(static m => m.Id));
         string price = sample.Voters.Count - sample.Up < sample.Quorum
             ? "No acknowledged write is lost, but never do this on both sides of a broken link."
-            : "The missing members may have writes that the others lack, so this also needs --take-over-accept-loss.";
+            : "This also needs --take-over-accept-loss, because writes that only the missing members have are lost. "
+                + "Make sure first that those members are stopped, and not only cut off.";
         return restart with
         {
             Text = $"{restart.Text} If that is not possible, restart every remaining netcd member with "

@@ -62,6 +62,7 @@ internal sealed class PermittedKeys(KeyReader reader, KeyAccess access)
         }
 
         entries.Sort(static (a, b) => a.Key.AsSpan().SequenceCompareTo(b.Key));
-        return new LevelAnswer(revision, total, entries, null) { IsLocal = reader.IsLocal };
+        bool isComplete = ranges.Count <= MostParts && entries.Sum(static e => e.IsPrefix ? e.Count : 1) >= total;
+        return new LevelAnswer(revision, total, entries, null) { IsLocal = reader.IsLocal, IsComplete = isComplete };
     }
 }

@@ -57,7 +57,10 @@ internal sealed class LeaseSurvey(EtcdClient client, IMemberInsight? insight, Ke
 
         return new Result(locks, new LeasesAnswer(
             ids.Length,
-            [.. leases.OrderBy(static lease => lease.TTL).Take(Soonest).Select(static lease => new LeaseAnswer(LeaseIds.ToText(lease.ID)!, lease.GrantedTTL, lease.TTL, lease.Keys.Count))]));
+            [.. leases.OrderBy(static lease => lease.TTL).Take(Soonest).Select(static lease => new LeaseAnswer(LeaseIds.ToText(lease.ID)!, lease.GrantedTTL, lease.TTL, lease.Keys.Count))])
+        {
+            IsComplete = readable.IsComplete && ids.Length <= MostLeases && names.Count <= MostLocks,
+        });
     }
 
     /// <summary>Null: released meanwhile, or for others.</summary>
@@ -81,10 +84,11 @@ internal sealed class LeaseSurvey(EtcdClient client, IMemberInsight? insight, Ke
                 Encoding.UTF8.GetString(holder.Value.Span[..Math.Min(holder.Value.Length, 200)]),
                 LeaseIds.ToText(holder.Lease) ?? "",
                 insight?.TimeOf(holder.CreateRevision) is { } since ? (long)(client.Options.Clock.GetUtcNow() - since).TotalMilliseconds : null,
-                leases.Find(lease => lease.ID == holder.Lease)?.TTL ?? 0,
+                leases.Find(lease => lease.ID == holder.Lease)?.TTL
+                    ?? Math.Max(0, (await client.Leases.TimeToLiveAsync(holder.Lease, false, cancellation)).TTL),
                 found.Count - 1);
         }
-        catch (RpcException e) when (e.Code == RpcStatusCode.PermissionDenied)
+        catch (RpcException e) when (e.Code is RpcStatusCode.PermissionDenied or RpcStatusCode.NotFound)
         {
             return null;
         }

@@ -12,9 +12,18 @@ internal static class LoadRanking
     /// <summary>The ways to rank the groups.</summary>
     public static readonly string[] Orders = ["cost", "requests", "written", "read", "cpu", "watches", "waiting"];
 
-    public static LoadAnswer Of(ClusterReport report, string by, string order, int limit) => new(
-        [.. Group(report.Members.SelectMany(static member => member.Clients), by, order).Take(limit)],
-        ProblemsOf(report));
+    /// <summary>Returns the most expensive groups. Load that has no name in this grouping comes last.</summary>
+    public static LoadAnswer Of(ClusterReport report, string by, string order, int limit)
+    {
+        Throttle[] throttles = [.. report.Members.SelectMany(static member => member.Throttles)];
+        IEnumerable<ClientCost> rows = Group(report.Members.SelectMany(static member => member.Clients), by, order);
+        return new([.. rows.Take(limit).OrderBy(row => IsUnnamed(row, by))], ProblemsOf(report))
+        {
+            IsThrottled = row => throttles.Any(throttle => throttle.User.Length > 0
+                ? by is "client" or "user" && throttle.User == row.User
+                : by is "client" or "address" && throttle.Address == row.Address),
+        };
+    }
 
     /// <summary>Names each member that is missing from a report, with the reason.</summary>
     public static string[] ProblemsOf(ClusterReport report) =>
@@ -45,6 +54,15 @@ internal static class LoadRanking
             Weight = group.Sum(static row => row.Weight),
         })
         .OrderByDescending(row => ValueOf(row, order));
+
+    // TLS handshakes and logins cost much processor time, and happen before there is a user or a key.
+    private static bool IsUnnamed(ClientCost row, string by) => by switch
+    {
+        "user" => row.User.Length == 0,
+        "prefix" => row.Prefix.Length == 0,
+        "client" => row is { User: "", Prefix: "", Requests: 0, Watches: 0, Refused: 0 },
+        _ => false,
+    };
 
     private static double ValueOf(ClientCost row, string order) => order switch
     {

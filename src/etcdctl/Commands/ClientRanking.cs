@@ -70,14 +70,14 @@ internal sealed class ClientRanking(FlagValues flags)
     private void Write(TextOutput output, LoadAnswer load)
     {
         string[] titles = ["REQ/S", "WRITE/S", "READ/S", "CPU", "WAIT", "REFUSED", "WATCH", _by.ToUpperInvariant()];
-        output.Columns(titles.Length - 1, [titles, .. load.Rows!.Select(Cells)]);
+        output.Columns(titles.Length - 1, [titles, .. load.Rows!.Select(row => Cells(row, load.IsThrottled(row)))]);
         foreach (string missing in load.Missing)
         {
             output.Line(TerminalText.Printable($"Not included: {missing}"));
         }
     }
 
-    private string[] Cells(ClientCost row) =>
+    private string[] Cells(ClientCost row, bool isThrottled) =>
     [
         Number(row.Requests),
         HumanBytes.Format((ulong)row.WrittenBytes),
@@ -92,6 +92,6 @@ internal sealed class ClientRanking(FlagValues flags)
             "address" => row.Address,
             "prefix" => row.Prefix.Length > 0 ? row.Prefix : "(none)",
             _ => $"{row.User} {row.Address} {row.Prefix}".Trim(),
-        },
+        } + (isThrottled ? " (throttled)" : ""),
     ];
 }

@@ -15,6 +15,8 @@ internal static class DoctorCommand
 {
     private const long LargeDatabaseBytes = 100_000_000;
 
+    private static readonly TimeSpan LoginWait = TimeSpan.FromSeconds(2);
+
     /// <summary>doctor.</summary>
     public static Command<CtlContext> Doctor { get; } = new()
     {
@@ -29,8 +31,8 @@ internal static class DoctorCommand
             growing database or an overload.
 
             A member counts as down only if the other members have no connection to it. Exits with status 0 if all
-            voting members are up, the metrics of every responding member could be read, and no finding is critical.
-            Otherwise it exits with status 1:
+            endpoints are one cluster, all voting members are up, the metrics of every responding member could be
+            read, and no finding is critical. Otherwise it exits with status 1:
 
               etcdctl doctor || send-alert
             """,
@@ -77,12 +79,18 @@ internal static class DoctorCommand
         OverviewAnswer found = Overview.Of(sample, sampler.History.Growth, more);
         found = found with
         {
-            Next = found.Next is { } next ? next with { Command = commands.Complete(next.Command) } : null,
+            Next = found.Next is { } next
+                ? new NextStep(commands.CompleteQuoted(next.Text), commands.Complete(next.Command))
+                : null,
             Risks =
             [
                 .. CheckOwnCertificates(session.Options.Tls, sample.At).Concat(found.Risks)
                     .OrderBy(static risk => Severity.Rank(risk.Severity))
-                    .Select(risk => risk with { Command = commands.Complete(risk.Command) }),
+                    .Select(risk => risk with
+                    {
+                        Reason = commands.CompleteQuoted(risk.Reason),
+                        Command = commands.Complete(risk.Command),
+                    }),
             ],
         };
         session.Print(new JsonAnswer<OverviewAnswer>(found, Write));
@@ -104,15 +112,23 @@ internal static class DoctorCommand
     /// <summary>A client that can also look at a cluster which is down.</summary>
     private static async Task<EtcdClient> ConnectAsync(CtlSession session)
     {
-        EtcdClientOptions options = session.Options with { OnRetry = null, OnFailure = null };
+        EtcdClient client = CtlSession.CreateClient(session.Options with { OnRetry = null, OnFailure = null });
+        using var limit = new CancellationTokenSource(LoginWait, session.Options.Clock);
         try
         {
-            return await session.ConnectAsync(options);
+            await client.LogInAsync(limit.Token);
         }
-        catch (CommandException) when (options.User is null)
+        catch (RpcException e) when (e.Code is RpcStatusCode.InvalidArgument or RpcStatusCode.Unauthenticated)
         {
-            return new EtcdClient(options);
+            await client.DisposeAsync();
+            throw new CommandException(ExitCode.BadConnection, ErrorText.Of(e));
         }
+        catch (Exception e) when (e is RpcException or OperationCanceledException)
+        {
+            // A login needs a quorum. The samples show why there is none.
+        }
+
+        return client;
     }
 
     private static void Write(TextOutput output, OverviewAnswer found)

@@ -5,10 +5,7 @@ using Netcd.Etcdctl.Session;
 namespace Netcd.Etcdctl.Commands;
 
 /// <summary>Adds the user's connection flags to suggested commands, so that they act on the same cluster.</summary>
-/// <param name="flags">
-/// The flags before the environment is applied. A variable reaches the suggested command by itself, and etcdctl
-/// rejects a flag whose variable is also set.
-/// </param>
+/// <param name="flags">The flags before the environment is applied, which reaches a command by itself.</param>
 internal sealed class SuggestedCommands(FlagValues flags)
 {
     private const string Tool = "etcdctl ";
@@ -18,9 +15,10 @@ internal sealed class SuggestedCommands(FlagValues flags)
     private static readonly string[] Omitted =
         [GlobalFlags.Password, GlobalFlags.Debug, OutputFlags.WriteOut.Name, OutputFlags.Hex.Name];
 
-    private readonly string _flags = string.Concat(GlobalFlags.All
+    private readonly string[] _flags = GlobalFlags.All
         .Where(flag => flags.IsSet(flag.Name) && !Omitted.Contains(flag.Name))
-        .Select(flag => $"--{flag.Name}={ValueOf(flag.Name, flags)} "));
+        .Select(flag => $"--{flag.Name}={ValueOf(flag.Name, flags)} ")
+        .ToArray();
 
     /// <summary>Whether to give more time to commands that take longer than the default on a large database.</summary>
     public bool ExtendsTimeout { get; set; }
@@ -29,10 +27,19 @@ internal sealed class SuggestedCommands(FlagValues flags)
     public string? Complete(string? line) =>
         line is null ? null : string.Join(Then, line.Split(Then).Select(CompleteChain));
 
+    /// <summary>Returns a text with the flags added to each command between backticks.</summary>
+    public string CompleteQuoted(string text) =>
+        string.Join('`', text.Split('`').Select((part, index) => index % 2 == 1 ? Complete(part) : part));
+
+    // A command for one member has its own endpoint, to which the user's endpoints must not be added.
+    private string FlagsFor(string command) => string.Concat(_flags.Where(flag =>
+        !command.Contains("--endpoints=", StringComparison.Ordinal)
+        || flag.Split('=')[0] is not ("--endpoints" or "--discovery-srv")));
+
     private string CompleteChain(string chain) => string.Join(And, chain.Split(And).Select(
         command => command.StartsWith(Tool, StringComparison.Ordinal) ? WithFlags(command) : command));
 
-    private string WithFlags(string command) => command.Insert(Tool.Length, _flags)
+    private string WithFlags(string command) => command.Insert(Tool.Length, FlagsFor(command))
         + (ExtendsTimeout && command.Split(' ')[1] is "compact" or "defrag" ? " --command-timeout=10m" : "");
 
     // Secrets stay out of the output, which often ends up in tickets. etcdctl prompts for a missing password.

@@ -88,19 +88,29 @@ internal sealed class CtlSession : IAsyncDisposable
         return new CtlSession(context, invocation.Flags, Printer.From(context, invocation.Flags), options);
     }
 
+    /// <summary>Creates a client without contacting a server.</summary>
+    /// <exception cref="CommandException">An endpoint is invalid.</exception>
+    public static EtcdClient CreateClient(EtcdClientOptions options)
+    {
+        try
+        {
+            return new EtcdClient(options);
+        }
+        catch (ArgumentException e)
+        {
+            throw new CommandException(ExitCode.BadConnection, e.Message);
+        }
+    }
+
     /// <summary>Makes a client and logs in.</summary>
     /// <exception cref="CommandException">An endpoint makes no sense, or user and password are refused.</exception>
     public async Task<EtcdClient> ConnectAsync(EtcdClientOptions options)
     {
         try
         {
-            var client = new EtcdClient(options);
+            EtcdClient client = CreateClient(options);
             await LogInAsync(client);
             return client;
-        }
-        catch (ArgumentException e)
-        {
-            throw new CommandException(ExitCode.BadConnection, e.Message);
         }
         catch (RpcException e)
         {

@@ -6,6 +6,17 @@ namespace Netcd.Etcdctl.Tests;
 
 public sealed class SuggestedCommandsTests
 {
+    [Fact]
+    public void A_quoted_command_gets_the_flags_and_keeps_its_own_endpoint()
+    {
+        var flags = new FlagValues(GlobalFlags.All);
+        FlagParser.Parse(["--endpoints=a,b", "--cacert=ca"], flags, []);
+
+        Assert.Equal(
+            "Run `etcdctl --cacert=ca --endpoints=b defrag`.",
+            new SuggestedCommands(flags).CompleteQuoted("Run `etcdctl --endpoints=b defrag`."));
+    }
+
     [Theory]
     [InlineData("--endpoints=https://a:2379,https://b:2379", "--endpoints=https://a:2379,https://b:2379 ")]
     [InlineData("--cacert=my ca.crt", "--cacert='my ca.crt' ")]

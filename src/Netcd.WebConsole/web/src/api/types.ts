@@ -50,6 +50,7 @@ export interface Overview {
   keys: number | null;
   members: Member[];
   risks: Risk[];
+  backup?: { state: 'running' | 'starting' | 'failing' | 'none' | 'unknown'; text: string } | null;
   at: number;
 }
 
@@ -88,6 +89,7 @@ export interface Level {
   /** Keys below the prefix, on all levels. */
   total: number;
   entries: (Folder | Leaf)[];
+  isComplete?: boolean;
   next: string | null;
   isLocal: boolean;
 }
@@ -153,7 +155,11 @@ export interface SlowRequest {
 
 export interface Live {
   locks: { name: string; key: string; holder: string; lease: string; heldMs: number | null; ttl: number; waiting: number }[];
-  leases: { total: number; soonest: { id: string; ttl: number; remaining: number; keys: number }[] };
+  leases: {
+    total: number;
+    soonest: { id: string; ttl: number; remaining: number; keys: number }[];
+    isComplete?: boolean;
+  };
   slow: SlowRequest[] | null;
   watchers: number | null;
   isLocal: boolean;
@@ -169,6 +175,7 @@ export interface ClientCost {
   cpuMs: number;
   waitMs: number;
   refused: number;
+  isThrottled?: boolean;
   watches: number;
 }
 

@@ -70,6 +70,7 @@ function Listing({ prefix, pages, turn }: { prefix: string; pages: string[]; tur
           {level.isLocal && <LocalData />}
           <p class="hint above" title={`As of revision ${count(level.revision)}`}>
             {plural(level.total, 'key')} in total
+            {level.isComplete === false && ' · the list is incomplete'}
           </p>
           {level.entries.length > 0 && <Entries prefix={prefix} of={level.entries} />}
           <p class="rest">

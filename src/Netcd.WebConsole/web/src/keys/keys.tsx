@@ -9,7 +9,7 @@ import { KeyDetail } from './detail';
 import { FolderDetail } from './folder';
 import { NewKey } from './new-key';
 import { SearchResults } from './search';
-import { isLocal, refresh, reveal } from './tree';
+import { isLocal, isPartial, refresh, reveal } from './tree';
 import { TreeView } from './tree-view';
 
 /** The folder that holds a key, as base64. */
@@ -76,6 +76,7 @@ export function KeysView() {
             <Icon name="history" />
           </button>
         </div>
+        {isPartial.value && <p class="hint">The tree shows only some of your keys. Search finds the others.</p>}
         {isLocal.value && !key && !prefix && <LocalData />}
         {text ? <SearchResults text={text} selected={key} /> : <TreeView selected={key ? 'k' + key : prefix ? 'f' + prefix : null} />}
       </section>

@@ -68,10 +68,14 @@ function set(prefix: string, branch: Branch): void {
 /** Whether a loaded part of the tree came from one member's local data. */
 export const isLocal = signal(false);
 
+/** Whether the server has left entries out of the tree. */
+export const isPartial = signal(false);
+
 async function ask(prefix: string, after?: string | null): Promise<Level> {
   const query = { prefix: keyed(prefix), after: keyed(after), limit: after ? PAGE : FIRST_PAGE };
   const level = await get<Level>('keys', query);
   isLocal.value ||= level.isLocal;
+  isPartial.value ||= level.isComplete === false;
   return level;
 }
 
@@ -186,6 +190,7 @@ export async function reveal(key: string): Promise<void> {
 export async function refresh(): Promise<void> {
   generation++;
   isLocal.value = false;
+  isPartial.value = false;
   const wanted = [...open.value].sort((a, b) => a.length - b.length);
   branches.value = new Map();
   pending.clear();

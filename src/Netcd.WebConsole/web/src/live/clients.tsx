@@ -9,7 +9,7 @@ import { type Column, Table } from './table';
 const GROUPINGS = ['Client', 'User', 'Address', 'Prefix'];
 const ORDERS = ['Cost', 'Requests', 'Written', 'Read', 'CPU', 'Watches', 'Waiting'];
 
-const name = (text: string) => (text ? <bdi dir="auto">{text}</bdi> : null);
+const name = (text: string) => (text ? <bdi dir="auto">{text}</bdi> : '(none)');
 const number = (value: number) => (value < 10 ? value.toFixed(1) : compact(value));
 const rate = (value: number, format: (value: number) => string) => (value > 0 ? `${format(value)}/s` : null);
 
@@ -18,6 +18,11 @@ const NAMES: Column<ClientCost>[] = [
   { title: 'Address', of: (row) => <code>{row.address}</code> },
   { title: 'Prefix', of: (row) => name(row.prefix) },
 ];
+
+const THROTTLE: Column<ClientCost> = {
+  title: 'Limit',
+  of: (row) => (row.isThrottled ? <span class="tag">throttled</span> : null),
+};
 
 const COSTS: Column<ClientCost>[] = [
   { title: 'Requests', of: (row) => rate(row.requests, number), isFigure: true },
@@ -58,7 +63,11 @@ const Ranking = ({ by, sort }: { by: string; sort: string }) => (
               label="Busiest clients"
               rows={rows}
               id={(row) => JSON.stringify([row.user, row.address, row.prefix])}
-              columns={[...NAMES.filter(({ title }) => by === 'Client' || title === by), ...COSTS]}
+              columns={[
+                ...NAMES.filter(({ title }) => by === 'Client' || title === by),
+                ...(rows.some((row) => row.isThrottled) ? [THROTTLE] : []),
+                ...COSTS,
+              ]}
             />
           </>
         )}

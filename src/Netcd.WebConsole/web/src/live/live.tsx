@@ -55,6 +55,9 @@ const Activity = ({ part }: { part: string }) => (
     {(live) => (
       <>
         {live.isLocal && <LocalData />}
+        {!live.isLocal && part !== 'slow' && live.leases.isComplete === false && (
+          <p class="hint">This is a sample, because there are too many leases, locks or keys to examine them all.</p>
+        )}
         <Part name={part} of={live} />
       </>
     )}

@@ -1,0 +1,39 @@
+namespace Netcd.WebConsole.Cluster;
+
+/// <summary>What a member's metrics say about its settings.</summary>
+internal sealed record SettingsReport
+{
+    private const string FileName = "netcd_config_file_in_use";
+    private const string IgnoredName = "netcd_ignored_setting";
+    private const string PeerUrlName = "netcd_peer_url_mismatch";
+    private const string AloneName = "netcd_restored_alone";
+    private const string V2Name = "netcd_backup_omits_v2_keys";
+    private const string TakeoverName = "netcd_takeover_configured";
+
+    /// <summary>The metrics that are read.</summary>
+    public static string[] Names => [FileName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName];
+
+    public bool UsesFile { get; init; }
+
+    /// <summary>The settings without effect, each with the key to use instead or an empty string.</summary>
+    public IReadOnlyList<(string Setting, string Key)> Ignored { get; init; } = [];
+
+    /// <summary>The configured peer URLs if the cluster has recorded the default instead, or else null.</summary>
+    public string? UnrecordedPeerUrls { get; init; }
+
+    public bool IsRestoredAlone { get; init; }
+
+    public bool OmitsV2Keys { get; init; }
+
+    public bool HasTakeover { get; init; }
+
+    public static SettingsReport Of(MetricsPage page) => new()
+    {
+        UsesFile = page.Sum(FileName) > 0,
+        Ignored = [.. page.LabelsOf(IgnoredName, "setting").Zip(page.LabelsOf(IgnoredName, "key"))],
+        UnrecordedPeerUrls = page.LabelsOf(PeerUrlName, "configured").FirstOrDefault(),
+        IsRestoredAlone = page.Sum(AloneName) > 0,
+        OmitsV2Keys = page.Sum(V2Name) > 0,
+        HasTakeover = page.Sum(TakeoverName) > 0,
+    };
+}
