@@ -73,7 +73,7 @@ internal static class MemberCommands
                     """
                     Checks and prints the plan first. It then adds the new member as a learner, prints its startup
                     settings, waits until it has caught up, promotes it and removes the old member. The replacement
-                    for a learner stays a learner. If the command is interrupted, run it again to resume.
+                    for a learner stays a learner. It also prints the command that resumes after an interruption.
 
                     To replace a member that has lost its disk, at the same address:
 
@@ -89,6 +89,7 @@ internal static class MemberCommands
                         "peer-urls",
                         "peer URLs of the new member, comma-separated (default: the old member's peer URLs)"),
                     Flag.Text("name", "name of the new member (default: the old member's name)"),
+                    Flag.Text("role", "role of the new member, voter or learner (default: the old member's role)"),
                     Flag.Switch("dry-run", "check and print the plan without changing the cluster"),
                 ],
                 NeedsFullName = true,
@@ -145,20 +146,33 @@ internal static class MemberCommands
         }
 
         string urls = invocation.Flags.Text("peer-urls");
+        bool? votes = invocation.Flags.Text("role").ToLowerInvariant() switch
+        {
+            "" => null,
+            "voter" => true,
+            "learner" => false,
+            _ => throw CommandException.BadArguments("--role must be voter or learner"),
+        };
+        var commands = new SuggestedCommands(invocation.Flags);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         using var interrupted = new CancellationTokenSource();
         using IDisposable signals = context.Interrupts.Catch(interrupted.Cancel);
+        string name = invocation.Flags.Text("name");
+        string[] peerUrls = urls.Length > 0 ? Checked(urls) : [];
+        var replacement = new MemberReplacement(
+            context, session, invocation.Arguments[0], name, peerUrls, interrupted.Token)
+        {
+            Votes = votes,
+            Commands = commands,
+        };
         try
         {
-            string name = invocation.Flags.Text("name");
-            string[] peerUrls = urls.Length > 0 ? Checked(urls) : [];
-            var replacement = new MemberReplacement(
-                context, session, invocation.Arguments[0], name, peerUrls, interrupted.Token);
             return await replacement.RunAsync(invocation.Flags.Bool("dry-run"));
         }
         catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
         {
-            throw new CommandException(ExitCode.Interrupted, "interrupted; run the same command again to resume");
+            string next = replacement.ResumeCommand is { } command ? $"resume with `{command}`" : "nothing was changed";
+            throw new CommandException(ExitCode.Interrupted, $"interrupted; {next}");
         }
     }
 

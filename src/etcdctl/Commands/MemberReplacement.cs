@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -30,6 +31,15 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
 
     private string _told = "";
 
+    /// <summary>Whether the new member becomes a voter, or null for the role of the old one.</summary>
+    public bool? Votes { get; init; }
+
+    /// <summary>Adds the user's connection flags to the command that resumes the replacement.</summary>
+    public required SuggestedCommands Commands { get; init; }
+
+    /// <summary>The command that continues after an interruption, or null before the first change.</summary>
+    public string? ResumeCommand { get; private set; }
+
     /// <summary>Validates and prints the remaining steps, then runs them unless this is a dry run.</summary>
     /// <exception cref="CommandException">The member cannot be replaced; the message says why, and what to do.</exception>
     /// <exception cref="OperationCanceledException">It was interrupted.</exception>
@@ -37,8 +47,8 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
     {
         MemberListResponse cluster = await ListAsync();
         ClusterLiveness liveness = await ClusterLiveness.ReadAsync(session.Options, cluster, interrupted);
-        var plan = ReplacementPlan.Make(cluster.Members, liveness, given, name, peerUrls);
-        string steps = $"Plan:\n  {string.Join("\n  ", plan.Steps())}";
+        var plan = ReplacementPlan.Make(cluster.Members, liveness, given, name, peerUrls, Votes);
+        string steps = $"Plan:\n  {string.Join("\n  ", plan.Steps().DefaultIfEmpty("Nothing is left to do."))}";
         if (isDryRun)
         {
             context.Out.Line(steps);
@@ -47,12 +57,19 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
         }
 
         context.Warn(steps);
+        ResumeCommand = Commands.Complete(plan.ResumeCommand);
+        context.Warn($"If this is interrupted, continue with `{ResumeCommand}`");
         if (plan.RemovesFirst)
         {
             await RemoveAsync(plan.Old!, plan.IsOldDown ? ", which is not responding" : "");
         }
 
         Member next = plan.Added ?? await AddAsync(plan.Name, plan.PeerUrls);
+        if (next.Name.Length == 0)
+        {
+            PrintSettings(plan, cluster.Members.Where(m => m.ID != next.ID && !(plan.RemovesFirst && m == plan.Old)));
+        }
+
         while (next.IsLearner && await TryFinishAsync(plan, next.ID) is { Length: > 0 } obstacle)
         {
             Tell(obstacle);
@@ -61,7 +78,7 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
 
         if (plan is { Old: { } old, RemovesFirst: false })
         {
-            await LeadElsewhereAsync(old, next.ID);
+            await (plan.Promotes ? LeadElsewhereAsync(old, next.ID) : Task.CompletedTask);
 
             // The only endpoint may be the member that is removed, so the members are taken from its response.
             MemberRemoveResponse removed = await RemoveAsync(old, "");
@@ -93,6 +110,26 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
         await session.PrintAsync(new MemberAddedAnswer(added, newName, string.Join(',', urls)));
         context.Out.Flush();
         return added.Member;
+    }
+
+    /// <summary>Prints the settings as keys, because a member with a configuration file ignores variables.</summary>
+    private void PrintSettings(ReplacementPlan plan, IEnumerable<Member> others)
+    {
+        string own = plan.Name.Length > 0 ? plan.Name : "NAME";
+        IEnumerable<string> cluster = others
+            .SelectMany(static m => m.PeerURLs.Select(url => $"{(m.Name.Length > 0 ? m.Name : $"{m.ID:x}")}={url}"))
+            .Concat(plan.PeerUrls.Select(url => $"{own}={url}"));
+        context.Warn(
+            $"""
+
+            A member with a configuration file ignores flags and variables. Set these keys in that file, or else pass
+            them as flags. Keep its other settings, such as backup-to. If it has a wal-dir, empty that directory too.
+              name: {GoQuote.Quote(own)}
+              initial-cluster: {GoQuote.Quote(string.Join(',', cluster))}
+              initial-advertise-peer-urls: {GoQuote.Quote(string.Join(',', plan.PeerUrls))}
+              initial-cluster-state: existing
+
+            """);
     }
 
     /// <summary>Checks that the new member runs, and promotes it if the plan says so.</summary>

@@ -1,4 +1,5 @@
 using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Output;
 using Netcd.Primitives.GoText;
 using Member = Netcd.Protocol.Rpc.Member;
 
@@ -32,7 +33,13 @@ internal sealed record ReplacementPlan
     public bool RemovesFirst => Old is not null && (IsOldDown || Old.IsLearner);
 
     /// <summary>Whether the new member becomes a voter. The replacement of a learner stays a learner.</summary>
-    public bool Promotes => Old is not { IsLearner: true };
+    public bool Promotes { get; private init; }
+
+    /// <summary>The command that continues this plan after any of its steps.</summary>
+    public string ResumeCommand =>
+        $"etcdctl member replace {(Old is null ? ShellText.Quote(Name) : $"{Old.ID:x16}")}"
+        + (Old is null ? "" : $" --name={ShellText.Quote(Name)}")
+        + $" --peer-urls={ShellText.Quote(Join(PeerUrls))} --role={(Promotes ? "voter" : "learner")}";
 
     /// <summary>Plans a replacement.</summary>
     /// <param name="members">The current members.</param>
@@ -40,18 +47,20 @@ internal sealed record ReplacementPlan
     /// <param name="given">The name or ID of the old member.</param>
     /// <param name="name">The name of the new member; empty for the old name.</param>
     /// <param name="peerUrls">The peer URLs of the new member; empty for the old URLs.</param>
+    /// <param name="votes">Whether the new member becomes a voter; null for the role of the old one.</param>
     /// <exception cref="CommandException">The replacement is ambiguous, unsafe or impossible.</exception>
     public static ReplacementPlan Make(
         IReadOnlyList<Member> members,
         ClusterLiveness liveness,
         string given,
         string name,
-        IReadOnlyList<string> peerUrls)
+        IReadOnlyList<string> peerUrls,
+        bool? votes = null)
     {
         Member? old = Find(members, given, peerUrls);
         if (old is null)
         {
-            return Resume(members, given, name, peerUrls);
+            return Resume(members, liveness, given, name, peerUrls, votes);
         }
 
         IReadOnlyList<string> urls = peerUrls.Count > 0 ? peerUrls : old.PeerURLs;
@@ -59,12 +68,13 @@ internal sealed record ReplacementPlan
         if (old.IsLearner && plan.IsContinuedBy(old) && (old.Name.Length == 0 || liveness.IsUp(old)))
         {
             // An interrupted run leaves the new member as a learner with the name of the old one.
-            return plan with { Added = old };
+            return plan with { Added = old, Promotes = votes ?? InferVote(members, $"{Describe(old)} is a learner") };
         }
 
         plan = plan with
         {
             Old = old,
+            Promotes = votes ?? !old.IsLearner,
             IsOldDown = liveness.IsDown(old),
             Added = members.FirstOrDefault(member => member != old && Overlap(member.PeerURLs, urls)),
         };
@@ -115,24 +125,58 @@ internal sealed record ReplacementPlan
                 $"{named.Length} members are named {given}; specify one by its ID: {Describe(named)}");
     }
 
-    /// <summary>The old member is not in the cluster, which is a mistake unless its replacement is waiting.</summary>
+    /// <summary>The old member is not in the cluster, so an earlier run removed it or its name is mistyped.</summary>
     private static ReplacementPlan Resume(
-        IReadOnlyList<Member> members, string given, string name, IReadOnlyList<string> peerUrls)
+        IReadOnlyList<Member> members, ClusterLiveness liveness, string given, string name,
+        IReadOnlyList<string> peerUrls, bool? votes)
     {
         bool isId = given.Length >= ShortestId && given.All(char.IsAsciiHexDigit);
         string expected = name.Length > 0 || isId ? name : given;
-        bool isKnownByUrl = expected.Length == 0 && peerUrls.Count > 0;
+        bool takesAnyName = expected.Length == 0 && (peerUrls.Count > 0 || VotersOf(members) == 2);
         Member[] waiting =
         [
             .. members.Where(static member => member.IsLearner)
                 .Where(member => peerUrls.Count == 0 || Same(member.PeerURLs, peerUrls))
-                .Where(member => member.Name.Length == 0 || member.Name == expected || isKnownByUrl),
+                .Where(member => member.Name.Length == 0 || member.Name == expected || takesAnyName),
         ];
-        return waiting is [var added]
-            ? new ReplacementPlan { Added = added, Name = expected, PeerUrls = added.PeerURLs }
-            : throw CommandException.BadArguments(
-                $"no member has the name or ID {given}; the members are {Describe(members)}");
+        string unknown = $"no member has the name or ID {given}; the members are {Describe(members)}";
+        var plan = new ReplacementPlan { Name = expected, PeerUrls = peerUrls };
+        if (waiting is [var added])
+        {
+            bool promotes = votes ?? InferVote(members, $"{given} is not a member, and {Describe(added)} is a learner");
+            return plan with { Added = added, PeerUrls = added.PeerURLs, Promotes = promotes };
+        }
+
+        if (votes is not null && members.FirstOrDefault(m => m.Name.Length > 0 && plan.IsContinuedBy(m)) is { } done
+            && done.IsLearner != votes && liveness.IsUp(done))
+        {
+            return plan with { Added = done, Promotes = votes.Value };
+        }
+
+        bool isTaken = members.Any(m => m.Name == expected || Overlap(m.PeerURLs.Concat(m.ClientURLs), peerUrls));
+        if (peerUrls.Count == 0 || expected.Length == 0 || isTaken)
+        {
+            throw CommandException.BadArguments(
+                $"{unknown}. If that member was already removed, give the new member an unused name and address with "
+                + "--name and --peer-urls");
+        }
+
+        plan = plan with { Promotes = votes ?? InferVote(members, unknown) };
+        plan.CheckCluster(null, members, liveness);
+        return plan;
     }
+
+    /// <summary>
+    /// The cluster does not record the role of a removed member, so a standby learner looks like an unfinished
+    /// replacement. Only a cluster without fault tolerance is assumed to lack a voter.
+    /// </summary>
+    private static bool InferVote(IReadOnlyList<Member> members, string situation) => VotersOf(members) < 3
+        ? true
+        : throw Refusal(
+            $"{situation}. To continue an interrupted replacement, add --role=voter or --role=learner. To replace a "
+            + "running learner, stop it first");
+
+    private static int VotersOf(IReadOnlyList<Member> members) => members.Count(static member => !member.IsLearner);
 
     private bool IsContinuedBy(Member member) =>
         Same(member.PeerURLs, PeerUrls) && (member.Name.Length == 0 || member.Name == Name);
@@ -182,7 +226,7 @@ internal sealed record ReplacementPlan
     }
 
     /// <summary>Refuses what the cluster would refuse halfway, after the old member is gone.</summary>
-    private void CheckCluster(Member old, IReadOnlyList<Member> members, ClusterLiveness liveness)
+    private void CheckCluster(Member? old, IReadOnlyList<Member> members, ClusterLiveness liveness)
     {
         Member[] learners = [.. members.Where(member => member.IsLearner && member != old)];
         if (Added is null && learners.Length >= liveness.MaxLearners)

@@ -25,6 +25,7 @@ internal static class SnapshotCommands
 
                       set -o pipefail; etcdctl snapshot save - | gzip > snapshot.db.gz
 
+                    With several endpoints, the snapshot comes from a member that has all acknowledged writes.
                     The command waits for the member for --dial-timeout or --command-timeout, whichever is longer.
                     """,
                 Run = SaveAsync,
@@ -67,16 +68,12 @@ internal static class SnapshotCommands
         }
 
         await using CtlSession session = CtlSession.Prepare(context, invocation);
-        IReadOnlyList<string> endpoints = session.Options.Endpoints;
-        if (endpoints.Count != 1)
-        {
-            throw new CommandException(ExitCode.Interrupted, $"snapshot must be requested to one selected node, not multiple [{string.Join(' ', endpoints)}]");
-        }
 
         // The pipe is opened first, so that its reader sees the end of the input if the login fails.
         string path = invocation.Arguments[0];
         using SnapshotSink? sink = await SnapshotSink.OpenAsync(context, path, session.ExplicitTimeout);
-        await using var client = await session.ConnectAsync(session.Options);
+        string endpoint = await SnapshotSource.ChooseAsync(session);
+        await using var client = await session.ConnectAsync(session.Options with { Endpoints = [endpoint] });
         string version =
             await new SnapshotSave(context, session.Release, client, path, sink).RunAsync(session.ExplicitTimeout);
         if (sink is not { IsStandardOutput: true })

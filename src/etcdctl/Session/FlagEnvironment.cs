@@ -1,4 +1,3 @@
-using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 
 namespace Netcd.Etcdctl.Session;
@@ -15,24 +14,22 @@ internal static class FlagEnvironment
     public static string NameOf(string flag) => Prefix + flag.ToUpperInvariant().Replace('-', '_');
 
     /// <summary>Adds what the variables set to what the command line set. A text that cannot be read is passed over with a warning.</summary>
-    /// <exception cref="CommandException">A flag and its variable are both set.</exception>
+    /// <remarks>A flag overrides its variable.</remarks>
     public static void Apply(CtlContext context, FlagValues flags)
     {
+        // The password in the environment belongs to the user in the environment.
+        bool replacesLogin = flags.IsSet(GlobalFlags.User)
+            && context.Environment.GetValueOrDefault(NameOf(GlobalFlags.User), "") is { Length: > 0 } user
+            && user != flags.Text(GlobalFlags.User);
         List<string> known = [.. Others];
         foreach (Flag flag in GlobalFlags.All)
         {
             string name = NameOf(flag.Name);
             known.Add(name);
             string text = context.Environment.GetValueOrDefault(name, "");
-            if (text.Length == 0)
+            if (text.Length == 0 || flags.IsSet(flag.Name) || (flag.Name == GlobalFlags.Password && replacesLogin))
             {
                 continue;
-            }
-
-            if (flags.IsSet(flag.Name))
-            {
-                throw new CommandException(ExitCode.Error,
-                    $"--{flag.Name} and {name} are both set; unset the variable or remove the flag");
             }
 
             if (flags.Set(flag, text) is { Length: > 0 } problem)

@@ -12,8 +12,8 @@ public sealed class ReferencePageTests
 
         `etcdctl` is the command-line client for netcd and etcd. `etcdctl COMMAND --help` prints the same information.
 
-        You can also set each global flag with an environment variable: `ETCDCTL_ENDPOINTS` sets `--endpoints`. Setting
-        both a flag and its variable is an error. With `ETCDCTL_API=2`, `etcdctl` has the commands of the
+        You can also set each global flag with an environment variable: `ETCDCTL_ENDPOINTS` sets `--endpoints`. A flag
+        overrides its variable. With `ETCDCTL_API=2`, `etcdctl` has the commands of the
         [v2 API](classic.md) instead of those below.
 
         As in etcd, connections go through the proxy in `HTTPS_PROXY`, even without TLS, unless the address is a

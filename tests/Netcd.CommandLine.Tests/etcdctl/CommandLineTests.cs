@@ -21,13 +21,15 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public async Task A_flag_and_its_variable_exclude_each_other()
+    public async Task A_flag_overrides_its_variable()
     {
         var run = new CtlRun();
         run.Environment["ETCDCTL_ENDPOINTS"] = "x:1";
-        await run.RunAsync("get", "a", "--endpoints=y:1");
-        Assert.Equal(1, run.ExitCode);
-        Assert.Equal("Error: --endpoints and ETCDCTL_ENDPOINTS are both set; unset the variable or remove the flag\n", run.Error);
+        run.Environment["ETCDCTL_USER"] = "root";
+        run.Environment["ETCDCTL_PASSWORD"] = "of root";
+        await run.RunAsync("get", "a", "--endpoints=y:1", "--user=app:p", "--debug", "--write-out=invalid");
+        Assert.Contains("ETCDCTL_ENDPOINTS=[y:1]\n", run.Error);
+        Assert.Contains("ETCDCTL_PASSWORD=\n", run.Error);
     }
 
     [Fact]

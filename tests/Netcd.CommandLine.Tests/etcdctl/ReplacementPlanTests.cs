@@ -12,7 +12,30 @@ public sealed class ReplacementPlanTests
     private readonly List<Member> _members = [MemberOf(1), MemberOf(2), MemberOf(3)];
     private readonly HashSet<ulong> _up = [1, 2, 3];
     private bool _hasWitness = true;
+    private bool? _votes;
     private int? _maxLearners;
+
+    [Fact]
+    public void A_standing_learner_is_promoted_only_on_request()
+    {
+        _members.Add(MemberOf(4, isLearner: true));
+        _up.Add(4);
+        AssertRefused("add --role=voter or --role=learner", () => Plan("m4"));
+        _votes = false;
+        Assert.False(Plan("m4").Promotes);
+        _votes = true;
+        Assert.True(Plan("m4").Promotes);
+    }
+
+    [Fact]
+    public void A_replacement_continues_after_the_removal()
+    {
+        AssertRefused("no member has the name or ID typo", () => Plan("typo", NewUrl));
+        _members.RemoveAt(2);
+        AssertRefused("--peer-urls", () => Plan("m3"));
+        Assert.Equal($"1. Add m3 at {NewUrl} as a learner.", Plan("m3", NewUrl).Steps().First());
+        Assert.EndsWith($"m3 --peer-urls={NewUrl} --role=voter", Plan("m3", NewUrl).ResumeCommand);
+    }
 
     [Fact]
     public void A_dead_voter_is_removed_first_and_a_running_one_last()
@@ -113,5 +136,5 @@ public sealed class ReplacementPlanTests
 
     private ReplacementPlan Plan(string old, string urls = "", string name = "") => ReplacementPlan.Make(
         _members, new(_up, _hasWitness, _maxLearners),
-        old, name, urls.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        old, name, urls.Split(',', StringSplitOptions.RemoveEmptyEntries), _votes);
 }
