@@ -12,6 +12,7 @@
 #   processes  kills, pauses and partitions real servers under load, and fills their disks (needs root)
 #   workloads  runs fresh generated workloads beside etcd (needs what scripts/test-extended.sh needs)
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
+#   drills     causes mishaps in real clusters, and recovers by following the advice that netcd prints
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
 #   space      writes 20 times the quota through a real API server, with a member down for a while (needs root)
@@ -80,6 +81,11 @@ soak_clusters() {
   prepare_interop_tests && dotnet test "${arguments[@]}" --no-build && run_extended_tests "${arguments[@]}"
 }
 
+soak_drills() {
+  local -x NETCD_DRILLS=all
+  prepare_interop_tests && run_extended_tests tests/Netcd.Interop.Tests --filter DrillTests
+}
+
 soak_upgrade() {
   locked install_debian_packages && locked publish_if_outdated && CURRENT=artifacts/netcd scripts/test-upgrade.sh
 }
@@ -124,7 +130,7 @@ size_of() {
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
       ;;
     workloads) sed -nE 's/^Workloads: ([0-9]+)/\1 workloads/p' ;;
-    clusters | tenants)
+    clusters | drills | tenants)
       awk '/^(Passed|Failed|Skipped)! / { failed += $4; passed += $6; skipped += $8 }
         END { if (passed + failed) printf "%d tests passed, %d failed, %d skipped\n", passed, failed, skipped }'
       ;;
@@ -134,7 +140,7 @@ size_of() {
 }
 
 stages=("$@")
-(($# > 0)) || stages=(seeds planted threads processes workloads clusters upgrade chart space undo tenants)
+(($# > 0)) || stages=(seeds planted threads processes workloads clusters drills upgrade chart space undo tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2

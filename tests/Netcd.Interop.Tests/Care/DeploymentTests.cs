@@ -41,11 +41,8 @@ public sealed class DeploymentTests
             try
             {
                 await SetUpAsync(deployment, row);
-                await Task.WhenAll(
-                    RetryAsync(() => DiagnoseAsync(deployment, row)),
-                    RetryAsync(() => RankAsync(deployment, row)),
-                    BrowseAsync(deployment));
-                await RetryAsync(() => ThrottleAsync(deployment, row));
+                await Task.WhenAll(DiagnoseAsync(deployment, row), RankAsync(deployment, row), BrowseAsync(deployment));
+                await ThrottleAsync(deployment, row);
             }
             catch (Exception e)
             {
@@ -80,22 +77,20 @@ public sealed class DeploymentTests
         }
     }
 
-    // The tools wait only a few seconds for each member, which a busy machine can exceed.
-    private static async Task RetryAsync(Func<Task> check)
+    // The tools wait only a few seconds for each member, which a busy machine can exceed. They say so when it happens.
+    private static async Task<T> WithoutTimeoutsAsync<T>(Func<Task<T>> read, Func<T, string> textOf)
     {
-        for (int attempt = 1; ; attempt++)
-        {
-            try
-            {
-                await check();
-                return;
-            }
-            catch (Xunit.Sdk.XunitException) when (attempt < 3)
-            {
-                continue;
-            }
-        }
+        T result = default!;
+        await Poll.UntilAsync("a result for which every member responded in time", ProcessCluster.Patience, async () =>
+            !Regex.IsMatch(textOf(result = await read()), "no response in time|deadline exceeded|still running"));
+        return result;
     }
+
+    private static Task<CommandResult> CtlAsync(Deployment deployment, string command) =>
+        WithoutTimeoutsAsync(() => deployment.CtlAsync(command), static run => run.StdoutText + run.StderrText);
+
+    private static Task<JsonElement> ConsoleAsync(Deployment deployment, string call) =>
+        WithoutTimeoutsAsync(() => deployment.ConsoleAsync(call), static response => $"{response}");
 
     private static async Task SetUpAsync(Deployment deployment, Row row)
     {
@@ -113,21 +108,19 @@ public sealed class DeploymentTests
 
         await Poll.UntilAsync("a write", ProcessCluster.Patience, async () =>
             (await deployment.CtlAsync("put /shop/a 1", "shop")).ExitCode == 0);
+        await Poll.UntilAsync($"a {row.State} cluster", ProcessCluster.Patience, async () =>
+            (await deployment.ConsoleAsync("overview")).GetProperty("state").GetString() == row.State);
     }
 
     private static async Task DiagnoseAsync(Deployment deployment, Row row)
     {
-        CommandResult doctor = await deployment.CtlAsync("doctor -w json");
+        CommandResult doctor = await CtlAsync(deployment, "doctor -w json");
         Assert.True(doctor.ExitCode == (row.State == "healthy" ? 0 : 1), doctor.StdoutText + doctor.StderrText);
         Check(JsonOf(doctor));
-        Check(await Poll.UntilAsync<object>("the console's checks", ProcessCluster.Patience, async () =>
-            await deployment.ConsoleAsync("overview") is var seen && !$"{seen}".Contains("still running")
-                ? seen
-                : null));
+        Check(await ConsoleAsync(deployment, "overview"));
 
-        void Check(object found)
+        void Check(JsonElement overview)
         {
-            var overview = (JsonElement)found;
             Assert.Equal(row.State, overview.GetProperty("state").GetString());
 
             // A busy machine is slow, and its disk may be small.
@@ -143,12 +136,12 @@ public sealed class DeploymentTests
     private static async Task RankAsync(Deployment deployment, Row row)
     {
         string[] missing = row.Missing is null ? [] : [row.Missing];
-        CommandResult clients = await deployment.CtlAsync("top --by=user -w json");
+        CommandResult clients = await CtlAsync(deployment, "top --by=user -w json");
         Assert.Equal(missing, Texts(JsonOf(clients).GetProperty("missing")));
         Assert.Equal(missing.Length, clients.ExitCode);
-        Assert.Equal(missing, Texts((await deployment.ConsoleAsync("load")).GetProperty("missing")));
+        Assert.Equal(missing, Texts((await ConsoleAsync(deployment, "load")).GetProperty("missing")));
 
-        CommandResult top = await deployment.CtlAsync("top --cluster -w json");
+        CommandResult top = await CtlAsync(deployment, "top --cluster -w json");
         JsonElement[] members = [.. JsonOf(top).EnumerateArray()];
         int complete = members.Count(static member => member.TryGetProperty("writes", out _));
         int expected = row.Kind switch { DeploymentKind.MemberDown => 2, DeploymentKind.OneClientUrl => 1, _ => 3 };
@@ -182,7 +175,7 @@ public sealed class DeploymentTests
     private static async Task ThrottleAsync(Deployment deployment, Row row)
     {
         string client = deployment.HasUsers ? "user shop" : "address 127.0.0.1";
-        CommandResult set = await deployment.CtlAsync($"throttle set {client} --block");
+        CommandResult set = await CtlAsync(deployment, $"throttle set {client} --block");
         Assert.EndsWith(row.Missing is null ? " a, b, c\n" : " a, b\n", set.StdoutText);
         Assert.Equal(row.Missing is null ? 0 : 1, set.ExitCode);
         Assert.Contains(row.Missing ?? "", set.StderrText);
@@ -190,7 +183,7 @@ public sealed class DeploymentTests
         CommandResult[] puts = await Task.WhenAll(deployment.Members.Take(row.Missing is null ? 3 : 2)
             .Select(member => deployment.CtlAsync("put /shop/a 2", "shop", member)));
         Assert.All(puts, static put => Assert.Contains("an operator has blocked", put.StderrText));
-        Assert.Equal("No clients are throttled.\n", (await deployment.CtlAsync($"throttle lift {client}")).StdoutText);
+        Assert.Equal("No clients are throttled.\n", (await CtlAsync(deployment, $"throttle lift {client}")).StdoutText);
     }
 
     private static JsonElement JsonOf(CommandResult result) => result.StdoutText.Length > 0

@@ -1,0 +1,110 @@
+namespace Netcd.Interop.Tests.Drills;
+
+/// <summary>Mishaps that cost a cluster its quorum, seem to do so, or split it.</summary>
+internal static class QuorumDrills
+{
+    private const string Password = "--cert=out/clients/ops/client.crt --key=out/clients/ops/client.key --user=root:p";
+
+    public static async Task LostQuorumAsync(Operator person)
+    {
+        // The advice allows for the loss of writes that a lacks, so the writer uses only a in this drill.
+        const string Cause = "Quorum lost: 1 of 3 members up";
+        await person.Cluster.KillAsync("bc");
+        Advice doctor = await person.DiagnoseAsync("down", Cause, canWrite: false);
+        Assert.Matches("(?s)Restart [bc] or [bc].*take-over-accept-loss.* are lost", doctor.Text);
+        Assert.Equal(doctor.Settings, (await person.DoctorAsync("down", Cause, Password)).Settings);
+        await person.ConsoleAsync("down", "without a quorum", client: "ops");
+
+        await person.Cluster.RestartAsync("a");
+        Assert.Equal(doctor.Settings, (await person.DiagnoseAsync("down", Cause, canWrite: false)).Settings);
+        Assert.Equal(doctor.Settings, (await person.DoctorAsync("down", Cause, Password)).Settings);
+
+        await TakeOverAsync(person, "a", doctor);
+        foreach (char member in "bc")
+        {
+            await person.ReplaceAsync(member, (await person.FailToStartAsync(member)).Command("member replace"));
+        }
+    }
+
+    public static async Task ClosedPortsAsync(Operator person)
+    {
+        await ListenAsync(port: 2);
+        Advice doctor = await person.DiagnoseAsync("degraded", "(?s)connections to b and c fail.*`listen-peer-urls`");
+        Assert.DoesNotContain("take-over", doctor.Text);
+        Assert.Contains(person.Cluster.PeerUrl('b'), await person.Cluster.RunAsync(doctor.Command("member list")));
+        await ListenAsync(port: 0);
+
+        Task ListenAsync(int port)
+        {
+            foreach (char member in "bc")
+            {
+                person.Cluster.Configure(
+                    $"{member}",
+                    $"listen-client-urls: {person.Cluster.UrlOf(member, port)}",
+                    $"listen-peer-urls: {person.Cluster.UrlOf(member, port + 1)}");
+            }
+
+            return person.Cluster.RestartAsync("bc");
+        }
+    }
+
+    public static async Task SeparateRestoresAsync(Operator person)
+    {
+        DrillCluster cluster = person.Cluster;
+        await person.Writer.PauseForAsync(async () =>
+        {
+            await cluster.RunAsync("etcdctl put /registry/namespaces/default x && etcdctl snapshot save backup.db");
+            await cluster.KillAsync("abc");
+        });
+        Assert.Matches("(?s)--initial-cluster.*--bump-revision", await cluster.RunAsync(
+            "rm -r out/?/data; for m in a b c; do etcdutl snapshot restore backup.db --data-dir out/$m/data; done"));
+        await cluster.RestartAsync("abc");
+        await person.ConsoleAsync("degraded", "a was restored as a separate cluster");
+        Advice split = await GiveUpAsync(person, "bc", clusters: 3);
+        await cluster.RunAsync((await person.DoctorAsync("degraded", "a was restored")).Command("member update"));
+        await AddAsync(person, "bc", split);
+    }
+
+    public static async Task TakeoverAtBothSitesAsync(Operator person)
+    {
+        // The sites take turns running, so each sees what it would see across a broken link.
+        DrillCluster cluster = person.Cluster;
+        await cluster.KillAsync("cd");
+        await TakeOverAsync(person, "ab", await person.DiagnoseAsync("down", "2 of 4 members up", canWrite: false));
+        await cluster.KillAsync("ab");
+        await cluster.RestartAsync("cd");
+        await TakeOverAsync(person, "cd", await person.DoctorAsync("down", "2 of 4 members up"));
+        await cluster.RestartAsync("ab");
+        await person.ConsoleAsync("healthy", "Run etcdctl doctor with the endpoints of both sides");
+        await AddAsync(person, "cd", await GiveUpAsync(person, "cd", clusters: 2));
+    }
+
+    private static async Task TakeOverAsync(Operator person, string survivors, Advice doctor)
+    {
+        person.Cluster.Configure(survivors, doctor.Settings);
+        await person.Cluster.RestartAsync(survivors);
+        await Task.WhenAll(survivors.Select(member => person.Cluster[member].LineAsync("ready to serve client")));
+    }
+
+    private static async Task<Advice> GiveUpAsync(Operator person, string members, int clusters)
+    {
+        DrillCluster cluster = person.Cluster;
+        await person.Writer.ExpectAsync(succeeds: true);
+        Advice split = await person.DoctorAsync("degraded", $"{clusters} separate clusters.*Decide which");
+        Assert.Contains("separate clusters", await cluster.RunAsync("! etcdctl snapshot save any.db"));
+        await cluster.RunAsync(split.Command("snapshot save").Replace("URL", cluster.ClientUrl(members[0])));
+        await cluster.KillAsync(members);
+        return split;
+    }
+
+    private static async Task AddAsync(Operator person, string members, Advice split)
+    {
+        Assert.Contains("remove `take-over-from`", split.Text);
+        person.Cluster.Configure(members, "take-over-from");
+        foreach (char member in members)
+        {
+            string command = split.Command("member replace").Replace("NAME", $"{member}");
+            await person.ReplaceAsync(member, command.Replace("URL", person.Cluster.PeerUrl(member)));
+        }
+    }
+}
