@@ -139,12 +139,27 @@ public sealed class InMemoryEtcd : IAsyncDisposable
 
     /// <summary>Removes a member that has lost its disk from the cluster and adds it again, with a new id.</summary>
     /// <exception cref="MemberStartException">The others cannot do that.</exception>
-    internal async Task ReplaceAsync(InMemoryMember member, ulong id)
+    internal async Task ReplaceAsync(InMemoryMember member)
     {
+        if (member.IsIsolated)
+        {
+            throw new MemberStartException(
+                $"member {member.Name} has lost its disk, and cannot join while it is isolated. Call Rejoin first");
+        }
+
         EtcdError error = EtcdError.NoLeader;
         if (await ElectAsync() && Leader?.Member is { } leader)
         {
-            (error, _) = leader.Membership.View.Find(id) is null ? (EtcdError.None, leader.Membership.View) : await leader.Members.RemoveAsync(id);
+            // A new leader may not have applied the latest membership yet.
+            error = await leader.Kv.ReadBarrierAsync();
+
+            // After a failed start, the cluster knows the member by an ID that it has never used.
+            Member? old = leader.Membership.View.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl));
+            if (error == EtcdError.None && old is not null)
+            {
+                (error, _) = await leader.Members.RemoveAsync(old.Id);
+            }
+
             if (error == EtcdError.None)
             {
                 (error, _) = await leader.Members.AddAsync([member.PeerUrl], isLearner: false, out _);

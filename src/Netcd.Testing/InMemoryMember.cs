@@ -22,7 +22,6 @@ public sealed class InMemoryMember
     private readonly SemaphoreSlim _gate = new(1);
     private MemberRun? _run;
     private ReservedPort? _port;
-    private ulong _id;
     private bool _hasLostDisk;
 
     internal InMemoryMember(InMemoryEtcd cluster, string name)
@@ -111,7 +110,7 @@ public sealed class InMemoryMember
         {
             if (_hasLostDisk && _cluster.Members.Count > 1)
             {
-                await _cluster.ReplaceAsync(this, _id);
+                await _cluster.ReplaceAsync(this);
                 HasJoined = true;
             }
 
@@ -138,7 +137,6 @@ public sealed class InMemoryMember
         var peers = new MemoryPeers(PeerUrl, _cluster.Network);
         var dependencies = new ServerDependencies(Disk, _cluster.Log, new MetricRegistry()) { Peers = peers, ExpiryClock = _cluster.Clock, HasFastDisk = true };
         _run = new MemberRun(await MemberRun.OpenAsync(_cluster.OptionsOf(this), dependencies, cancellation), peers);
-        _id = _run.Server.Member.MemberId;
     }
 
     /// <summary>Lets it take part. Ends when it serves clients.</summary>

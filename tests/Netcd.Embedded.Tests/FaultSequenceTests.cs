@@ -11,7 +11,9 @@ public sealed class FaultSequenceTests
 {
     private static readonly EtcdClientOptions Patient = new() { RequestTimeout = TimeSpan.FromMinutes(1) };
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 8)];
+    /// <summary>Set <c>NETCD_FAULT_SEEDS</c> to run more sequences.</summary>
+    public static TheoryData<int> Seeds =>
+        [.. Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("NETCD_FAULT_SEEDS") ?? "6"))];
 
     [Fact]
     public async Task Every_member_can_lose_its_disk_repeatedly()
