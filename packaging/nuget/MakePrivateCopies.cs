@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Text;
 using Microsoft.Build.Framework;
 using Microsoft.Build.Utilities;
 using Mono.Cecil;
@@ -61,6 +62,7 @@ public sealed class MakePrivateCopies : Task
                 Rename(module.Assembly.Name);
                 module.Name = Prefix + module.Name;
                 module.Attributes &= ~ModuleAttributes.StrongNameSigned;
+                RenameInTrimmerFiles(module);
                 MakeInternal(module, names.Select(name => Prefix + name).Append(consumer));
             }
 
@@ -89,6 +91,21 @@ public sealed class MakePrivateCopies : Task
             var attribute = new CustomAttribute(constructor);
             attribute.ConstructorArguments.Add(new CustomAttributeArgument(system.String, friend));
             module.Assembly.CustomAttributes.Add(attribute);
+        }
+    }
+
+    /// <summary>The trimmer warns about embedded instructions that name another assembly than their own.</summary>
+    private void RenameInTrimmerFiles(ModuleDefinition module)
+    {
+        const string Element = "<assembly fullname=\"";
+        for (int i = 0; i < module.Resources.Count; i++)
+        {
+            if (module.Resources[i] is EmbeddedResource file
+                && file.Name.StartsWith("ILLink.", StringComparison.Ordinal))
+            {
+                string xml = Encoding.UTF8.GetString(file.GetResourceData()).Replace(Element, Element + Prefix);
+                module.Resources[i] = new EmbeddedResource(file.Name, file.Attributes, Encoding.UTF8.GetBytes(xml));
+            }
         }
     }
 
