@@ -13,6 +13,9 @@ ProcessSignals.StopIgnoringInterrupts();
 ProcessSignals.IgnoreUnused();
 HomeDirectory.EnsureDefined();
 
+// Buffers and pools take their sizes from the heap limit, so it must be right before they are created.
+ProcessHeap.Limit = HeapLimit.OfProcess.Refresh();
+
 // Handle a request on the thread that polled its socket, which saves a thread switch per request. Only half of the
 // processors get such a thread, because all of its connections stall whenever it waits for a processor. The runtime
 // reads these variables once, before the first socket is created.

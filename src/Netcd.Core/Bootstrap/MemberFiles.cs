@@ -128,7 +128,14 @@ internal sealed class MemberFiles
             BatchInterval = _options.BackendBatchInterval,
             DeferrableBytes = _options.DefersCommits ? DeferrableBytes : 0,
             BatchLimit = _options.BackendBatchLimit,
-            Bolt = new BoltOptions { NoSync = _options.UnsafeNoFsync, Clock = _world.Clock },
+            Bolt = new BoltOptions
+            {
+                NoSync = _options.UnsafeNoFsync,
+                Clock = _world.Clock,
+
+                // Read-ahead only evicts useful pages once the file does not fit beside the heap.
+                LargeSize = Math.Min(new BoltOptions().LargeSize, _world.AvailableMemory / 2),
+            },
         };
         options = options with { BacklogBytes = _world.BytesOf(MemoryPlan.DatabaseBacklog, options.BacklogBytes) };
         if (_world.Buggify(BuggifyPoint.SmallBackendBuffer))

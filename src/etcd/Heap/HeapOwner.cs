@@ -14,6 +14,7 @@ internal sealed class HeapOwner : IDisposable
     public HeapOwner(TimeProvider clock, ILog log)
     {
         (_shrinker, _monitor) = (new HeapShrinker(clock), MemoryLimitMonitor.OfProcess(log));
+        HeapLimit.OfProcess.Report(ProcessHeap.Limit, log);
         _timer = clock.CreateTimer(_ => CheckLimit(), null, MemoryLimitMonitor.Interval, MemoryLimitMonitor.Interval);
         ProcessHeap.Released += Shrink;
         ResidentMemoryGuard.Start(clock, log, _stop.Token);

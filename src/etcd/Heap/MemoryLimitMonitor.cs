@@ -16,11 +16,7 @@ internal sealed class MemoryLimitMonitor(Func<long> refresh, long addressSpace, 
 
     /// <summary>Creates the monitor for the heap of this process.</summary>
     public static MemoryLimitMonitor OfProcess(ILog log) => new(
-        static () =>
-        {
-            GC.RefreshMemoryLimit();
-            return GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        },
+        HeapLimit.OfProcess.Refresh,
         GC.GetConfigurationVariables().GetValueOrDefault("GCRegionRange") is long range and > 0 ? range : long.MaxValue,
         log);
 

@@ -1,0 +1,76 @@
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Etcd.Heap;
+
+/// <summary>Keeps the heap within the cgroup's memory limit, also where the runtime does not find that limit.</summary>
+/// <remarks>
+/// With <c>ProtectControlGroups=yes</c>, systemd mounts a service's <c>memory.pressure</c> file as a second cgroup file
+/// system. The runtime takes that for the hierarchy, and plans for all of the machine's memory.
+/// </remarks>
+/// <param name="initial">The heap limit that the runtime chose at startup.</param>
+/// <param name="cgroup">Returns the cgroup's limit, or null for none.</param>
+/// <param name="variable">Returns an environment variable.</param>
+internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, string?> variable)
+{
+    private const string Explicit = "DOTNET_GCHeapHardLimit";
+    private const long SupportedMemory = 1L << 30;
+
+    private bool _overrides;
+
+    public static HeapLimit OfProcess { get; } =
+        new(Current, static () => CgroupLimit.Read(), Environment.GetEnvironmentVariable);
+
+    private static long Current => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>Applies the current limit, and returns the bytes that the heap may use. Not thread-safe.</summary>
+    /// <exception cref="InvalidOperationException">The heap is already larger.</exception>
+    public long Refresh()
+    {
+        if (!_overrides)
+        {
+            GC.RefreshMemoryLimit();
+        }
+
+        if (Correct(Current) is { } bytes)
+        {
+            AppContext.SetData("GCHeapHardLimit", (ulong)bytes);
+            GC.RefreshMemoryLimit();
+        }
+
+        return Current;
+    }
+
+    /// <summary>Returns the limit to set instead of the current one, or null to keep that.</summary>
+    public long? Correct(long current)
+    {
+        long? limit = cgroup();
+        _overrides |= limit < current && (variable(Explicit) ?? variable(Explicit + "Percent")) is null or "";
+        long wanted = Math.Min(initial, ShareOf(limit ?? long.MaxValue));
+        return _overrides && wanted != current ? wanted : null;
+    }
+
+    /// <summary>Logs the settings that do not protect the member as the operator may expect.</summary>
+    public void Report(long heap, ILog log)
+    {
+        if (variable("GOMEMLIMIT") is { Length: > 0 })
+        {
+            log.Warn($"GOMEMLIMIT has no effect; limit the memory of the container or service, or set {Explicit}");
+        }
+
+        if (cgroup() is { } limit && heap > limit)
+        {
+            log.Warn(
+                $"the heap may exceed the memory limit, so the kernel can kill this member; remove {Explicit}",
+                [("heap-limit-bytes", heap), ("memory-limit-bytes", limit)]);
+        }
+        else if (heap < ShareOf(SupportedMemory))
+        {
+            log.Warn(
+                "this memory limit suits only small loads; protection from overload needs 1 GiB",
+                [("heap-limit-bytes", heap)]);
+        }
+    }
+
+    // This is the runtime's own rule for containers.
+    private static long ShareOf(long memory) => Math.Max(20 << 20, memory / 4 * 3);
+}

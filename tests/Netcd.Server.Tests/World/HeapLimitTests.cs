@@ -1,0 +1,54 @@
+using Netcd.Etcd.Heap;
+using Netcd.TestSupport;
+
+namespace Netcd.Server.Tests.World;
+
+public sealed class HeapLimitTests
+{
+    private const long MiB = 1 << 20;
+    private const long Machine = 8192 * MiB;
+
+    [LinuxFact]
+    public void The_lowest_limit_of_a_cgroup_and_its_ancestors_counts()
+    {
+        using var root = new TempFolder();
+        Assert.Null(CgroupLimit.Read(root[""]));
+
+        Directory.CreateDirectory(root["proc/self"]);
+        Directory.CreateDirectory(root["sys/fs/cgroup/system.slice/etcd.service"]);
+        File.WriteAllText(root["proc/self/cgroup"], "0::/system.slice/etcd.service\n");
+        File.WriteAllText(root["sys/fs/cgroup/memory.max"], "max\n");
+        File.WriteAllText(root["sys/fs/cgroup/system.slice/memory.max"], "1000\n");
+        File.WriteAllText(root["sys/fs/cgroup/system.slice/etcd.service/memory.max"], "2000\n");
+
+        Assert.Equal(1000, CgroupLimit.Read(root[""]));
+    }
+
+    [Fact]
+    public void A_limit_that_the_runtime_misses_is_applied_and_followed()
+    {
+        long? cgroup = 256 * MiB;
+        var limit = new HeapLimit(Machine, () => cgroup, static _ => null);
+
+        Assert.Equal(192 * MiB, limit.Correct(Machine));
+        Assert.Null(limit.Correct(192 * MiB));
+        cgroup = null;
+        Assert.Equal(Machine, limit.Correct(192 * MiB));
+    }
+
+    [Theory]
+    [InlineData(1024, 768, "", null)]
+    [InlineData(1024, 768, "GOMEMLIMIT", "GOMEMLIMIT has no effect")]
+    [InlineData(1024, 2048, "DOTNET_GCHeapHardLimit", "may exceed the memory limit")]
+    [InlineData(256, 192, "", "only small loads")]
+    public void Other_limits_stay_and_risky_ones_are_reported(int memory, int heap, string variable, string? warning)
+    {
+        var log = new RecordingLog();
+        var limit = new HeapLimit(heap * MiB, () => memory * MiB, name => name == variable ? "1" : null);
+
+        limit.Report(heap * MiB, log);
+
+        Assert.Null(limit.Correct(heap * MiB));
+        Assert.Equal(warning is not null, log.Has(warning ?? "limit"));
+    }
+}
