@@ -30,7 +30,7 @@ public static class TcpConnector
 
         IPAddress[] addresses = IPAddress.TryParse(name.Host, out IPAddress? literal)
             ? [literal]
-            : await Dns.GetHostAddressesAsync(name.Host, cancellation).ConfigureAwait(false);
+            : await SharedLookups.Addresses.GetAsync(name.Host, cancellation).ConfigureAwait(false);
         IPEndPoint[] targets = [.. Interleave(addresses).Select(address => new IPEndPoint(address, name.Port))];
         return await RaceAsync(targets, configure, cancellation).ConfigureAwait(false);
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Connections;
 using Netcd.Rpc.Names;
 
 namespace Netcd.Network.Tls;
@@ -11,6 +12,9 @@ namespace Netcd.Network.Tls;
 /// </summary>
 internal static class PeerAddressRule
 {
+    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
+    private static readonly SharedLookups<string> Names = new(static ip => Dns.GetHostEntry(ip).HostName.TrimEnd('.'));
+
     /// <summary>Judges a connection.</summary>
     /// <returns>Null when it is accepted, else why not, in etcd's words.</returns>
     public static async ValueTask<string?> RefuseAsync(X509Certificate2 certificate, IPAddress? address, CancellationToken cancellation)
@@ -39,13 +43,21 @@ internal static class PeerAddressRule
 
     private static async ValueTask<bool> ResolvesToAsync(string[] names, IPAddress address, CancellationToken cancellation)
     {
-        string? reverse = await NameOfAsync(address, cancellation);
-        foreach (string name in names)
+        // Slow lookups overlap, because the peer would not wait for all of them in turn.
+        List<Task<bool>> running = [HasNameAsync(names, address, cancellation)];
+        var waiting = new Queue<string>(names.Where(static name => !IsWildcard(name)));
+        while (running.Count > 0)
         {
-            if ((reverse is not null && Covers(name, reverse))
-                || (!IsWildcard(name) && await HasAddressAsync(name, address, cancellation)))
+            Task first = await Task.WhenAny([.. running, Task.Delay(HeadStart, cancellation)]);
+            cancellation.ThrowIfCancellationRequested();
+            if (first is Task<bool> lookup && running.Remove(lookup) && await lookup)
             {
                 return true;
+            }
+
+            if (waiting.TryDequeue(out string? name))
+            {
+                running.Add(HasAddressAsync(name, address, cancellation));
             }
         }
 
@@ -72,23 +84,23 @@ internal static class PeerAddressRule
             ? reverse.EndsWith(name[1..], StringComparison.OrdinalIgnoreCase)
             : name.Equals(reverse, StringComparison.OrdinalIgnoreCase);
 
-    private static async ValueTask<string?> NameOfAsync(IPAddress address, CancellationToken cancellation)
+    private static async Task<bool> HasNameAsync(string[] names, IPAddress address, CancellationToken cancellation)
     {
         try
         {
-            return (await Dns.GetHostEntryAsync(address.ToString(), cancellation)).HostName.TrimEnd('.');
+            return CoversAny(names, [await Names.GetAsync(address.ToString(), cancellation)]);
         }
         catch (SocketException)
         {
-            return null;
+            return false;
         }
     }
 
-    private static async ValueTask<bool> HasAddressAsync(string name, IPAddress address, CancellationToken cancellation)
+    private static async Task<bool> HasAddressAsync(string name, IPAddress address, CancellationToken cancellation)
     {
         try
         {
-            return (await Dns.GetHostAddressesAsync(name, cancellation)).Contains(address);
+            return (await SharedLookups.Addresses.GetAsync(name, cancellation)).Contains(address);
         }
         catch (SocketException)
         {
