@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
@@ -36,13 +37,16 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
         EndPoint? remote = DualStack.Unmap(socket.RemoteEndPoint);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(options.HandshakeTimeout);
-        if (await RefuseAsync(ssl, remote, prefersHttp1, limit.Token) is not { } reason)
+        List<LogField> details = [];
+        if (await RefuseAsync(ssl, remote, prefersHttp1, details, limit.Token) is not { } reason)
         {
             return true;
         }
 
         stop.ThrowIfCancellationRequested();
-        options.Log.Warn($"rejected connection on {listener.Purpose} endpoint", [("remote-addr", remote), ("server-name", ssl.TargetHostName), ("error", reason)]);
+        options.Log.Warn(
+            $"rejected connection on {listener.Purpose} endpoint",
+            [("remote-addr", remote), ("server-name", ssl.TargetHostName), .. details, ("error", reason)]);
 
         // A socket that is closed with unread bytes is reset, and the client would not learn why.
         await using var rest = new NetworkStream(socket);
@@ -52,7 +56,8 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
         return false;
     }
 
-    private async Task<string?> RefuseAsync(SslStream ssl, EndPoint? remote, bool prefersHttp1, CancellationToken limit)
+    private async Task<string?> RefuseAsync(
+        SslStream ssl, EndPoint? remote, bool prefersHttp1, List<LogField> details, CancellationToken limit)
     {
         string? refused = null;
         try
@@ -62,17 +67,26 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
             if (listener.RefuseClient is { } refuse)
             {
                 settings.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                    (refused = refuse(certificate as X509Certificate2, chain, errors)) is null;
+                {
+                    var presented = certificate as X509Certificate2;
+                    return (refused = Describe(presented, refuse(presented, chain, errors))) is null;
+                };
             }
 
             await ssl.AuthenticateAsServerAsync(settings, limit);
             return ssl.RemoteCertificate is X509Certificate2 shown && listener.RefuseAddressAsync is { } refuseAddress
-                ? await refuseAddress(shown, (remote as IPEndPoint)?.Address, limit)
+                ? Describe(shown, await refuseAddress(shown, (remote as IPEndPoint)?.Address, limit))
                 : refused;
         }
         catch (Exception e)
         {
             return refused ?? (e is OperationCanceledException ? "TLS handshake timed out" : TlsFailureText.Of(e));
+        }
+
+        string? Describe(X509Certificate2? certificate, string? refusal)
+        {
+            details.AddRange(refusal is null ? [] : CertificateFields.Of(certificate));
+            return refusal;
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -8,6 +9,8 @@ namespace Netcd.Rpc.Certificates;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PemFile
 {
+    private static readonly ConcurrentDictionary<string, PemFile> Pipes = new();
+
     private readonly byte[] _content;
 
     private PemFile(string path, byte[] content) => (Path, _content) = (path, content);
@@ -21,13 +24,22 @@ public sealed class PemFile
     /// <summary>Its text, whatever byte-order mark it has. Files that were joined without a line end between them are read as if they had one.</summary>
     public string Text => new StreamReader(new MemoryStream(_content)).ReadToEnd().Replace("----------BEGIN ", "-----\n-----BEGIN ", StringComparison.Ordinal);
 
-    /// <summary>Reads a file, following symbolic links.</summary>
+    /// <summary>Reads a file, following symbolic links. A pipe is read once, and keeps that content.</summary>
     /// <exception cref="InvalidDataException">It cannot be read.</exception>
     public static PemFile Read(string path)
     {
         try
         {
-            return new PemFile(path, File.ReadAllBytes(path));
+            if (Pipes.TryGetValue(path, out PemFile? drained))
+            {
+                return drained;
+            }
+
+            using FileStream file = File.OpenRead(path);
+            using var content = new MemoryStream();
+            file.CopyTo(content);
+            var read = new PemFile(path, content.ToArray());
+            return file.CanSeek ? read : Pipes.GetOrAdd(path, read);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

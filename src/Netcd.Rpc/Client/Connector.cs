@@ -29,7 +29,10 @@ internal sealed class Connector(EndPoint endPoint, RpcChannelOptions options, st
         }
 
         Stream below = options.Dial is { } tunnel ? await tunnel(endPoint, cancellation).ConfigureAwait(false) : new NetworkStream(await SocketAsync(cancellation).ConfigureAwait(false), ownsSocket: true);
-        var stream = new TlsStream(below, this, tls.ClientCertificateContext is not null || tls.ClientCertificates?.Count > 0);
+        var stream = new TlsStream(
+            below,
+            this,
+            tls.ClientCertificateContext?.TargetCertificate ?? (tls.ClientCertificates is [var own, ..] ? own : null));
         try
         {
             await stream.AuthenticateAsClientAsync(ForHttp2(tls), cancellation).ConfigureAwait(false);

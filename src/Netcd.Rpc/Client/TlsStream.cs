@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Rpc.Client;
 
@@ -7,13 +8,19 @@ namespace Netcd.Rpc.Client;
 /// A connection with TLS that reports to its <see cref="Connector"/> whether the server answers: since version 1.3 a client's certificate is
 /// refused only after the client's handshake has ended.
 /// </summary>
-internal sealed class TlsStream(Stream below, Connector owner, bool hasCertificate) : SslStream(below)
+internal sealed class TlsStream(Stream below, Connector owner, X509Certificate? certificate) : SslStream(below)
 {
     private bool _hasAnswer;
 
-    private string Hint => hasCertificate
-        ? "; it may not accept the client certificate (--cert)"
-        : "; it may want a client certificate (--cert and --key)";
+    private string Hint => certificate switch
+    {
+        null => "; it may want a client certificate (--cert and --key)",
+        X509Certificate2 { NotAfter: var end } when end < DateTime.Now =>
+            $"; the client certificate (--cert) expired at {end.ToUniversalTime():u}, so issue a new one",
+        X509Certificate2 { NotBefore: var start } when start > DateTime.Now =>
+            $"; the client certificate (--cert) is not valid before {start.ToUniversalTime():u}, so check the clocks",
+        _ => "; it may not accept the client certificate (--cert)",
+    };
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _hasAnswer ? base.ReadAsync(buffer, cancellationToken) : FirstAsync(buffer, cancellationToken);

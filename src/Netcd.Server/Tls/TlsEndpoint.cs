@@ -18,6 +18,7 @@ public sealed class TlsEndpoint
     private readonly string? _serverName;
     private readonly string _flagPrefix;
     private readonly ExpiryCheck _expiryCheck;
+    private readonly ExpiringClients? _expiringClients;
 
     private TlsEndpoint(
         string kind, TlsEndpointOptions options, TlsOptions common, bool isSelfSigned, string serverName, ILog log)
@@ -29,6 +30,7 @@ public sealed class TlsEndpoint
         _suites = TlsProtocolChoice.CipherSuites(common);
         _isSelfSigned = isSelfSigned;
         _flagPrefix = kind == "peer" ? "peer-" : "";
+        _expiringClients = kind == "peer" ? null : new ExpiringClients(log);
         _expiryCheck = new(
             isSelfSigned ? Renew : null, () => _certificates.Value.Expiries(_flagPrefix, isSelfSigned), log);
 
@@ -116,8 +118,16 @@ public sealed class TlsEndpoint
 
     /// <summary>Judges the certificate of a connection that comes in.</summary>
     /// <returns>Null when it is accepted, else why not.</returns>
-    public string? RefuseClient(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors) =>
-        RequiresClientCertificate ? Certificates.Rules.Refuse(certificate, chain, errors) : null;
+    public string? RefuseClient(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
+    {
+        string? refusal = RequiresClientCertificate ? Certificates.Rules.Refuse(certificate, chain, errors) : null;
+        if (refusal is null && certificate is not null)
+        {
+            _expiringClients?.OnAccepted(certificate, DateTime.UtcNow);
+        }
+
+        return refusal;
+    }
 
     /// <exception cref="AuthenticationException">The server is refused; says why.</exception>
     private bool Accept(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)

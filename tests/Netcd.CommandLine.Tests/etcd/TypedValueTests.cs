@@ -21,6 +21,15 @@ public sealed class TypedValueTests
     public void A_rejected_setting_names_the_accepted_form(string line, string advice) =>
         Assert.Contains(advice, Start.WithFile(line).Error);
 
+    [Fact]
+    public void A_configuration_file_can_name_revocation_lists()
+    {
+        var tls = Start.WithFile("client-transport-security:\n  crl-file: a\npeer-transport-security:\n  crl-file: b")
+            .Options.Tls;
+
+        Assert.Equal(("a", "b"), (tls.Client.CrlFile, tls.Peer.CrlFile));
+    }
+
     [Theory]
     [InlineData("auto", 0, true)]
     [InlineData("Auto", 0, true)]

@@ -1,10 +1,13 @@
+using System.IO.Pipes;
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Network.Tls;
+using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
+using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Tls;
 
@@ -44,6 +47,36 @@ public sealed class TlsEndpointTests : IDisposable
         Assert.Null(await server.AskAsync(_stranger.Issue("client", "alice")));
         Assert.Null(await server.AskAsync(_authority.Issue("expired", validFromDays: -20, validToDays: -10)));
         Assert.Null(await server.AskAsync(_authority.Issue("early", validFromDays: 10, validToDays: 20)));
+    }
+
+    [Fact]
+    public async Task The_log_names_clients_whose_certificates_expire()
+    {
+        await using TlsServer server = await TlsServer.StartAsync(Mutual);
+        X509Certificate2 expiring = _authority.Issue("a", "billing", validToDays: 2);
+        X509Certificate2 expired = _authority.Issue("b", "legacy", dns: "old.test", validFromDays: -9, validToDays: -1);
+
+        foreach (var client in (X509Certificate2[])[expiring, expiring, _authority.Issue("c", "fine"), expired])
+        {
+            await server.AskAsync(client);
+        }
+
+        Assert.Contains("CN=billing", Assert.Single(server.Log.Texts, line => line.Contains("client's certificate")));
+        await Soon.TrueAsync(() => server.Log.Has("rejected connection"));
+        Assert.Matches($"CN=legacy.*old.test.*{expired.NotAfter.ToUniversalTime():u}", server.Log.ToString());
+    }
+
+    [LinuxFact]
+    public void A_pipe_can_be_read_more_than_once()
+    {
+        using var pipe = new AnonymousPipeServerStream(PipeDirection.Out);
+        using var reader = pipe.ClientSafePipeHandle;
+        pipe.Write(File.ReadAllBytes(_authority.CaFile));
+        pipe.Dispose();
+        string path = $"/dev/fd/{reader.DangerousGetHandle()}";
+
+        Assert.Single(PemFile.Read(path).Certificates());
+        Assert.Single(PemFile.Read(path).Certificates());
     }
 
     [Theory]

@@ -9,6 +9,7 @@ using Netcd.Rpc.Http;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
+using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Tls;
 
@@ -18,7 +19,10 @@ internal sealed class TlsServer : IAsyncDisposable, IHttpHandler
     private readonly RpcServer _server;
     private readonly RpcListener _listener;
 
-    private TlsServer(TlsEndpoint port, Func<X509Certificate2, IPAddress?, CancellationToken, ValueTask<string?>>? refuseAddress)
+    private TlsServer(
+        TlsEndpoint port,
+        RecordingLog log,
+        Func<X509Certificate2, IPAddress?, CancellationToken, ValueTask<string?>>? refuseAddress)
     {
         _listener = new RpcListener(new IPEndPoint(IPAddress.Loopback, 0))
         {
@@ -27,8 +31,11 @@ internal sealed class TlsServer : IAsyncDisposable, IHttpHandler
             RefuseClient = port.RefuseClient,
             RefuseAddressAsync = refuseAddress,
         };
-        _server = new RpcServer(new RpcServerOptions { Listeners = { _listener } });
+        Log = log;
+        _server = new RpcServer(new RpcServerOptions { Log = log, Listeners = { _listener } });
     }
+
+    public RecordingLog Log { get; }
 
     public IPEndPoint EndPoint => (IPEndPoint)_listener.BoundEndPoint!;
 
@@ -40,8 +47,9 @@ internal sealed class TlsServer : IAsyncDisposable, IHttpHandler
         TlsOptions? common = null,
         Func<X509Certificate2, IPAddress?, CancellationToken, ValueTask<string?>>? refuseAddress = null)
     {
-        TlsEndpoint port = TlsEndpoint.OfClients(new EtcdOptions { Tls = (common ?? new TlsOptions()) with { Client = options } }, NullLog.Instance)!;
-        var server = new TlsServer(port, refuseAddress);
+        var log = new RecordingLog();
+        TlsEndpoint port = TlsEndpoint.OfClients(new EtcdOptions { Tls = (common ?? new TlsOptions()) with { Client = options } }, log)!;
+        var server = new TlsServer(port, log, refuseAddress);
         await server._server.StartAsync();
         return server;
     }
