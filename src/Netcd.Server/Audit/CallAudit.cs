@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Netcd.Core.Api;
 using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Server.Grpc;
@@ -44,6 +45,11 @@ internal sealed class CallAudit(AuditLog log, CallerAuthenticator callers) : Rpc
     /// <inheritdoc/>
     public override void OnCompleted(RpcCall call)
     {
+        if (call.Method.Kind == RpcMethodKind.BidiStream && !call.Status.IsOK && IsDenial(call.Status))
+        {
+            log.Write(DenialOf(call, call.Status));
+        }
+
         if (!_running.TryRemove(call, out AuditEvent? line))
         {
             return;
@@ -56,6 +62,29 @@ internal sealed class CallAudit(AuditLog log, CallerAuthenticator callers) : Rpc
             log.Write(Describe(call, line));
         }
     }
+
+    /// <summary>Records a watch that was denied, which does not end its stream.</summary>
+    public void OnWatchRefused(RpcCall call, WatchCreateRequest watch, EtcdError error)
+    {
+        var status = new RpcStatus((RpcStatusCode)error.Code(), error.Message());
+        if (IsDenial(status))
+        {
+            AuditEvent line = DenialOf(call, status);
+            line.Keys.Add(("watch", watch.Key, watch.RangeEnd, null));
+            log.Write(line);
+        }
+    }
+
+    private AuditEvent DenialOf(RpcCall call, RpcStatus status) => new()
+    {
+        Request = call.Method.Name,
+        Kind = AuditEvent.Reads,
+        User = callers.UserOf(call),
+        Address = ClientAddress.Of(call),
+        Outcome = status.Code.ToString(),
+        Error = status.Message,
+        IsDenied = true,
+    };
 
     private static bool IsDenial(RpcStatus status) =>
         status.Code is RpcStatusCode.PermissionDenied or RpcStatusCode.Unauthenticated

@@ -20,6 +20,9 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
     /// <summary>Logs the watches that are denied, or null for no log.</summary>
     public RefusalLog? Refusals { get; init; }
 
+    /// <summary>Is called for each watch that is refused.</summary>
+    public Action<RpcCall, WatchCreateRequest, EtcdError>? Audit { get; init; }
+
     public void Register(RpcServiceTable table) => table.BidiStream("/etcdserverpb.Watch/Watch", Watch);
 
     private async ValueTask Watch(RpcCall call)
@@ -64,6 +67,7 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
                     if (error != EtcdError.None)
                     {
                         Refusals?.Write(call, create.Key.Span, error.Message());
+                        Audit?.Invoke(call, create, error);
                     }
 
                     break;

@@ -1,3 +1,5 @@
+using System.Globalization;
+using Microsoft.Win32.SafeHandles;
 using Netcd.Server.Native;
 using Netcd.Telemetry.Logging;
 
@@ -22,7 +24,18 @@ internal sealed class FileSink(string path) : ILogSink
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        var file = new FileStream(path, options);
+        FileStream file;
+        try
+        {
+            file = new FileStream(path, options);
+        }
+        catch (Exception e) when (e is (IOException and not FileNotFoundException) or UnauthorizedAccessException
+            && DescriptorOf(path) is { } descriptor)
+        {
+            // The journal's socket, or a pipe of another user, cannot be opened again by its name.
+            return new FileStream(new SafeFileHandle(descriptor, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        }
+
         try
         {
             if (OperatingSystem.IsLinux())
@@ -39,4 +52,13 @@ internal sealed class FileSink(string path) : ILogSink
             throw;
         }
     }
+
+    private static int? DescriptorOf(string path) => !OperatingSystem.IsLinux() ? null : path.Split('/') switch
+    {
+        ["", "dev", "stdout"] => 1,
+        ["", "dev", "stderr"] => 2,
+        (["", "dev", "fd", _] or ["", "proc", "self", "fd", _]) and [.., var name]
+            when int.TryParse(name, CultureInfo.InvariantCulture, out int number) => number,
+        _ => null,
+    };
 }

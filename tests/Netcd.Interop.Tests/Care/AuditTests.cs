@@ -20,6 +20,7 @@ public sealed partial class AuditTests : IDisposable
         [
             "user add root:secret", "user add app:secret", "auth enable", "--user=root:secret put a\"\n\e secret", "--user=root:secret put noisy/1 secret",
             "--user=root:secret get unlogged", "--user=root:secret del noisy/2 z", "--user=app:secret get b", "--user=app:secret2 get b",
+            "--user=app:secret watch w",
         ];
         Array.ForEach(commands, command => OwnCtl.RunHere(command.Split(' '), null, server.Endpoint, "3"));
 
@@ -29,6 +30,7 @@ public sealed partial class AuditTests : IDisposable
         Assert.Contains("""{"op":"delete","key":"noisy/2","range_end":"z"}],"deleted":0,""", log);
         Assert.Contains("""{"user":"app","request":"Range","keys":[{"op":"get","key":"b"}],"outcome":"PermissionDenied",""", log);
         Assert.Contains("""{"user":null,"request":"Authenticate","name":"app","outcome":"InvalidArgument",""", log);
+        Assert.Contains("""[{"op":"watch","key":"w"}],"outcome":"PermissionDenied",""", log);
         Assert.DoesNotMatch("secret|unlogged|noisy/1", log);
     }
 

@@ -1,4 +1,6 @@
 using System.IO.Pipes;
+using System.Net;
+using System.Net.Sockets;
 using Netcd.Server.Audit;
 using Netcd.Server.Hosting;
 using Netcd.Server.Logging;
@@ -19,6 +21,22 @@ public sealed class AuditOutputTests
         using var sink = new RotatingFileSink(path, new AuditOptions().Rotation, TimeProvider.System);
         Assert.True(sink.Write("line\n"u8));
         using var reader = new StreamReader(pipe);
+        Assert.Equal("line", reader.ReadLine());
+    }
+
+    [LinuxFact]
+    public void A_socket_like_that_of_the_journal_receives_the_lines()
+    {
+        using var journal = new TcpListener(IPAddress.Loopback, 0);
+        journal.Start();
+        using var output = new TcpClient();
+        output.Connect((IPEndPoint)journal.LocalEndpoint);
+        string path = $"/dev/fd/{output.Client.Handle}";
+
+        using var sink = new RotatingFileSink(path, new AuditOptions().Rotation, TimeProvider.System);
+
+        Assert.True(sink.Write("line\n"u8));
+        using var reader = new StreamReader(journal.AcceptTcpClient().GetStream());
         Assert.Equal("line", reader.ReadLine());
     }
 

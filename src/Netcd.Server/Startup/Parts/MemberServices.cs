@@ -3,6 +3,7 @@ using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Health;
+using Netcd.Server.Audit;
 using Netcd.Server.Grpc;
 using Netcd.Server.Grpc.Coordination;
 using Netcd.Server.Hosting;
@@ -24,7 +25,11 @@ internal static class MemberServices
     /// <param name="options">The server's settings.</param>
     /// <param name="metrics">The registry for watch metrics.</param>
     /// <param name="log">The log for maintenance operations.</param>
-    public static void Register(RpcServiceTable table, EtcdMember member, CallerAuthenticator callers, CallScheduling scheduling, InflightLimiter? inflight, HealthService health, EtcdOptions options, MetricRegistry metrics, ILog log)
+    /// <param name="audit">Records denied watches, or null without an audit log.</param>
+    public static void Register(
+        RpcServiceTable table, EtcdMember member, CallerAuthenticator callers, CallScheduling scheduling,
+        InflightLimiter? inflight, HealthService health, EtcdOptions options, MetricRegistry metrics, ILog log,
+        CallAudit? audit)
     {
         var large = new LargeResponseSender(member.Header, member.Kv, scheduling, inflight);
         var responses = new ResponseWriter(member.Header, new CallErrors(member.Members.Release), large);
@@ -32,6 +37,7 @@ internal static class MemberServices
         new WatchService(member.Watches, callers, member.Members.Release.IsSince(EtcdRelease.V37.Line) ? new WatchSendMetrics(metrics, TimeProvider.System) : null)
         {
             Refusals = new RefusalLog(callers, TimeProvider.System, log),
+            Audit = audit is null ? null : audit.OnWatchRefused,
         }.Register(table);
         var lists = new LeaseListSender(member.Scheduler, scheduling, responses);
         new LeaseService(member.Leases, callers, responses, scheduling, lists).Register(table);

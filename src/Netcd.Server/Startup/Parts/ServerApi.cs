@@ -57,7 +57,9 @@ internal sealed class ServerApi : IAsyncDisposable
             listeners.Clients.RefuseHttp2(true);
             listeners.Clients.RefuseHttp2(false);
         };
-        MemberServices.Register(listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log);
+        CallAudit? callAudit = audit is null ? null : new CallAudit(audit, callers);
+        MemberServices.Register(
+            listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log, callAudit);
         _sharing = new SharingService(member, options, callers, scheduling, network.Http, audit, metrics, log);
         _sharing.Register(listeners.Services);
         _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions
@@ -84,7 +86,7 @@ internal sealed class ServerApi : IAsyncDisposable
             guard,
             new SlowCallLog(options.Limits.WarningUnaryRequestDuration, stages, recent, callers, TimeProvider.System, log),
             _traces is null ? null : new CallTracing(_traces, options.Monitoring.TracingSamplesPerMillion, member.Members.Release, TimeProvider.System),
-            audit is null ? null : new CallAudit(audit, callers),
+            callAudit,
             _sharing.Accounting,
             rates,
             inflight,
