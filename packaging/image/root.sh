@@ -19,7 +19,7 @@ for package in "$packages/$arch"/*.deb; do
   dpkg-deb -f "$package" >"$root/var/lib/dpkg/status.d/$(dpkg-deb -f "$package" Package)"
 done
 (cd "$system" && find . -mindepth 1 -printf '%P\n') >"$work/files"
-mkdir -p "$root"/usr/{bin,lib,lib64,local/bin} "$root"/{etc/ssl/certs,tmp,var/etcd,var/lib/etcd,bitnami/etcd,opt/bitnami/scripts/etcd}
+mkdir -p "$root"/usr/{bin,lib,lib64,local/bin} "$root"/{etc/ssl/certs,tmp,var/etcd,var/lib/etcd,etcd-data,bitnami/etcd,opt/bitnami/scripts/etcd}
 for folder in bin lib lib64; do ln -s usr/$folder "$root/$folder"; done
 grep -E '^(usr/)?(lib|lib64)/([a-z0-9_]+-linux-gnu/)?[^/]+\.so[^/]*$|^(usr/)?bin/dash$|^usr/share/zoneinfo/[A-Z].*[^/]$|^usr/share/doc/[^/]+/copyright$' "$work/files" |
   tar -C "$system" -c --no-recursion -T - | tar -C "$root" -x --transform='flags=rSH;s#^\(lib\|lib64\|bin\)/#usr/\1/#'
@@ -41,4 +41,4 @@ cp "$here"/../../{LICENSE,THIRD-PARTY-NOTICES} "$root/usr/share/doc/netcd"
 install "$here"/{entrypoint,healthcheck,password}.sh "$root/opt/bitnami/scripts/etcd"
 chmod -R u=rwX,go=rX "$root"
 chmod 1777 "$root/tmp"
-chmod 775 "$root"/{var/etcd,var/lib/etcd,bitnami/etcd}
+chmod 775 "$root"/{var/etcd,var/lib/etcd,etcd-data,bitnami/etcd}

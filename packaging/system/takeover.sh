@@ -78,9 +78,6 @@ PrivateTmp=no
 UNIT
   [ "$arguments" = DAEMON_ARGS ] || echo "WorkingDirectory=/var/lib/etcd" >>"$drop_ins/00-takeover.conf"
   echo "etcd continues with the data of the former package and the settings in $variables."
-  if [ "$arguments" = DAEMON_ARGS ]; then
-    echo "Do not purge etcd-server: its script deletes /var/lib/etcd. Keep a snapshot elsewhere."
-  fi
 }
 
 take_over() {

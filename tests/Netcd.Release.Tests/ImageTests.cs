@@ -15,7 +15,7 @@ public sealed class ImageTests(ReleaseFiles release)
     {
         // With TLS, so that the server needs what the image has besides it.
         await using var container = new Container(
-            Image, $"netcd:{ReleaseFiles.Version}", "--", "/usr/local/bin/etcd", "--name", "s1", "--data-dir", "/var/lib/etcd/data",
+            Image, $"netcd:{ReleaseFiles.Version}", "--", "/usr/local/bin/etcd", "--name", "s1", "--data-dir", "/etcd-data",
             "--listen-client-urls", "https://127.0.0.1:2379", "--advertise-client-urls", "https://127.0.0.1:2379", "--auto-tls");
         string[] etcdctl = ["/usr/local/bin/etcdctl", "--endpoints=https://127.0.0.1:2379", "--insecure-transport=false", "--insecure-skip-tls-verify"];
         await container.Inside.ReadyAsync([.. etcdctl, "put", "greeting", "hello"]);

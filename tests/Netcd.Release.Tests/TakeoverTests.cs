@@ -36,6 +36,26 @@ public sealed class TakeoverTests(ReleaseFiles release)
     }
 
     [ExtendedFact]
+    public async Task The_member_survives_a_purge_of_the_former_package()
+    {
+        await using Machine machine = await Machine.StartAsync(release.Folder);
+        machine.Run("""
+            mkdir -p /tmp/former/DEBIAN /tmp/former/etc/default && cd /tmp/former
+            printf '%s\n' 'Package: etcd-server' 'Version: 3' 'Architecture: all' >DEBIAN/control
+            touch etc/default/etcd && echo /etc/default/etcd >DEBIAN/conffiles
+            printf '%s\n' '#!/bin/sh' '[ $1 != purge ] || rm -rf /var/lib/etcd' >DEBIAN/postrm
+            chmod 755 DEBIAN DEBIAN/postrm && dpkg-deb -b . ../former.deb && dpkg -i ../former.deb
+            """);
+        machine.Run($"data=/var/lib/etcd/db1 settings=/etc/default/etcd\n{FormerMember}");
+
+        machine.Run("dpkg -r etcd-server && dpkg -i /mnt/netcd_*.deb && systemctl start etcd");
+        machine.Run("dpkg --purge etcd-server && systemctl restart etcd");
+
+        Assert.Equal("greeting\nhello\n", machine.Run(Read));
+        machine.Run("dpkg -r netcd && test -L /etc/systemd/system/multi-user.target.wants/etcd.service");
+    }
+
+    [ExtendedFact]
     public async Task The_rpm_continues_a_member_with_the_settings_that_its_package_left()
     {
         await using Machine machine = await Machine.StartAsync(release.Folder);

@@ -93,7 +93,11 @@ public sealed class BackupStatus
             else if (!_failures.TryGetValue(step, out long logged) || _clock.GetElapsedTime(logged) > RepeatAfter)
             {
                 _failures[step] = _clock.GetTimestamp();
-                _log.Error("the continuous backup is failing; trying again", [("step", step), ("error", error)]);
+                LogField[] remedy = error.Contains("read-only file system", StringComparison.OrdinalIgnoreCase)
+                    ? [("remedy", "mount a writable volume there, or list it in ReadWritePaths= of the systemd unit")]
+                    : [];
+                _log.Error(
+                    "the continuous backup is failing; trying again", [("step", step), ("error", error), .. remedy]);
             }
 
             _failing.Set(Math.Min(1, _failures.Count));

@@ -18,7 +18,8 @@ internal static class DataDirAccess
 
         if (error.Contains("read-only file system", StringComparison.OrdinalIgnoreCase))
         {
-            return $"{error}. Mount a writable volume at {directory}, or choose another --data-dir";
+            return $"{error}. Mount a writable volume at {directory}, list it in ReadWritePaths= of the systemd unit, "
+                + "or choose another --data-dir";
         }
 
         uint user = LibC.EffectiveUser();

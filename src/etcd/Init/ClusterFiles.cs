@@ -97,7 +97,10 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
         string config = isInPlace ? own : Choose(member.ConfigDir, settings.ConfigDir, model.ConfigDir, "/etc/etcd");
         string data = Choose(
             member.DataDir, settings.DataDir, model.DataDir, isInPlace ? own + "/data" : Installation.StateDirectory);
-        string program = Environment.ProcessPath is { } path && Path.GetFileName(path) == "etcd" && (isInPlace || path.StartsWith("/usr/", StringComparison.Ordinal)) ? path : "/usr/local/bin/etcd";
+
+        // systemd looks for a bare name in /usr/local/bin and /usr/bin, which covers the archive and the packages.
+        string? path = Environment.ProcessPath;
+        string program = path is "/usr/bin/etcd" || (isInPlace && Path.GetFileName(path) == "etcd") ? path! : "etcd";
         return new Installation(
             config, data, program, isInPlace ? Environment.UserName : "etcd",
             isInPlace && Members.Count > 1 ? $"etcd-{member.Name}.service" : "etcd.service", isInPlace);

@@ -30,6 +30,7 @@ public sealed class DataDirCheckTests : IDisposable
     [LinuxTheory]
     [InlineData("mkdir DIR/member: permission denied", "chown -R")]
     [InlineData("Read-only file system : 'DIR'", "Mount a writable volume")]
+    [InlineData("Read-only file system : 'DIR'", "ReadWritePaths=")]
     [InlineData("listen tcp 127.0.0.1:80: bind: permission denied", null)]
     public void An_error_about_access_to_the_data_names_the_remedy(string error, string? remedy)
     {
