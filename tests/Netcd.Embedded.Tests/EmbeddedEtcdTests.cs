@@ -100,4 +100,25 @@ public sealed class EmbeddedEtcdTests : IDisposable
         Assert.Single((await client.Kv.GetAsync("k")).Kvs);
         await host.StopAsync();
     }
+
+    [Fact]
+    public async Task A_second_member_joins_without_a_request_that_needs_its_own_vote()
+    {
+        int[] ports = FreePorts.Take(2);
+        var log = new System.Collections.Concurrent.ConcurrentQueue<string>();
+        await using var first = await EmbeddedEtcd.StartAsync(
+            new() { DataDirectory = Data, ClientUrl = "http://127.0.0.1:0", PeerUrl = $"http://127.0.0.1:{ports[0]}" });
+
+        await using var second = await EmbeddedEtcd.StartAsync(new()
+        {
+            Name = "second",
+            DataDirectory = _folder["second"],
+            PeerUrl = $"http://127.0.0.1:{ports[1]}",
+            Log = log.Enqueue,
+            Configure = o => o with { Classic = o.Classic with { Peers = [$"127.0.0.1:{ports[0]}"] } },
+        });
+
+        Assert.Contains(log, line => line.Contains("joining a running cluster", StringComparison.Ordinal));
+        Assert.DoesNotContain(log, line => line.Contains("failed to get downgrade", StringComparison.Ordinal));
+    }
 }

@@ -137,10 +137,14 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
             versions = await survey.VersionsAsync(others, JoiningTimeout, cancellation);
         }
 
-        bool isDowngrading = await survey.IsDowngradeEnabledAsync(others, JoiningTimeout, cancellation);
         EtcdRelease release = _releases.For(Highest(versions) == EtcdVersion.MinCluster
             ? ClusterVersionRules.Lowest(versions.OfType<PeerVersions>().Select(static v => v.Server))
             : Highest(versions));
+
+        // A downgrade only allows more versions, so the question is often unnecessary. It needs a quorum, and would
+        // time out in a cluster that has none until this member joins.
+        bool isDowngrading = !ClusterVersionRules.MayJoin(release, false, versions.Select(static v => v?.Cluster))
+            && await survey.IsDowngradeEnabledAsync(others, JoiningTimeout, cancellation);
         return ClusterVersionRules.MayJoin(release, isDowngrading, versions.Select(static v => v?.Cluster))
             ? release
             : throw new BootstrapException($"incompatible with current running cluster: {ClusterVersionRules.WhyNotJoin(release, versions.Select(static v => v?.Cluster))}");
