@@ -11,8 +11,10 @@ internal sealed class StartingHandler(IHttpHandler early, IEnumerable<string> pa
 {
     private readonly FrozenSet<string> _paths = paths.ToFrozenSet(StringComparer.Ordinal);
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<(string Path, IHttpHandler Handler)> _part =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private volatile IHttpHandler? _all;
-    private (string Path, IHttpHandler Handler)? _part;
 
     /// <summary>Passes all waiting and future requests to the handler.</summary>
     public void Open(IHttpHandler all)
@@ -22,7 +24,7 @@ internal sealed class StartingHandler(IHttpHandler early, IEnumerable<string> pa
     }
 
     /// <summary>Serves one path and everything below it, while other requests keep waiting.</summary>
-    public void Open(string path, IHttpHandler handler) => _part = (path, handler);
+    public void Open(string path, IHttpHandler handler) => _part.TrySetResult((path, handler));
 
     /// <summary>Fails waiting requests with status 503, because the server is stopping.</summary>
     public void Close() => _opened.TrySetCanceled();
@@ -31,11 +33,20 @@ internal sealed class StartingHandler(IHttpHandler early, IEnumerable<string> pa
     public ValueTask HandleAsync(HttpExchange exchange) =>
         _all is { } all ? all.HandleAsync(exchange)
         : _paths.Contains(exchange.Path) ? early.HandleAsync(exchange)
-        : _part is { } part && (exchange.Path == part.Path || exchange.Path.StartsWith(part.Path + "/", StringComparison.Ordinal)) ? part.Handler.HandleAsync(exchange)
         : WaitAsync(exchange);
 
     private async ValueTask WaitAsync(HttpExchange exchange)
     {
+        // Without a quorum only the part ever opens, so a request that came just before must not wait for the rest.
+        Task either = Task.WhenAny(_opened.Task, _part.Task).WaitAsync(exchange.Aborted);
+        await either.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_part.Task.IsCompleted && await _part.Task is var (path, handler)
+            && (exchange.Path + "/").StartsWith(path + "/", StringComparison.Ordinal))
+        {
+            await handler.HandleAsync(exchange);
+            return;
+        }
+
         await _opened.Task.WaitAsync(exchange.Aborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await (_all is { } all ? all.HandleAsync(exchange) : PlainResponses.Error(exchange, 503,
             "the server stopped before it could respond"));
