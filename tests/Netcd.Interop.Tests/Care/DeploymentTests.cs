@@ -11,7 +11,9 @@ public sealed class DeploymentTests
     private static readonly Row[] Table =
     [
         new(DeploymentKind.Plain),
-        new(DeploymentKind.Certificates),
+
+        // EtcdProcess passes its usual flags beside the configuration file.
+        new(DeploymentKind.Certificates) { Findings = ["a ignores FLAGS (also b and c)"] },
         new(DeploymentKind.SimpleTokens),
         new(DeploymentKind.Jwt),
         new(DeploymentKind.SeparateHttpPort),
@@ -125,7 +127,8 @@ public sealed class DeploymentTests
 
             // A busy machine is slow, and its disk may be small.
             Assert.Equal(row.Findings, Texts(overview.GetProperty("risks"), "title").Where(static title =>
-                !Regex.IsMatch(title, "slow|nearly full|heavy load|growing|cannot reach|versions")));
+                !Regex.IsMatch(title, "slow|nearly full|heavy load|growing|cannot reach|versions"))
+                .Select(static title => Regex.Replace(title, @"--data-dir.*(?= \()", "FLAGS")));
 
             // The priority comes from the metrics, so it shows that they were read.
             Assert.Equal(
