@@ -24,6 +24,15 @@ public sealed class BackupLocationTests
     [InlineData("s3/backups")]
     public void An_ordinary_directory_is_accepted(string location) => Assert.IsType<FolderStore>(Open(location));
 
+    [Fact]
+    public void A_mistyped_directory_of_an_earlier_release_still_opens()
+    {
+        var disk = new MemoryDisk();
+        disk.CreateDirectory("host:path");
+
+        Assert.IsType<FolderStore>(BackupLocation.Open("host:path", static _ => null, disk, TimeProvider.System));
+    }
+
     private static IBackupStore Open(string location) =>
         BackupLocation.Open(location, static _ => null, new MemoryDisk(), TimeProvider.System);
 }

@@ -19,8 +19,9 @@ public static class BackupLocation
     {
         if (!location.StartsWith(S3Scheme, StringComparison.OrdinalIgnoreCase))
         {
+            // An earlier release may have created such a directory, and its member must still start.
             return location.Length == 0 || location.Contains("://", StringComparison.Ordinal) ? throw Malformed()
-                : MistakeIn(location) is { } mistake ? throw new IOException(
+                : MistakeIn(location) is { } mistake && !disk.DirectoryExists(location) ? throw new IOException(
                     $"\"{location}\" is not a backup location: {mistake}. If you do mean a local directory with that "
                     + $"name, write ./{location}")
                 : new FolderStore(disk, location);
@@ -45,7 +46,7 @@ public static class BackupLocation
     }
 
     /// <summary>Explains a relative path that was almost certainly meant as another place, or returns null.</summary>
-    private static string? MistakeIn(string location)
+    internal static string? MistakeIn(string location)
     {
         string first = location.Split('/', '\\')[0];
 
@@ -54,6 +55,7 @@ public static class BackupLocation
         bool hasHost = colon > 1 && (first.Contains('@') || !char.IsAsciiDigit(first.ElementAtOrDefault(colon + 1)));
         return location.ToLowerInvariant() switch
         {
+            _ when location.Contains("://", StringComparison.Ordinal) => null,
             ['s', '3', ':', ..] or ['s', '3', '/', '/', ..] => "write s3://BUCKET/PREFIX",
             ['~' or '$', ..] => "only a shell expands ~ and variables, so write the full path",
             _ => hasHost ? "to use another machine, mount its directory here or write s3://BUCKET/PREFIX" : null,

@@ -1,3 +1,4 @@
+using Netcd.Backup.Stores;
 using Netcd.Core.Api;
 using Netcd.Core.Membership;
 using Netcd.Server.Hosting;
@@ -58,6 +59,13 @@ internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster)
                     ("recorded-peer-url", DefaultPeerUrl),
                     ("command", $"etcdctl member update {MemberIds.ToText(cluster.MemberId)} --peer-urls={_peerUrls}"),
                 ]);
+        }
+
+        if (BackupLocation.MistakeIn(options.Backup.Location) is { } mistake)
+        {
+            log.Warn(
+                $"--backup-to names a local directory, which is probably a mistake; {mistake}",
+                [("directory", Path.GetFullPath(options.Backup.Location))]);
         }
 
         if (OmitsV2Keys)
