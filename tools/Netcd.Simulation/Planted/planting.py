@@ -64,6 +64,8 @@ def build(project: pathlib.Path) -> pathlib.Path:
     """Builds the project in a directory of the copy, and returns its program."""
     # The switch reads the environment, which the analyzers of the product rightly forbid.
     properties = ["-p:RunAnalyzers=false", "-p:GenerateDocumentationFile=false"]
+    # A project that sees another one's internals sees two switches, and uses its own.
+    properties += ["-p:WarningsNotAsErrors=CS0436", "-clp:ErrorsOnly"]
     command = ["dotnet", "build", "-c", "Release", "-v", "q", "--nologo", *properties, str(project)]
     if subprocess.run(command, check=False).returncode != 0:
         sys.exit(f"The copy of {project.name} with the planted bugs does not build.")
