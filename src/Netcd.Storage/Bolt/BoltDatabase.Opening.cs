@@ -77,7 +77,7 @@ public sealed partial class BoltDatabase
             {
                 bool isComputed = false;
                 ChecksumLedger? ledger = options.Checksums && !(options.ReadOnly && meta.Digest is null)
-                    ? ChecksumLedger.Load(disk, snapshot, options, log, out isComputed)
+                    ? ChecksumLoader.Load(disk, snapshot, options, log, out isComputed)
                     : null;
                 bool stored = meta.FreelistPage != PageLayout.NoFreelist;
                 PageBitmap? free =

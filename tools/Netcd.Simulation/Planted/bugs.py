@@ -299,7 +299,7 @@ BUGS = [
         (STORAGE + "Bolt/ReadTransaction.cs", "snapshot.Checksums!.VerifyCopy(id,",
          "if (!$BUG) snapshot.Checksums!.VerifyCopy(id,")]),
     ("digest-ignored", "checksums that are computed again are not compared with the digest", "damage", [
-        (STORAGE + "Bolt/Checksums/ChecksumLedger.cs", "return meta.Digest is null ||",
+        (STORAGE + "Bolt/ChecksumLoader.cs", "return meta.Digest is null ||",
          "return $BUG || meta.Digest is null ||")]),
     ("stale-checksums-used", "a checksum file that a power cut left outdated is believed", "single,crash-disk", [
         (STORAGE + "Bolt/Checksums/ChecksumLedger.cs", "= Digest == meta.Digest &&",
