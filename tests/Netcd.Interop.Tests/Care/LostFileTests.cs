@@ -15,7 +15,7 @@ public sealed class LostFileTests
         Assert.Equal(0, Ctl("auth", "enable").ExitCode);
         Assert.Equal(0, Ctl("put", "k", "v").ExitCode);
 
-        File.Copy(database, database + ".copy");
+        await File.WriteAllTextAsync(database + ".copy", "another file");
         File.Move(database + ".copy", database, overwrite: true);
         await server.Log.LineAsync("the data directory is lost");
         await Soon.TrueAsync(() => Ctl("put", "late", "v").StderrText.Contains("deleted or replaced"));
@@ -30,7 +30,7 @@ public sealed class LostFileTests
         await server.TerminateAsync();
         File.Delete(database);
         await Assert.ThrowsAnyAsync<Exception>(() => server.RestartAsync());
-        Assert.Contains("does not hold its whole history", server.Log.ToString());
+        await server.Log.LineAsync("does not hold its whole history");
 
         CommandResult Ctl(params string[] words) =>
             OwnCtl.RunHere(["--user=root:secret", .. words], null, server.Endpoint, "3");
