@@ -229,7 +229,8 @@ BUGS = [
         (CORE + "LocalMember/ApplyLag.cs", "bool isLate = ", "bool isLate = !$BUG && ")]),
     ("overload-refusal-applied", "a request that was rejected for overload is still proposed", "overload", [
         (CORE + "Proposals/Proposer.cs", "return !isFinal && !isCaughtUp ?",
-         "_ = $BUG && error == EtcdError.TooManyRequests ? Propose(id, entry, kind) : default;\n"
+         "_ = $BUG && error == EtcdError.TooManyRequests"
+         " ? Propose(id, InternalRequestWriter.Encode(kind, body, id, user, caller.Revision), kind, terms) : default;\n"
          "        return !isFinal && !isCaughtUp ?")]),
     # Failover and sick members
     ("failover-ignores-refusal", "a refused connection to the leader starts no election", "availability", [
