@@ -14,7 +14,7 @@ import (
 const maxSeedsInRange = 100_000
 
 // parseWorkloads accepts seeds, ranges of seeds, and files with a workload in JSON.
-func parseWorkloads(arguments []string) (workloads []plan.Workload, err error) {
+func parseWorkloads(arguments []string, scope plan.Scope) (workloads []plan.Workload, err error) {
 	for _, argument := range arguments {
 		if strings.HasSuffix(argument, ".json") {
 			w, err := readWorkload(argument)
@@ -34,7 +34,7 @@ func parseWorkloads(arguments []string) (workloads []plan.Workload, err error) {
 			return nil, fmt.Errorf("%q is not a seed, a range like 1-9 or a .json file; options go first", argument)
 		}
 		for seed := first; seed <= last; seed++ {
-			workloads = append(workloads, plan.Generate(seed))
+			workloads = append(workloads, plan.Generate(seed, scope))
 		}
 	}
 	return workloads, nil
@@ -54,4 +54,4 @@ func readWorkload(path string) (w plan.Workload, err error) {
 	return w, w.Validate()
 }
 
-func freshWorkload() plan.Workload { return plan.Generate(time.Now().UnixMicro() % 1_000_000_000) }
+func freshSeed() int64 { return time.Now().UnixMicro() % 1_000_000_000 }

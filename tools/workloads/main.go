@@ -12,6 +12,7 @@ import (
 	"./cluster"
 	"./greedy"
 	"./load"
+	"./plan"
 	"./trial"
 )
 
@@ -55,6 +56,9 @@ func searchMain() {
 	flag.DurationVar(&s.reduceTime, "reduce", 5*time.Minute, "The time for reducing each failed workload (0 for none)")
 	flag.StringVar(&s.symptom, "symptom", "", "Reduce the failure whose name begins with this, instead of the first")
 	flag.StringVar(&s.keep, "keep", "", "A directory in which to keep logs and reduced workloads")
+	var scope plan.Scope
+	flag.BoolVar(&scope.SmallMemory, "small-memory", false, "Also generate memory limits below the supported 1 GiB")
+	flag.BoolVar(&scope.HAProxy, "haproxy", false, "Also generate workloads behind HAProxy in HTTP mode")
 	minutes := flag.Float64("minutes", 0, "Start fresh seeds for this many minutes, after any that are named")
 	printOnly := flag.Bool("print", false, "Show the named workloads without running them")
 	verbose := flag.Bool("verbose", false, "Show the events and counts of each run")
@@ -63,7 +67,7 @@ func searchMain() {
 		flag.PrintDefaults()
 	}
 	flag.Parse()
-	workloads, err := parseWorkloads(flag.Args())
+	workloads, err := parseWorkloads(flag.Args(), scope)
 	exitOn(err)
 	if len(workloads) == 0 && (*minutes <= 0 || *printOnly) {
 		exitOn(errors.New("name a seed, or pass --minutes to try fresh ones; --help has examples"))
@@ -87,7 +91,7 @@ func searchMain() {
 		results[s.examine(w)]++
 	}
 	for end := time.Now().Add(time.Duration(*minutes * float64(time.Minute))); time.Now().Before(end); {
-		results[s.examine(freshWorkload())]++
+		results[s.examine(plan.Generate(freshSeed(), scope))]++
 	}
 	fmt.Printf("Workloads: %d passed, %d failed\n", results[true], results[false])
 	if results[false] > 0 {

@@ -32,9 +32,9 @@ func least(a, b int) int {
 // Generate returns the workload of a seed. Features are drawn independently, and each is either absent or extreme.
 // A workload has one or two crowds, which exhaust resources, and several single clients, which try odd combinations at
 // little cost.
-func Generate(seed int64) Workload {
+func Generate(seed int64, scope Scope) Workload {
 	d := dice{rand.New(rand.NewSource(seed))}
-	w := Workload{Seed: seed, Cluster: drawCluster(d), Data: drawData(d)}
+	w := Workload{Seed: seed, Cluster: scope.restrict(drawCluster(d)), Data: drawData(d)}
 	for i, crowds := 1, pick(d, 1, 1, 1, 2); i <= crowds; i++ {
 		w.add(drawGroup(d, fmt.Sprint("crowd", i), pick(d, 30, 200, 1000, 3000)))
 	}
@@ -45,6 +45,7 @@ func Generate(seed int64) Workload {
 	for i, singles := 1, pick(d, 0, 4, 8); i <= singles; i++ {
 		w.add(drawGroup(d, fmt.Sprint("single", i), 1))
 	}
+	w.limitConnections()
 	w.Events = drawEvents(d, w.Cluster)
 	if d.chance(15) {
 		w.Cluster.QuotaMiB = 12 + (3*dataBytes(w.Data)+300*(w.Data.Keys+w.Data.Leases))>>20
@@ -161,7 +162,7 @@ func (w *Workload) add(g Group) {
 	if g.Protocol == V2 && g.Clients > 1 && g.Size >= largeV2Value {
 		g.Clients = least(g.Clients, maxV2Bytes/g.Size)
 		if w.Cluster.MemoryMiB > 0 {
-			w.Cluster.MemoryMiB = 1024
+			w.Cluster.MemoryMiB = supportedMemoryMiB
 		}
 	}
 	w.Groups = append(w.Groups, g)

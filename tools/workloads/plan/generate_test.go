@@ -7,13 +7,15 @@ import (
 	"testing"
 )
 
+var all = Scope{SmallMemory: true, HAProxy: true}
+
 func TestASeedDeterminesItsWorkload(t *testing.T) {
 	descriptions := map[string]bool{}
 	for seed := int64(1); seed <= 200; seed++ {
-		if first, second := Generate(seed), Generate(seed); !reflect.DeepEqual(first, second) {
+		if first, second := Generate(seed, all), Generate(seed, all); !reflect.DeepEqual(first, second) {
 			t.Fatalf("seed %d gave\n%v\nand\n%v", seed, first, second)
 		}
-		descriptions[Generate(seed).String()] = true
+		descriptions[Generate(seed, all).String()] = true
 	}
 	if len(descriptions) != 200 {
 		t.Errorf("200 seeds gave only %d different workloads", len(descriptions))
@@ -22,7 +24,7 @@ func TestASeedDeterminesItsWorkload(t *testing.T) {
 
 func TestWorkloadsAreValidAndBounded(t *testing.T) {
 	for seed := int64(1); seed <= 5000; seed++ {
-		w := Generate(seed)
+		w := Generate(seed, all)
 		if err := w.Validate(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
@@ -35,9 +37,9 @@ func TestWorkloadsAreValidAndBounded(t *testing.T) {
 }
 
 func TestEveryFeatureIsDrawn(t *testing.T) {
-	var all strings.Builder
+	var text strings.Builder
 	for seed := int64(1); seed <= 500; seed++ {
-		all.WriteString(Generate(seed).String() + "\n")
+		text.WriteString(Generate(seed, all).String() + "\n")
 	}
 	features := []string{
 		"members: 3", "follower", "256 MiB", "processor count 64", "quota", "with users", "3000 x", "300000 bulk keys",
@@ -52,7 +54,7 @@ func TestEveryFeatureIsDrawn(t *testing.T) {
 		}
 	}
 	for _, feature := range features {
-		if !strings.Contains(all.String(), feature) {
+		if !strings.Contains(text.String(), feature) {
 			t.Errorf("no workload has %q", feature)
 		}
 	}
@@ -61,8 +63,8 @@ func TestEveryFeatureIsDrawn(t *testing.T) {
 func TestAWorkloadSurvivesJSON(t *testing.T) {
 	for seed := int64(1); seed <= 50; seed++ {
 		var copied Workload
-		text, _ := json.Marshal(Generate(seed))
-		if err := json.Unmarshal(text, &copied); err != nil || !reflect.DeepEqual(copied, Generate(seed)) {
+		text, _ := json.Marshal(Generate(seed, all))
+		if err := json.Unmarshal(text, &copied); err != nil || !reflect.DeepEqual(copied, Generate(seed, all)) {
 			t.Fatalf("seed %d became %v (%v)", seed, copied, err)
 		}
 	}

@@ -29,6 +29,7 @@ type Evidence struct {
 
 // Check adds everything to the outcome that the clients' reports reveal.
 func (o *Outcome) Check(e Evidence) {
+	o.limitMiB = int64(e.Workload.Cluster.MemoryMiB)
 	for _, report := range e.Reports {
 		for _, versions := range e.Versions {
 			o.checkLedgers(report, versions, hiddenRetries(e.Workload, report.Group))
@@ -91,6 +92,7 @@ func (o *Outcome) checkWatches(r Report, e Evidence) {
 		case mayLag && strings.Contains(watch.Ended, "compacted"):
 		case watch.Ended != "":
 			o.Add(WatchEnded, g.Name, "watcher %d: %s", client, watch.Ended)
+			o.noteCause(WatchEnded, g.Name, watch.Ended)
 		case r.Silent && e.LastRevision > watch.Since:
 			o.Add(WatchSilent, g.Name, "watcher %d stopped receiving data before the last event", client)
 		default:
@@ -110,6 +112,7 @@ func (o *Outcome) checkModestCalls(r Report, e Evidence) {
 			strings.Contains(call.Error, "revision of auth store is old")
 		if call.Error != "" && excused == 0 && !hasCause {
 			o.Add(ModestError, r.Group.Name, "a call at %.1f s failed: %s", call.From.Seconds(), call.Error)
+			o.noteCause(ModestError, r.Group.Name, call.Error)
 		}
 
 		waited := call.To - call.From - excused
@@ -159,6 +162,9 @@ func (o *Outcome) measureWork(r Report, e Evidence) {
 	}
 	if e.Workload.RacesWithPurge(g) {
 		return
+	}
+	for message := range r.Errors {
+		o.noteCause(LessWork, g.Name, message)
 	}
 	length := e.Length.Truncate(time.Second)
 	offered := g.Clients + int(g.CallsPerSecond(e.Workload.Data)*length.Seconds())

@@ -37,7 +37,7 @@ func Differences(subject, reference Outcome) (differences []Symptom) {
 			continue
 		case subject.IsNetcd && (symptom.Kind == Hang || symptom.Kind == Leftover):
 			// netcd promises to have neither, even where etcd does not survive.
-		case reference.Aborted:
+		case reference.Aborted || isJustifiedRefusal(symptom, subject, reference):
 			continue
 		case symptom.Kind == LessWork:
 			if symptom.Detail = compareWork(symptom.Group, subject, reference); symptom.Detail == "" {

@@ -120,11 +120,11 @@ func (r *Report) close(client int, now time.Duration, message string) {
 	}
 }
 
-const noSpace = "database space exceeded"
+const noSpace, overloaded = "database space exceeded", "too many requests"
 
 // isRejection reports whether an error tells the client that its write did not happen.
 func isRejection(message string) bool {
-	return containsAny(message, noSpace, "too many requests", "request is too large", "permission denied")
+	return containsAny(message, noSpace, overloaded, "request is too large", "permission denied")
 }
 
 func containsAny(text string, parts ...string) bool {

@@ -66,6 +66,9 @@ type Outcome struct {
 	Symptoms []Symptom
 	Doubts   []Symptom // These came close to being symptoms, so the run is no evidence against them.
 	Work     []Work
+
+	limitMiB    int64           // The workload's memory limit, or 0 if it has none.
+	onlyRefused map[string]bool // By symptom ID, whether every error behind it was a refusal under overload.
 }
 
 // Add records a symptom, unless one with the same ID is known.
