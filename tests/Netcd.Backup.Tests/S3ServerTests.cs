@@ -37,6 +37,7 @@ public sealed class S3ServerTests : SdkTest, IDisposable
     {
         await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { Arguments = ["--backup-to=s3://bucket/etcd"], Environment = _s3.Variables });
         Assert.Equal(0, Run(NetcdServer.Tools.Etcdctl!, "--endpoints", server.Endpoint, "put", "k", "v").ExitCode);
+        await Soon.Async(server.Log.LineAsync("keys in the environment"));
         await Soon.Async(server.Log.LineAsync("backup is failing"));
         await Soon.TrueAsync(() => Run(NetcdServer.Tools.Etcdctl!, "--endpoints", server.Endpoint, "doctor")
             .StdoutText.Contains("The backup of n0 is failing", StringComparison.Ordinal));

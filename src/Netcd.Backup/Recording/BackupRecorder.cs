@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
+using Netcd.Backup.Stores;
 using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Telemetry.Logging;
@@ -27,7 +28,15 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
     public BackupStatus Status => _context.Status;
 
     /// <summary>Begins to record. Once.</summary>
-    public void Start() => _running = RunAsync(_stop.Token);
+    public void Start()
+    {
+        if (_context.Archive.Store is S3Store store)
+        {
+            _context.Log.Info("chose the credentials for S3", [("source", store.CredentialSource)]);
+        }
+
+        _running = RunAsync(_stop.Token);
+    }
 
     /// <summary>Stores the last changes and ends, within five seconds.</summary>
     public async Task StopAsync()

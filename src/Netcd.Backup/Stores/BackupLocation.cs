@@ -36,10 +36,10 @@ public static class BackupLocation
         var settings = new AwsSettings(variable, disk);
         S3Bucket address = S3Bucket.Of(bucket, settings);
         HttpClient http = AwsHttp.Create(settings);
-        var credentials = new CredentialCache(new CredentialSources(location, settings, http).Choose(), clock);
+        (string source, Func<AwsCredentials> fetch) = new CredentialSources(location, settings, http).Choose();
         string prefix = string.Concat(folders.Select(static folder => folder + "/"));
-        var client = new S3Client(location, address, http, credentials, clock);
-        return new S3Store(location, address, prefix, client);
+        var client = new S3Client(location, address, http, new CredentialCache(fetch, clock), clock);
+        return new S3Store(location, address, prefix, client) { CredentialSource = source };
 
         IOException Malformed() =>
             new($"\"{location}\" is not a backup location: name a directory, or s3://BUCKET/PREFIX");

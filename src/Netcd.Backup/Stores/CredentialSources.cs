@@ -13,18 +13,21 @@ internal sealed class CredentialSources(string location, AwsSettings settings, H
 
     private static readonly string[] InteractiveKeys = ["mfa_serial", "sso_session", "sso_start_url", "login_session"];
 
-    /// <summary>Returns the function that fetches credentials. Nothing is requested yet.</summary>
+    /// <summary>Returns the source's name for the log, and a function that fetches credentials from it.</summary>
     /// <exception cref="IOException">No source is configured, or its settings are incomplete.</exception>
-    public Func<AwsCredentials> Choose() =>
-        FromEnvironment()
-        ?? FromWebIdentity()
-        ?? FromProfile(settings.ProfileName, settings.Profile, [])
-        ?? FromContainer()
-        ?? (settings.IsOn(InstanceRole, null) ? FromInstance() : null)
+    public (string Name, Func<AwsCredentials> Fetch) Choose() =>
+        Named("keys in the environment", FromEnvironment())
+        ?? Named("web identity", FromWebIdentity())
+        ?? Named($"profile {settings.ProfileName}", FromProfile(settings.ProfileName, settings.Profile, []))
+        ?? Named("container role", FromContainer())
+        ?? Named("instance role", settings.IsOn(InstanceRole, null) ? FromInstance() : null)
         ?? throw new IOException(
             $"{location} needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE, "
             + $"{TokenFile} and AWS_ROLE_ARN, or {ContainerCredentials.FullUri}. For the role of an EC2 instance, set "
             + $"{InstanceRole}=true");
+
+    private static (string, Func<AwsCredentials>)? Named(string name, Func<AwsCredentials>? fetch) =>
+        fetch is null ? null : (name, fetch);
 
     private static bool HasKeys(Dictionary<string, string> profile) =>
         profile.ContainsKey("aws_access_key_id") || profile.ContainsKey("aws_secret_access_key");

@@ -21,6 +21,9 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
     /// <inheritdoc/>
     public string Location => location;
 
+    /// <summary>Where the credentials come from. It contains no secret.</summary>
+    public required string CredentialSource { get; init; }
+
     private ServerSideEncryptionMethod? Encryption => bucket.Encryption is { } kind ? new(kind) : null;
 
     /// <inheritdoc/>
