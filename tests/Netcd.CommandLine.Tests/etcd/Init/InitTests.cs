@@ -48,6 +48,14 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public void The_unit_for_another_machine_lets_systemd_find_the_program()
+    {
+        Run("a=10.0.0.1");
+
+        Assert.Contains("\nExecStart=etcd --config-file ", File.ReadAllText(Path.Join(Out, "a/etcd.service")));
+    }
+
+    [Fact]
     public void Nobody_else_may_read_what_it_makes()
     {
         Run("a=10.0.0.1");
