@@ -1,5 +1,12 @@
 # Sourced by scripts that fetch Debian packages without installing them.
 
+# Prints MIRROR, or else the mirror that apt is configured with.
+debian_mirror() {
+  local mirror
+  mirror=${MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 2> /dev/null | grep -E '/debian/?$' | head -n 1 || true)}
+  echo "${mirror:-http://deb.debian.org/debian}"
+}
+
 # use_debian STATE SUITE...: from here on apt-get and apt-cache know only these suites and an empty system. The system's package lists stay
 # as they are; needs no root. MIRROR overrides the mirror that apt is configured with, ARCHITECTURE that of this machine.
 # SECURITY_MIRROR overrides the mirror of the security suites, which is MIRROR with "-security" appended.
@@ -12,8 +19,7 @@ use_debian() {
       return 1
     }
   done
-  mirror=${MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 2> /dev/null | grep -E '/debian/?$' | head -n 1 || true)}
-  mirror=${mirror:-http://deb.debian.org/debian}
+  mirror=$(debian_mirror)
   security=${SECURITY_MIRROR:-${mirror%/}-security}
   mkdir -p "$state/lists/partial" "$state/cache/archives/partial"
   : > "$state/status"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the checks that are random or too long for CI. Run it before you finish a change to consensus or storage.
 #
-#   scripts/soak.sh                all stages
+#   scripts/soak.sh                all stages except vm
 #   scripts/soak.sh seeds          only the named stages
 #   MINUTES=60 scripts/soak.sh     try each kind of fresh seeds for an hour instead of five minutes
 #
@@ -18,6 +18,8 @@
 #   space      writes 20 times the quota through a real API server, with a member down for a while (needs root)
 #   undo       imports a deleted namespace's ConfigMaps from a backup, under a real API server (needs root)
 #   tenants    checks for ten minutes that quotas protect one tenant from another
+#   vm         checks the deb, the image, power cuts and the chart in a virtual machine, for a release (needs root and
+#              x64); PARTS="deb image power chart" selects among them
 #
 # Each stage's output is kept in artifacts/soak/STAGE.log. The summary has the sizes for docs/concepts/testing.md.
 set -uo pipefail
@@ -49,6 +51,13 @@ prepare_programs() {
 
 prepare_interop_tests() {
   locked dotnet build tests/Netcd.Interop.Tests -v quiet && prepare_programs && use_built_servers
+}
+
+prepare_kubernetes() {
+  export BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin
+  export KUBECTL=$test_tools/kubernetes-client-1.34.3/bin/kubectl
+  prepare_programs && install_conda_package kubernetes-server 1.34.3 kube-apiserver &&
+    install_conda_package kubernetes-client 1.34.3 kubectl
 }
 
 simulate() {
@@ -91,23 +100,15 @@ soak_upgrade() {
 }
 
 soak_chart() {
-  prepare_programs && install_conda_package kubernetes-server 1.34.3 kube-apiserver &&
-    install_conda_package kubernetes-client 1.34.3 kubectl &&
-    BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin UPSTREAM=$NETCD_REAL_ETCD/3.5.30 \
-      KUBECTL=$test_tools/kubernetes-client-1.34.3/bin/kubectl tests/chart/lifecycle.py
-}
-
-with_api_server() {
-  prepare_programs && install_conda_package kubernetes-server 1.34.3 kube-apiserver &&
-    BIN=$PWD/artifacts/netcd KUBE=$test_tools/kubernetes-server-1.34.3/bin "$1"
+  prepare_kubernetes && UPSTREAM=$NETCD_REAL_ETCD/3.5.30 tests/chart/lifecycle.py
 }
 
 soak_space() {
-  with_api_server tests/chart/full_database.py
+  prepare_kubernetes && tests/chart/full_database.py
 }
 
 soak_undo() {
-  with_api_server tests/chart/deleted_namespace.py
+  prepare_kubernetes && tests/chart/deleted_namespace.py
 }
 
 # This test takes longer than the usual settings allow.
@@ -118,13 +119,22 @@ soak_tenants() {
       --filter SharedClusterTests.With_quotas
 }
 
+soak_vm() {
+  local parts
+  read -ra parts <<<"${PARTS:-}"
+  prepare_kubernetes && install_conda_package coredns 1.8.4 &&
+    locked install_debian_packages e2fsprogs mmdebstrap openssh-client qemu-system-x86 qemu-utils &&
+    locked tests/vm/build-guest.sh "$test_tools/guest" &&
+    GUEST=$test_tools/guest COREDNS=$test_tools/coredns-1.8.4/bin/coredns tests/vm/main.py "${parts[@]}"
+}
+
 # size_of STAGE: prints how much the stage checked, according to its log. Fails if the log does not say.
 size_of() {
   case $1 in
     seeds) grep -E '^[0-9]+ seeds, ' ;;
     planted) sed -nE 's/^([0-9]+ of [0-9]+) found$/\1 bugs found/p' ;;
     threads) sed -n 's/^threads: //p' ;;
-    space | undo) sed -n "s/^$1: //p" ;;
+    space | undo | vm) sed -n "s/^$1: //p" ;;
     processes)
       awk '/^(held|FAILED) .* operations, / { faults += $5; operations += $7 }
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'

@@ -29,10 +29,12 @@ require() {
   return 1
 }
 
+# install_debian_packages [PACKAGE ...]: installs the packages above and the named ones.
+# shellcheck disable=SC2120 # Other scripts pass arguments.
 install_debian_packages() {
   require apt-get "The extended tests need Debian 12 or a system like it." || return
   local package missing=()
-  for package in "${debian_packages[@]}"; do
+  for package in "${debian_packages[@]}" "$@"; do
     [[ $(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null) == installed ]] || missing+=("$package")
   done
   ((${#missing[@]} > 0)) || return 0

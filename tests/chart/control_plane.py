@@ -155,7 +155,7 @@ class ApiServer:
 class ControlPlane(ApiServer):
     """The control plane, with RBAC and a namespace that enforces PodSecurity's restricted level."""
 
-    def __init__(self):
+    def __init__(self, api_flags=(), controller_flags=()):
         store, peer = "http://127.0.0.1:22379", "http://127.0.0.1:22380"
         spawn(
             "store",
@@ -165,7 +165,7 @@ class ControlPlane(ApiServer):
             f"--advertise-client-urls={store}",
             f"--listen-peer-urls={peer}",
         )
-        super().__init__(f"--etcd-servers={store}")
+        super().__init__(f"--etcd-servers={store}", *api_flags)
         spawn(
             "controllers",
             KUBE / "kube-controller-manager",
@@ -173,6 +173,13 @@ class ControlPlane(ApiServer):
             "--secure-port=0",
             "--leader-elect=false",
             "--controllers=statefulset,disruption,job,garbagecollector",
+            *controller_flags,
         )
         metadata = {"name": NAMESPACE, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}
         self.request("POST", "/api/v1/namespaces", {"metadata": metadata})
+
+    def is_settled(self, name, size):
+        """Returns whether a StatefulSet reports this many pods, all of them ready and up to date."""
+        pods = self.request("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/{name}")
+        counts = [pods["status"].get(field) for field in ("replicas", "readyReplicas", "updatedReplicas")]
+        return pods["status"].get("observedGeneration") == pods["metadata"]["generation"] and counts == [size] * 3

@@ -197,10 +197,7 @@ class Node:
 
     def is_settled(self, name, size):
         """Returns whether a StatefulSet has this many pods, all of them ready and up to date."""
-        pods = self.api.request("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/{name}")
-        counts = [pods["status"].get(field) for field in ("replicas", "readyReplicas", "updatedReplicas")]
-        is_current = pods["status"].get("observedGeneration") == pods["metadata"]["generation"]
-        return is_current and counts == [size] * 3 and len(self.ready(name)) == size
+        return self.api.is_settled(name, size) and len(self.ready(name)) == size
 
     def _publish_names(self):
         records = []

@@ -40,12 +40,13 @@ def encode(text):
 class Workload:
     """A client that puts unique keys through random ready members."""
 
-    def __init__(self, node):
+    def __init__(self, node, pause_seconds=0.02):
         issue("client", "server-ca", ["application"])
         self._context = ssl.create_default_context(cafile="server-ca.crt")
         self._context.load_cert_chain("client.crt", "client.key")
         self._context.check_hostname = False
         self._node, self._stop, self._thread = node, threading.Event(), None
+        self._pause_seconds = pause_seconds
         self.acknowledged, self.failed = [], 0
 
     def call(self, release, path, body):
@@ -91,4 +92,4 @@ class Workload:
             except OSError:
                 self.failed += 1
                 time.sleep(0.2)
-            time.sleep(0.02)
+            time.sleep(self._pause_seconds)
