@@ -1,6 +1,5 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.World;
 using Netcd.Primitives.GoText;
@@ -13,7 +12,7 @@ namespace Netcd.Core.Integrity;
 /// <see cref="RepairPolicy"/> sees no obstacle to a repair.
 /// </summary>
 internal sealed class DamageResponse(
-    MemberOptions options, MvccStore store, ClusterMembership membership, RaftLoop raft, IWorld world, ILog log)
+    MemberOptions options, MvccStore store, Func<bool> hasOtherVoters, RaftLoop raft, IWorld world, ILog log)
 {
     private const int MaxNamedKeys = 100;
     private const int MaxKeyBytes = 256;
@@ -22,7 +21,7 @@ internal sealed class DamageResponse(
     /// <summary>The policy and its helpers.</summary>
     public required RepairContext Context { get; init; }
 
-    private bool CanBeRepaired => options.RepairsDatabase && membership.HasOtherVoters;
+    private bool CanBeRepaired => options.RepairsDatabase && hasOtherVoters();
 
     /// <summary>Waits for damage and deals with it.</summary>
     /// <returns>The reason why the member must now be restarted.</returns>

@@ -69,7 +69,10 @@ public sealed partial class EtcdMember
         EntryApplier applier = BuildApplyLoop(shared, spaceAlarm);
         BuildStartupChecks(shared);
         _duties = IsRepairing ? [] : StartDuties(shared, applier);
-        _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, shared.Divergent);
+        _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, shared.Divergent)
+        {
+            Applied = AppliedIndex,
+        };
         faults.Explain = _integrity.Explain;
         _directory = new DataDirectoryMonitor(environment, Withdraw);
         faults.HoldsLastCopy = () => Announcer.HasPublished && _directory.FindLoss() is not null;

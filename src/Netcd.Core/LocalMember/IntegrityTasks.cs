@@ -44,13 +44,16 @@ internal sealed class IntegrityTasks
         _policy = files.Repairs ?? new RepairPolicy(world.Disk, options, log);
         Status = new RepairStatus(metrics, world.Clock, log);
         var context = new RepairContext(_policy, Status, peers, divergent, new SourceCheck(peers, divergent, raft));
-        _response = new DamageResponse(options, store, files.Membership, raft, world, log) { Context = context };
+        _response = new DamageResponse(options, store, HasOtherVoters, raft, world, log) { Context = context };
         Repair = files.IsRepairing ? new(options, files, raft, wal, world, log) { Context = context } : null;
         metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);
         metrics.Repairing.Set(Repair is null ? 0 : 1);
         metrics.Progress.Set(1);
         metrics.SetAside.Set(DamagedFiles.Count(world.Disk, options));
     }
+
+    /// <summary>How far the member has applied its log.</summary>
+    public required AppliedIndex Applied { get; init; }
 
     /// <summary>Reports what a repair waits for.</summary>
     public RepairStatus Status { get; }
@@ -61,7 +64,7 @@ internal sealed class IntegrityTasks
     /// <summary>Turns the failure of a loop that needed damaged data into a repair, or adds advice to it.</summary>
     public Exception Explain(Exception reason) =>
         (reason as InvalidDatabaseException ?? reason.InnerException as InvalidDatabaseException) is { } damage
-            ? _policy.OnUnusable(damage, _environment.Files.Membership.HasOtherVoters)
+            ? _policy.OnUnusable(damage, HasOtherVoters())
             : reason;
 
     /// <summary>Starts the tasks.</summary>
@@ -114,5 +117,12 @@ internal sealed class IntegrityTasks
                 stop(reason);
             }
         }
+    }
+
+    // While a member replays its WAL, its membership is one of the past, and may not have its peers yet.
+    private bool HasOtherVoters()
+    {
+        BootstrappedMember files = _environment.Files;
+        return (files.CanBeRepaired && Applied.Value < files.CommitIndex) || files.Membership.HasOtherVoters;
     }
 }

@@ -46,6 +46,7 @@ public sealed class KnownSeedsTests
     [InlineData("damage", 2241, "the scrubber missed a flipped bit in the type of a WAL record")]
     [InlineData("damage", 2554, "a repairing member trimmed entries that were not in its WAL yet")]
     [InlineData("damage", 4082, "verify rejected a directory without a .snap file, from which the member starts")]
+    [InlineData("damage", 695548486, "a member that was replaying its WAL claimed to have no peer to repair it")]
     [InlineData("windows", 1851366954, "a checker did not find a database that was being replaced")]
     [InlineData("sites", 1039632182, "a member that joined automatically exited if no peer reported its version")]
     [InlineData("wide-damage", 482931055, "two followers waited forever for a damaged leader to confirm their repair")]
