@@ -50,6 +50,7 @@ public sealed class KnownSeedsTests
     [InlineData("windows", 1851366954, "a checker did not find a database that was being replaced")]
     [InlineData("sites", 1039632182, "a member that joined automatically exited if no peer reported its version")]
     [InlineData("wide-damage", 482931055, "two followers waited forever for a damaged leader to confirm their repair")]
+    [InlineData("wide-damage", 92097805, "a checker expected a member to catch up although every snapshot was damaged")]
     [InlineData("releases", 482931069, "a checker overlooked an upgrade in a snapshot that was not applied yet")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {

@@ -10,7 +10,10 @@ namespace Netcd.Simulation.Runs;
 /// Damages values on any number of members, including all, while they run and while they are stopped. Each value must
 /// then be readable at every member that had an intact copy of it, and all members must heal if one was spared.
 /// </summary>
-/// <remarks>This comes last in a run, because a cluster without an intact member cannot become healthy again.</remarks>
+/// <remarks>
+/// This comes last in a run, because a cluster without an intact member cannot become healthy again. It cannot send
+/// snapshots either, so a member that needs one to catch up only has to keep its intact values.
+/// </remarks>
 internal sealed class WideDamagePhase(
     SimCluster cluster, SimStage stage, Random random, Func<Func<bool>, TimeSpan, string, bool> wait)
 {
@@ -22,6 +25,9 @@ internal sealed class WideDamagePhase(
     private const int Padding = 5;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+
+    // The leader's log can reach back beyond its snapshot, so a member that is behind it gets time to catch up.
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromMinutes(1);
 
     private readonly HashSet<(int Machine, int Key)> _damaged = [];
 
@@ -54,6 +60,13 @@ internal sealed class WideDamagePhase(
     private static string MarkOf(int key) => $"<wide{key}>";
 
     private static string ValueOf(int key) => MarkOf(key).PadRight(ValueBytes, 'v');
+
+    private static bool Stores(SimMachine machine, int key) =>
+        machine.Disk.ReadFile(Database).AsSpan().IndexOf(Encoding.ASCII.GetBytes(ValueOf(key))) >= 0;
+
+    private bool LacksIntactSnapshot(SimMachine machine) =>
+        cluster.Machines.All(static each => each.Member is { IsRepairing: false, Backend.Damage.IsFound: true })
+        && machine.Member!.Raft.CommitIndex < cluster.Leader?.Member?.SnapshotIndex;
 
     private void Strike(SimMachine machine)
     {
@@ -114,6 +127,7 @@ internal sealed class WideDamagePhase(
 
     private async Task ReadKeysAsync()
     {
+        long deadline = cluster.Schedule.Now + CatchUpLimit.Ticks;
         foreach (SimMachine machine in cluster.Machines)
         {
             Client client = NewClient(machine.Index);
@@ -123,6 +137,11 @@ internal sealed class WideDamagePhase(
                 Operation read;
                 while (!(read = await client.RangeAsync(request)).Succeeded && !_damaged.Contains((machine.Index, key)))
                 {
+                    if (cluster.Schedule.Now > deadline && LacksIntactSnapshot(machine) && Stores(machine, key))
+                    {
+                        break;
+                    }
+
                     await client.PauseAsync(cluster.Settings.ElectionTimeout);
                 }
 
