@@ -41,6 +41,26 @@ public sealed partial class TextTests
         Assert.Empty(dead);
     }
 
+    [Fact]
+    public void A_link_to_a_section_names_an_existing_heading()
+    {
+        var anchors = Pages().ToDictionary(Path.GetFullPath, static path => Anchors(path).ToHashSet());
+        IEnumerable<string> dead =
+            from path in anchors.Keys
+            from Match link in SectionLink().Matches(File.ReadAllText(path))
+            let page = link.Groups["page"].Value
+            let target = page.Length == 0 ? path : Path.GetFullPath(page, Path.GetDirectoryName(path)!)
+            where !anchors.GetValueOrDefault(target, []).Contains(link.Groups["anchor"].Value)
+            select $"{Relative(path)}: {link.Value}";
+        Assert.Empty(dead);
+    }
+
+    // GitHub lowercases a heading, drops its punctuation, and replaces its spaces with hyphens.
+    private static IEnumerable<string> Anchors(string path) =>
+        Heading().Matches(CodeBlock().Replace(File.ReadAllText(path), ""))
+            .Select(static heading => Punctuation().Replace(heading.Groups[1].Value, ""))
+            .Select(static words => words.ToLowerInvariant().Replace(' ', '-'));
+
     private static IEnumerable<string> AllSources() =>
         ((string[])["src", "tests", "tools", "bench"]).SelectMany(Product.Sources);
 
@@ -63,4 +83,16 @@ public sealed partial class TextTests
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]
     private static partial Regex Link();
+
+    [GeneratedRegex(@"\]\((?<page>[\w./-]+\.md)?#(?<anchor>[^)\s]+)\)")]
+    private static partial Regex SectionLink();
+
+    [GeneratedRegex(@"^#+ (.+)", RegexOptions.Multiline)]
+    private static partial Regex Heading();
+
+    [GeneratedRegex(@"^ *```.*?^ *```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex CodeBlock();
+
+    [GeneratedRegex(@"[^\w -]")]
+    private static partial Regex Punctuation();
 }
