@@ -66,9 +66,11 @@ def cluster(programs: str) -> Iterator[list[int]]:
 class Web:
     """An HTTPS client of one member."""
 
-    def __init__(self, host: str) -> None:
+    def __init__(self, host: str, curve: str = "prime256v1") -> None:
         tls = ssl.create_default_context(cafile="ca.crt")
         tls.load_cert_chain("member.crt", "member.key")
+        # The curve changes the cost of a handshake, and would otherwise depend on the machine's openssl.cnf.
+        tls.set_ecdh_curve(curve)
         self.connection = http.client.HTTPSConnection(host, CLIENT_PORT, context=tls, timeout=30)
 
     def call(self, path: str, reconnect: bool = False, **fields: bytes | int) -> bytes:
@@ -126,6 +128,8 @@ def rows(programs: str, host: str) -> Iterator[Row]:
     yield "JSON lease renewal", 500, lambda: web.call("/v3/lease/keepalive", ID=lease)
     yield "JSON get on a new connection", 100, lambda: web.call("/v3/kv/range", reconnect=True, key=b"k")
     yield "Health check on a new connection", 100, lambda: web.call("/health", reconnect=True)
+    p384 = Web(host, "secp384r1")
+    yield "Health check on a new connection with P-384", 100, lambda: p384.call("/health", reconnect=True)
     yield "Scrape of `/metrics`", 100, lambda: web.call("/metrics")
     get = [f"{programs}/etcdctl", "get", "k", f"--endpoints=https://{host}:{CLIENT_PORT}"]
     get += ["--cacert=ca.crt", "--cert=member.crt", "--key=member.key"]
