@@ -103,6 +103,13 @@ internal sealed partial class ScenarioRun : IDisposable
             words = ["--timeout=30s", "--total-timeout=30s", .. words];
         }
 
+        if (_api == "3" && words is ["member", "add" or "remove" or "update" or "promote", ..])
+        {
+            // etcd 3.5 can drop a membership change that directly follows another. A linearizable read in between
+            // prevents that, even if the read is denied.
+            _server.Ctl(RealEtcd.V35, "get", "health");
+        }
+
         if (_tools.Etcdctl == OwnCtl.Path && step.Lines is null && words is not ["etcdutl", ..] && OwnCtl.CanRunHere(words))
         {
             return Compare(step, OwnCtl.RunHere(words, step.Input, Endpoint, _api));
