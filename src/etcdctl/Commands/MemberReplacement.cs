@@ -207,6 +207,7 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
 
     private async Task<T> RepeatAsync<T>(Func<Task<T>> change)
     {
+        await WaitForPreviousChangeAsync();
         long started = context.Clock.GetTimestamp();
         while (true)
         {
@@ -222,6 +223,25 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
             {
                 throw Failure(e);
             }
+        }
+    }
+
+    /// <summary>
+    /// A leader of etcd 3.4 or 3.5 responds to a membership change before Raft counts it as applied, and silently drops
+    /// another change that arrives in between. It confirms a linearizable read only afterward. This reads a key,
+    /// because the member list of etcd 3.4 is never linearizable.
+    /// </summary>
+    private async Task WaitForPreviousChangeAsync()
+    {
+        try
+        {
+            await session.Client.Kv.GetAsync("health", cancellation: interrupted);
+        }
+        catch (RpcException)
+        {
+            // A corrupt member must be replaceable although its alarm fails all reads. The cluster checks the change
+            // itself, so any other problem is reported then.
+            return;
         }
     }
 
