@@ -215,8 +215,10 @@ public sealed class ClusterApi(
         }
 
         // A learner that has caught up may have gone down since, and it counts toward the quorum as soon as it is
-        // promoted.
-        if (error == EtcdError.None && options.StrictReconfigurationCheck && connections.ConnectedVotersWith(id) < ReconfigurationGuard.Quorum(membership.View.Voters().Length + 1))
+        // promoted. Promoting a voter cannot raise the quorum, because that change fails when it is applied.
+        bool isVoter = membership.View.Find(id) is { IsLearner: false };
+        if (error == EtcdError.None && options.StrictReconfigurationCheck && !isVoter
+            && connections.ConnectedVotersWith(id) < ReconfigurationGuard.Quorum(membership.View.Voters().Length + 1))
         {
             log.Warn(
                 "rejecting member promote request; the connected voters would not form a quorum",

@@ -196,6 +196,18 @@ public sealed class MembershipChangeTests
         Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Leader!.PutAsync("k", "v")));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Promoting_a_voter_names_the_mistake_in_a_cluster_with_a_bare_quorum(int voters)
+    {
+        TestCluster cluster = new TestCluster(25, voters).Start();
+        TestMember leader = cluster.Leader!;
+        cluster.Members.FirstOrDefault(m => m != leader)?.Crash();
+
+        Assert.Equal(EtcdError.MemberNotLearner, Promote(cluster, leader, leader.Id));
+    }
+
     [Fact]
     public void Changes_that_endanger_the_quorum_are_refused()
     {

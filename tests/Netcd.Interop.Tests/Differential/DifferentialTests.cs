@@ -10,8 +10,8 @@ public sealed class DifferentialTests
     /// <summary>Without those that show what only the newest release does right.</summary>
     public static TheoryData<string> OldScenarios => [.. ServerScenarios.Where(static name => !name.EndsWith("-newest", StringComparison.Ordinal))];
 
-    /// <summary>Without that about a feature that docs/reference/compatibility.md names as missing: changes of membership.</summary>
-    public static TheoryData<string> NetcdScenarios => [.. ServerScenarios.Where(static name => name != "member-changes")];
+    /// <summary>All scenarios that depend on the server.</summary>
+    public static TheoryData<string> NetcdScenarios => [.. ServerScenarios];
 
     /// <summary>Without those that are about the tool only, whatever the server is.</summary>
     private static IEnumerable<string> ServerScenarios =>
