@@ -35,6 +35,7 @@ public sealed class ReleasedFormatTests
     [InlineData("format3")]
     [InlineData("format4")]
     [InlineData("format5")]
+    [InlineData("format6")]
     public async Task Directory_opens_with_its_saved_key_index(string format)
     {
         using var folder = new TempFolder();
@@ -53,6 +54,8 @@ public sealed class ReleasedFormatTests
     [InlineData("format4", "backup-encrypted", true)]
     [InlineData("format5", "backup-plain", false)]
     [InlineData("format5", "backup-encrypted", true)]
+    [InlineData("format6", "backup-plain", false)]
+    [InlineData("format6", "backup-encrypted", true)]
     public async Task Backups_restore_to_each_recorded_revision(string format, string name, bool isEncrypted)
     {
         using var folder = new TempFolder();
