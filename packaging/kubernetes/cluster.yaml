@@ -229,7 +229,6 @@ spec:
             - --auto-compaction-mode=periodic
             - --auto-compaction-retention=1h
             - --quota-backend-bytes=8589934592
-            - --auto-compaction-size=5368709120
           envFrom:
             # Exists only after a restore, and keeps the members from starting an empty cluster.
             - configMapRef: { name: etcd-restore, optional: true }

@@ -43,8 +43,6 @@ public sealed class ChartTests
 
     [ExtendedTheory]
     [InlineData("storage.size=2Gi", "--quota-backend-bytes=1073741824\n")]
-    [InlineData("storage.size=2Gi", "--auto-compaction-size=671088640\n")]
-    [InlineData("extraArgs[0]=--quota-backend-bytes=8000000", "--auto-compaction-size=5000000\n")]
     [InlineData("quotaBytes=1.5Gi", "--quota-backend-bytes=1610612736\n")]
     [InlineData("nameOverride=store", "--statefulset=shop-store\n")]
     [InlineData("fullnameOverride=store", "--statefulset=store\n")]

@@ -52,7 +52,7 @@ storage:
 # Writes are refused when the database reaches this size, in bytes or as a quantity such as 8Gi. The default is half of
 # storage.size, and at most 8Gi.
 quotaBytes: ""
-# How long old revisions are kept. They are compacted earlier above 5/8 of the quota. "0" keeps all.
+# How long old revisions are kept. They are compacted earlier if they would fill the quota. "0" keeps all.
 compactionRetention: 1h
 # The lines of the quota file, such as "prefix /shop/ bytes=100MB". Members load changed rules without a restart.
 quotaRules: []

@@ -23,6 +23,7 @@ public sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     private readonly Committer _committer;
     private readonly BackendLoop _loop;
     private readonly Defragmenter _defragmenter;
+    private bool _isEntryUrgent;
 
     private BackendStore(
         IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault)
@@ -173,10 +174,18 @@ public sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     }
 
     /// <inheritdoc/>
-    public void Put(BucketId bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => _buffered.Put(bucket, key, value);
+    public void Put(BucketId bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        _buffered.Put(bucket, key, value);
+        _isEntryUrgent |= IsUrgent(bucket);
+    }
 
     /// <inheritdoc/>
-    public void Delete(BucketId bucket, ReadOnlySpan<byte> key) => _buffered.Delete(bucket, key);
+    public void Delete(BucketId bucket, ReadOnlySpan<byte> key)
+    {
+        _buffered.Delete(bucket, key);
+        _isEntryUrgent |= IsUrgent(bucket);
+    }
 
     /// <summary>Stores the Raft configuration in etcd's JSON form. An entry must be open.</summary>
     public void SetConfState(ReadOnlySpan<byte> json) => Put(BucketId.Meta, BucketNames.ConfState, json);
@@ -287,8 +296,14 @@ public sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
 
     internal void EndEntry(bool completed)
     {
+        bool isUrgent = _isEntryUrgent && completed;
+        _isEntryUrgent = false;
         (int operations, long bytes) = _buffered.End(completed);
         _loop.Trigger.OnBuffered(operations, bytes);
+        if (isUrgent && _options.DeferrableBytes > 0)
+        {
+            _loop.Trigger.RequestNow();
+        }
     }
 
     /// <inheritdoc cref="CommitTrigger.RequestNow"/>
@@ -309,4 +324,7 @@ public sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
 
     /// <inheritdoc cref="DatabaseFile.Scrub"/>
     internal int Scrub(long offset, int length) => _file.Scrub(offset, length);
+
+    // Tools read members, users and alarms from the file of a member that was killed, so those are never deferred.
+    private static bool IsUrgent(BucketId bucket) => bucket is not (BucketId.Lease or BucketId.Meta);
 }

@@ -20,6 +20,13 @@ internal sealed class BoltReader(ReadTransaction transaction) : IBackendReader
         }
     }
 
+    /// <summary>Returns the last record of a bucket, or null if it has none.</summary>
+    public (byte[] Key, byte[] Value)? Last(BucketId bucket) =>
+        transaction.TryGetBucket(BucketNames.Of(bucket), out ReadBucket found)
+        && found.OpenCursor() is var cursor && cursor.Last()
+            ? (cursor.Key.ToArray(), cursor.Value.ToArray())
+            : null;
+
     /// <summary>A number of bucket <c>meta</c>; 0 when there is none.</summary>
     public ulong Number(ReadOnlySpan<byte> key) =>
         Get(BucketId.Meta, key) is { Length: sizeof(ulong) } value ? BinaryPrimitives.ReadUInt64BigEndian(value) : 0;

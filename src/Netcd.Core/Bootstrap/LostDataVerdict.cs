@@ -31,9 +31,9 @@ internal sealed record LostDataVerdict(WalMetadata Owner, bool HasActed, string[
     public BootstrapException ToException(SideFile file, bool rejoins)
     {
         string remedy = HasActed
-            ? "It ran with an empty data directory in the meantime, so it may hold writes that its cluster lacks. "
+            ? "It ran without its data in the meantime, so it may hold writes that its cluster lacks. "
                 + $"If this directory is the right one, stop the members at {string.Join(',', PeerUrls)} and delete "
-                + $"{file.Path}. Otherwise, save what you need and empty the directory"
+                + $"{file.Path}. Otherwise, {RecoveryAdvice.MoveAside}"
             : rejoins
                 ? "With --auto-rejoin, the member requests this replacement itself if it starts while the other "
                   + "members are running"

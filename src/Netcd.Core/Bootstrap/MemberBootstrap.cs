@@ -26,7 +26,7 @@ public sealed class MemberBootstrap
     private readonly LegacyDirectory _legacy;
     private readonly FirstStart _first;
     private readonly SideFile _verdictFile;
-    private readonly RemovedData _removed;
+    private readonly RemovalMark _removed;
 
     /// <summary>Prepares the start of one member.</summary>
     public MemberBootstrap(MemberOptions options, IWorld world, MetricRegistry metrics, ILog log, Action<Exception> onFault)
@@ -38,7 +38,7 @@ public sealed class MemberBootstrap
         _legacy = new LegacyDirectory(world.Disk, options.DataDirectory, log);
         _first = new FirstStart(_files, _legacy, log);
         _verdictFile = LostDataVerdict.FileIn(world.Disk, options.DataDirectory);
-        _removed = new RemovedData(world.Disk, options, log);
+        _removed = new RemovalMark(world.Disk, options, log);
     }
 
     /// <summary>Whether the data directory already belongs to a member.</summary>
@@ -101,10 +101,11 @@ public sealed class MemberBootstrap
                     throw;
                 }
 
-                string aside = DamagedFiles.SetAside(_world.Disk, _options, _options.DataDirectory + "/member");
+                string aside = new SetAsideData(_world.Disk, _options.DataDirectory, _log)
+                    .MoveDamaged(_options.DataDirectory + "/member");
                 _log.Error(
                     "the WAL is damaged, so this member has moved its data aside and will rejoin under a new ID; check "
-                    + "the disk",
+                    + "the disk, and keep that data, because it may have writes that the cluster lacks",
                     [("path", aside), ("error", e.Message)]);
             }
         }
@@ -234,7 +235,7 @@ public sealed class MemberBootstrap
         throw new BootstrapException(
             $"the write-ahead log is empty and belongs to member {MemberIds.ToText(wal.Metadata.NodeId)} of cluster "
             + $"{MemberIds.ToText(wal.Metadata.ClusterId)}, which the initial cluster configuration does not describe; "
-            + "start the member with its original flags, or with an empty data directory");
+            + $"start the member with its original flags, or {RecoveryAdvice.MoveAside}");
     }
 
     /// <summary>A learner with an empty log knows no member, so nobody could tell it that it was removed.</summary>

@@ -7,6 +7,9 @@ namespace Netcd.Core.Bootstrap;
 /// <param name="databasePath">The member's database; null when there is none that holds anything.</param>
 internal sealed class RecoveryAdvice(string? databasePath)
 {
+    /// <summary>The step that lets a member start without data. Its host adds the paths to such an error.</summary>
+    public const string MoveAside = "move its data aside";
+
     /// <summary>How the data lives on as a cluster of its own.</summary>
     public string AsNewCluster => databasePath is null
         ? "restore a backup (`etcdutl snapshot restore`)"
@@ -31,6 +34,13 @@ internal sealed class RecoveryAdvice(string? databasePath)
         "a member that has lost its votes and acknowledged entries cannot safely rejoin. Restore its data directory, "
         + $"or {Replace(MemberIds.ToText(self))}";
 
+    /// <summary>For a member that disagrees with another one, and cannot know which of them is outdated.</summary>
+    public static string AfterConflict(ulong self) =>
+        "this member and the leader disagree about committed entries, so one of them is running on an outdated copy "
+        + "of its data directory. Do not delete this member's data: if the other machines were rolled back, it is the "
+        + "only copy of the later writes. In that case, stop all members and compare their directories with `etcdutl "
+        + $"recover`. If this machine is the outdated one, {Replace(MemberIds.ToText(self))}";
+
     /// <summary>Returns the command that creates a new data directory from this member's backup.</summary>
     public static string RestoreCommand(MemberOptions options) => options.BackupArguments.Length > 0
         ? $"etcdutl restore {options.BackupArguments} --data-dir NEW"
@@ -42,5 +52,6 @@ internal sealed class RecoveryAdvice(string? databasePath)
         + $"(`{RestoreCommand(options)}`)");
 
     private static string Replace(string id, string? name = null) =>
-        $"replace it (`etcdctl member replace {name ?? id}`; with etcd's tools `etcdctl member remove {id}` and `member add`) and start it with an empty data directory and --initial-cluster-state=existing";
+        $"replace it (`etcdctl member replace {name ?? id}`; with etcd's tools `etcdctl member remove {id}` and "
+        + $"`member add`), {MoveAside}, and start it with --initial-cluster-state=existing";
 }

@@ -187,8 +187,9 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     /// <summary>After a crash in between, the next start continues or finds the new database in place.</summary>
     private void Install(MemberFiles files, ulong index)
     {
-        string aside =
-            disk.FileExists(files.DatabasePath) ? DamagedFiles.SetAside(disk, options, files.DatabasePath) : "";
+        string aside = disk.FileExists(files.DatabasePath)
+            ? new SetAsideData(disk, options.DataDirectory, log).MoveDamaged(files.DatabasePath)
+            : "";
         disk.Rename(files.Snapshots.DatabasePath(index), files.DatabasePath);
         disk.SyncDirectory(files.SnapshotPath);
         if (disk.FileExists(MemberFiles.ReceivedChecksumPath(options)))

@@ -55,8 +55,7 @@ internal sealed class SelfRemoval(RaftLoop raft, ClusterMembership membership, T
                 string remedy = self.ClientUrls.IsEmpty
                     ? "If you are bootstrapping or restoring a cluster, stop the members of the old one"
                     : "To keep using this member's data, stop the other member, or create a new cluster from the data: "
-                        + "`etcdutl snapshot restore DATA-DIR/member/snap/db --skip-hash-check --data-dir NEW "
-                        + "--initial-cluster-token OTHER`";
+                        + "`etcdutl recover DATA-DIR --data-dir NEW`";
                 log.Warn(
                     $"another member reports that this member was removed from the cluster. {remedy}",
                     [("local-member-id", MemberIds.ToText(membership.LocalId)), ("told-by", MemberIds.ToText(by))]);

@@ -145,7 +145,7 @@ internal sealed class DatabaseRepair(
             return;
         }
 
-        string aside = DamagedFiles.SetAside(world.Disk, options, path);
+        string aside = new SetAsideData(world.Disk, options.DataDirectory, log).MoveDamaged(path);
         log.Warn(
             "set the received database aside, because it is not confirmed and its sender is gone. It may be the only "
             + "intact copy, so keep it until this member is repaired",

@@ -35,9 +35,6 @@ internal sealed class IntegrityMetrics(MetricRegistry registry)
     public Gauge MissingBytes { get; } = registry.Gauge(
         "netcd_database_repair_missing_bytes", "The disk space that must be freed before a repair can continue.");
 
-    public Gauge SetAside { get; } = registry.Gauge(
-        "netcd_damaged_files_set_aside", "The damaged files that repairs have replaced and kept.");
-
     /// <summary>Registers the metrics whose values other classes own.</summary>
     public void Observe(Func<int> damagedPages, Func<IReadOnlyList<string>> divergent)
     {

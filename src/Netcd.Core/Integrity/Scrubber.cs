@@ -70,7 +70,6 @@ internal sealed class Scrubber(
             await Renewal.RunAsync(problem, segment is not null, [.. snapshots.Select(s => s.Path)], cancellation);
         }
 
-        metrics.SetAside.Set(DamagedFiles.Count(world.Disk, options));
         metrics.LastScrub.Set(world.Clock.GetUtcNow().ToUnixTimeSeconds());
         log.Info("scrubbed the data directory", [("findings", findings), ("took", world.Clock.GetElapsedTime(began))]);
     }

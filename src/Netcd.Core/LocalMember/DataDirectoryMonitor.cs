@@ -71,7 +71,8 @@ internal sealed class DataDirectoryMonitor : IDisposable
 
     private void Report(string loss)
     {
-        const string Restore = "stop all members and restore the snapshot with `etcdutl snapshot restore`";
+        const string Restore = "stop all members, find the snapshot with the highest revision (`etcdutl snapshot "
+            + "status`), and restore it with `etcdutl snapshot restore`";
         BootstrappedMember files = _environment.Files;
         string endpoint = _environment.Options.ClientUrls.FirstOrDefault() ?? "URL";
         _environment.Log.Error(
@@ -79,7 +80,7 @@ internal sealed class DataDirectoryMonitor : IDisposable
             + "as long as this process, so save a snapshot before you stop it",
             [
                 ("error", loss),
-                ("save-command", $"etcdctl --endpoints={endpoint} snapshot save rescued.db"),
+                ("save-command", $"etcdctl --endpoints={endpoint} snapshot save rescued-{files.MemberId:x}.db"),
                 ("then", files.Membership.HasOtherVoters
                     ? "if the other members serve, stop this one and run `etcdctl member replace "
                       + $"{MemberIds.ToText(files.MemberId)}`; if they have lost their data too, {Restore}"

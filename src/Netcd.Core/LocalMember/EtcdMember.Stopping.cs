@@ -50,7 +50,7 @@ public sealed partial class EtcdMember
 
         if (_environment.Options.AutoJoin && Removed.IsCompleted && ownsDirectory)
         {
-            new RemovedData(_environment.World.Disk, _environment.Options, _environment.Log)
+            new RemovalMark(_environment.World.Disk, _environment.Options, _environment.Log)
                 .Mark(_environment.Files.Wal.Metadata, Membership.View.Members);
         }
     }

@@ -72,6 +72,7 @@ public sealed partial class EtcdMember
         _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, shared.Divergent)
         {
             Applied = AppliedIndex,
+            HasJoined = () => Announcer.HasPublished,
         };
         faults.Explain = _integrity.Explain;
         _directory = new DataDirectoryMonitor(environment, Withdraw);
@@ -208,9 +209,6 @@ public sealed partial class EtcdMember
     /// <inheritdoc cref="Takeover.NeedsOperator"/>
     internal Task NeedsOperator => _takeover.NeedsOperator;
 
-    /// <inheritdoc cref="LostMemberReturn.MustKeepData"/>
-    internal bool MustKeepData => _peerHandler.SelfRemoval.MustKeepData;
-
     /// <summary>Canceled when the member stops.</summary>
     internal CancellationToken Stopping => _stop.Token;
 
@@ -259,11 +257,6 @@ public sealed partial class EtcdMember
 
     private void Fault(Exception reason) => _faults.Report(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
 
-    private InvariantViolationException ExplainLoss(Exception reason)
-    {
-        string wayOn = new RecoveryAdvice(_environment.Files.SnapshotPath + "/db").Of(MemberId, isAlone: false);
-        return new InvariantViolationException(
-            $"{reason.Message}: this member and the leader disagree about committed entries, so one of them is running "
-            + $"on an outdated copy of its data directory. {wayOn}", reason);
-    }
+    private InvariantViolationException ExplainLoss(Exception reason) =>
+        new($"{reason.Message}: {RecoveryAdvice.AfterConflict(MemberId)}", reason);
 }

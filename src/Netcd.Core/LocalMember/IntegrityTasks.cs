@@ -20,6 +20,7 @@ internal sealed class IntegrityTasks
     private readonly DamageResponse _response;
     private readonly DivergenceCheck _divergence;
     private readonly Scrubber _scrubber;
+    private readonly SetAsideMonitor _setAside;
 
     public IntegrityTasks(
         MemberEnvironment environment,
@@ -49,11 +50,14 @@ internal sealed class IntegrityTasks
         metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);
         metrics.Repairing.Set(Repair is null ? 0 : 1);
         metrics.Progress.Set(1);
-        metrics.SetAside.Set(DamagedFiles.Count(world.Disk, options));
+        _setAside = new SetAsideMonitor(environment, store);
     }
 
     /// <summary>How far the member has applied its log.</summary>
     public required AppliedIndex Applied { get; init; }
+
+    /// <summary>Returns whether the member has caught up with its cluster since it started.</summary>
+    public required Func<bool> HasJoined { get; init; }
 
     /// <summary>Reports what a repair waits for.</summary>
     public RepairStatus Status { get; }
@@ -72,6 +76,7 @@ internal sealed class IntegrityTasks
     /// <param name="cancellation">Ends the tasks.</param>
     public void Start(Action<Exception> stop, CancellationToken cancellation)
     {
+        _ = RunAsync("set-aside data", () => _setAside.RunAsync(HasJoined, cancellation));
         if (Repair is { } repair)
         {
             _ = StopAfterAsync(repair.RunAsync(cancellation));

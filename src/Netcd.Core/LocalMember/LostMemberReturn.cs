@@ -13,15 +13,13 @@ namespace Netcd.Core.LocalMember;
 internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemoval removal, Action<Exception> stop)
 {
     private int _isAsking;
+    private bool _hasRecorded;
 
     /// <summary>Canceled when the member stops.</summary>
     public required CancellationToken Stopping { get; init; }
 
     /// <summary>Returns this member's commit index.</summary>
     public required Func<ulong> CommitIndex { get; init; }
-
-    /// <summary>Whether the data may have acknowledged writes that the cluster lacks.</summary>
-    public bool MustKeepData { get; private set; }
 
     private MembershipView View => environment.Files.Membership.View;
 
@@ -38,20 +36,10 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
         }
     }
 
-    private string? FindReasonToKeep(TakeoverReport? takeover, PeerMembers?[] lists)
-    {
-        if (takeover is null)
-        {
-            bool isConfirmed = lists.Length == 0 || lists.Any(list =>
-                list is not null && !list.Members.Any(member => member.Id == environment.Files.MemberId));
-            return isConfirmed ? null : "the members that removed it did not say whether they have all of its writes";
-        }
-
-        return new TakeoverPlan(View, [], takeover.Lost).IsComplete ? null
-            : takeover.WonAt > 0 && CommitIndex() is var commit && commit > takeover.WonAt
-                ? $"it has {commit - takeover.WonAt} committed entries that the members that took over lack"
-            : "it may have acknowledged writes that the members that took over lack";
-    }
+    private string DescribeRisk(TakeoverReport? takeover) =>
+        takeover is { WonAt: > 0 } && CommitIndex() is var commit && commit > takeover.WonAt
+            ? $"it has {commit - takeover.WonAt} committed entries that the members that took over lack"
+            : "it may have acknowledged writes that the members that removed it lack";
 
     private async Task AskAsync(ulong by)
     {
@@ -65,11 +53,11 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
             TakeoverReport? takeover = lists.Select(static list => list?.Takeover)
                 .Where(report => report is { IsFenced: true } && report.Lost.Contains(files.MemberId))
                 .MaxBy(static report => report!.WonAt);
-            var data = new RemovedData(environment.World.Disk, options, log);
-            if (!MustKeepData && FindReasonToKeep(takeover, lists) is { } reason)
+            var data = new RemovalMark(environment.World.Disk, options, log);
+            if (!_hasRecorded)
             {
-                data.Keep(reason);
-                MustKeepData = true;
+                data.Keep(DescribeRisk(takeover));
+                _hasRecorded = true;
             }
 
             if (takeover is not null && options.AutoJoin)

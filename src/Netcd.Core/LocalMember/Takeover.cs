@@ -242,7 +242,8 @@ internal sealed class Takeover
             await Fence.RecordAsync(plan.IsComplete ? TakeoverStage.Won : TakeoverStage.WonWithLoss);
             Log.Warn(
                 plan.IsComplete
-                    ? "taking over with this member's log, which has every acknowledged write"
+                    ? "taking over with this member's log, which has every acknowledged write unless the remaining "
+                      + "members were rolled back or the lost ones continued alone"
                     : "taking over with this member's log, which may lack acknowledged writes",
                 [("lost-members", Describe(plan.Lost)), ("last-index", _last.Index)]);
             throw new RepairRestartException("the takeover continues by removing the lost members");

@@ -11,7 +11,7 @@ namespace Netcd.Offline;
 public sealed class ClusterRecovery
 {
     /// <summary>Picks the best.</summary>
-    /// <exception cref="OfflineException">None can be used, or they belong to different clusters.</exception>
+    /// <exception cref="OfflineException">None can be used, or they have different histories.</exception>
     public ClusterRecovery(IReadOnlyList<Survivor> survivors)
     {
         Survivor[] readable = [.. survivors.Where(static survivor => survivor.Problem.Length == 0)];
@@ -22,15 +22,25 @@ public sealed class ClusterRecovery
         Survivor[] sound = [.. Survivors.Where(static survivor => survivor.Problem.Length == 0)];
         Best = sound.MaxBy(static survivor => (survivor.Last, survivor.CommitIndex, survivor.Identity.NodeId))
             ?? throw new OfflineException(
-                $"no directory can be used ({Survivors[0].Directory}: {Survivors[0].Problem}); restore a backup");
+                $"no directory can be used ({Survivors[0].Directory}: {Survivors[0].Problem}); restore a backup"
+                + string.Concat(survivors.SelectMany(static s => s.Doubts).Select(static doubt => "\n" + doubt)));
+        RequireAgreement(sound);
+        Doubts =
+        [
+            .. survivors.SelectMany(static survivor => survivor.Doubts),
+            .. Survivors.Where(s => s is { Problem.Length: > 0, History: { } own } && !Best.History!.Contains(own))
+                .Select(s => $"{s.Directory} may have writes that {Best.Directory} lacks."),
+        ];
 
         // A write is acknowledged by a quorum. If the missing voters are none, one of the survivors has it.
         ulong[] witnesses = [.. sound.Where(static s => s.HasHistory).Select(static s => s.Identity.NodeId)];
-        bool isOvertaken = readable.Any(survivor => survivor.Last.CompareTo(Best.Last) > 0);
+        IsInEveryQuorum = Best.Configurations.All(voters =>
+            voters.Count > 0 && voters.Except(witnesses).Count() < ReconfigurationGuard.Quorum(voters.Count));
+
+        // Half of the voters is not enough, because the other half can take over without leaving a trace here.
         IsComplete = Best.Configurations.All(voters =>
-            !isOvertaken
-            && voters.Count > 0
-            && voters.Except(witnesses).Count() < ReconfigurationGuard.Quorum(voters.Count));
+            Doubts.Count == 0 && voters.Intersect(witnesses).Count() >= ReconfigurationGuard.Quorum(voters.Count));
+        Missing = [.. Best.Members.Select(static m => m.Id).Union(Best.Configurations[^1]).Except(witnesses)];
     }
 
     /// <summary>All that were named.</summary>
@@ -39,8 +49,20 @@ public sealed class ClusterRecovery
     /// <summary>The one that raft would elect.</summary>
     public Survivor Best { get; }
 
-    /// <summary>Whether <see cref="Best"/> is certain to have every acknowledged write, provided that no directory is an old copy.</summary>
+    /// <summary>
+    /// Whether <see cref="Best"/> has every acknowledged write, provided that no directory is an old copy and that no
+    /// missing minority was forced to continue alone.
+    /// </summary>
     public bool IsComplete { get; }
+
+    /// <summary>Whether the missing members cannot have acknowledged a write without an operator's help.</summary>
+    internal bool IsInEveryQuorum { get; }
+
+    /// <summary>The members without a usable directory.</summary>
+    internal IReadOnlyList<ulong> Missing { get; }
+
+    /// <summary>The signs of writes that <see cref="Best"/> lacks, as sentences.</summary>
+    internal IReadOnlyList<string> Doubts { get; }
 
     /// <summary>Applies the whole log of the best to a copy of its database: entries that it does not know to be committed may have been acknowledged too.</summary>
     /// <param name="world">Holds the files and runs the member.</param>
@@ -105,6 +127,22 @@ public sealed class ClusterRecovery
             throw new OfflineException(
                 $"{first.Directory} and {second.Directory} have the same cluster ID, but were bootstrapped separately "
                 + "and hold different data; pass only directories from the same bootstrap");
+        }
+    }
+
+    private void RequireAgreement(Survivor[] sound)
+    {
+        ILookup<bool, string> differs = sound.ToLookup(
+            s => s.HasHistory && Best.History!.Lacks(s.History!, s.CommitIndex),
+            static s => $"{s.Directory} (committed up to entry {s.CommitIndex})");
+        if (differs[true].Any())
+        {
+            throw new OfflineException(
+                $"the committed writes of {string.Join(", ", differs[true])} contradict those of "
+                + $"{string.Join(", ", differs[false])}. This happens if members are rolled back to an earlier disk "
+                + "image, and each side may have the only copy of some writes. Keep all directories, and pass only "
+                + "those of one side. To get keys from the other side, recover it into another directory and use "
+                + "`etcdctl export --from`");
         }
     }
 

@@ -4,6 +4,7 @@ using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
+using Netcd.Core.Offline;
 using Netcd.Core.V2;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
@@ -50,6 +51,10 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         if (options.SkipHashCheck)
         {
             WarnIfDamaged(path);
+            if (AdjacentWal.FindWarning(disk, options.SnapshotPath) is { } warning)
+            {
+                log.Warn(warning);
+            }
         }
 
         return "";

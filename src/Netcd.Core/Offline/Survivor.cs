@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
+using Netcd.Core.Offline;
 using Netcd.Raft;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -39,6 +40,15 @@ public sealed record Survivor(string Directory)
     /// <summary>The members whose removal it has applied, and itself if its log holds its own removal.</summary>
     internal IReadOnlySet<ulong> Removed { get; private init; } = new HashSet<ulong>();
 
+    /// <summary>All members that its database lists, including learners.</summary>
+    internal IReadOnlyList<Member> Members { get; private init; } = [];
+
+    /// <summary>Its entries and keys, or null if they cannot be read.</summary>
+    internal SurvivorHistory? History { get; private init; }
+
+    /// <summary>What its other files say about writes that no current log has, as sentences.</summary>
+    internal IReadOnlyList<string> Doubts { get; private init; } = [];
+
     /// <summary>
     /// Whether its log holds an entry from a leader. A member that was restarted on an empty disk has none, and may
     /// have acknowledged anything before.
@@ -49,6 +59,30 @@ public sealed record Survivor(string Directory)
     /// <exception cref="OfflineException">It is no data directory.</exception>
     /// <exception cref="DatabaseLockedException">A member has it open.</exception>
     public static Survivor Read(IDisk disk, string directory)
+    {
+        var aside = new SetAsideData(disk, directory, NullLog.Instance);
+        Survivor survivor = disk.FileExists(OfflineDatabase.PathIn(directory)) || aside.List(default).Length == 0
+            ? ReadMember(disk, directory)
+            : new Survivor(directory) { Problem = "its member has moved its data aside" };
+        List<string> doubts =
+            [.. aside.List(survivor.Identity).Where(static item => !item.IsRedundant).Select(i => Describe(disk, i))];
+        if (RemovalMark.IsIn(disk, directory))
+        {
+            doubts.Add($"{directory} records that the other members have continued without it.");
+        }
+
+        return survivor with { Doubts = doubts };
+    }
+
+    private static string Describe(IDisk disk, SetAsideItem item)
+    {
+        string database = disk.FileExists(item.Path) ? item.Path : item.Path + "/snap/db";
+        string command = item.IsDamaged ? $"snapshot restore {database} --skip-hash-check" : $"recover {item.Path}";
+        return $"{item.Path} was moved aside, and may have other writes. To read it, run `etcdutl {command} "
+            + "--data-dir NEW`.";
+    }
+
+    private static Survivor ReadMember(IDisk disk, string directory)
     {
         ILog log = NullLog.Instance;
         DirectoryReport report = DirectoryReport.Read(disk, directory, "", log);
@@ -77,6 +111,8 @@ public sealed record Survivor(string Directory)
             BootstrapId = BootstrapIdOf(disk, directory, content, start),
             Removed = new LogConfiguration(stored, changes).HasLeft(self) ? members.Removed.Add(self) : members.Removed,
             Identity = content.Metadata,
+            Members = members.Members,
+            History = new SurvivorHistory(disk, database, content),
             Name = members.Find(content.Metadata.NodeId)?.Name ?? "",
             Last = content.Entries is [.., var last] ? (last.Term, last.Index) : (start.Term, start.Index),
             CommitIndex = Math.Max(report.CommitIndex, report.ConsistentIndex),

@@ -45,7 +45,7 @@ public sealed class HostedClassic(EtcdOptions options, IDisk disk, ILog log, Met
         {
             if (options.Classic.DropData)
             {
-                ClassicStart.Drop(options, disk, log);
+                ClassicStart.SetDataAside(options, disk, log);
             }
 
             if (StandbyFile.Read(options.DataDir) is { IsRunning: true } left)
@@ -129,7 +129,7 @@ public sealed class HostedClassic(EtcdOptions options, IDisk disk, ILog log, Met
                 Machine[] cluster = _member.LastMachines;
                 _member = null;
                 log.Warn("this member was removed and is now a standby");
-                ClassicStart.Drop(options, disk, log);
+                ClassicStart.SetDataAside(options, disk, log);
                 await StandByAsync(cluster, new SizeConfig().SyncInterval);
             }
         }

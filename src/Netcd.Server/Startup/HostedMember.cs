@@ -183,11 +183,6 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
 
         log.Warn("server error", [("error", "the member has been permanently removed from the cluster")]);
         WasRemoved = true;
-        if (!member.MustKeepData)
-        {
-            log.Warn("data-dir used by this member must be removed");
-        }
-
         await StopAsync();
     }
 

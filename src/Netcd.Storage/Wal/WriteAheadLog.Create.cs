@@ -27,11 +27,12 @@ public sealed partial class WriteAheadLog
         string parent = DiskExtensions.ParentOf(directory);
         string temporary = directory + ".tmp";
         disk.CreateDurableDirectory(parent);
-        disk.DeleteDirectory(temporary);
         disk.CreateDirectory(temporary);
 
         var name = new WalFileName(0, 0);
-        IDiskFile file = WalSegment.Lock(disk.Open(Path.Combine(temporary, name.ToString()), OpenMode.CreateNew));
+        string segment = Path.Combine(temporary, name.ToString());
+        disk.Delete(segment);
+        IDiskFile file = WalSegment.Lock(disk.Open(segment, OpenMode.CreateNew));
         var wal = new WriteAheadLog(disk, directory, options, log, WalMessages.Encode(metadata), [new WalSegment(name, file)]);
         try
         {
@@ -45,19 +46,38 @@ public sealed partial class WriteAheadLog
                 disk.SyncDirectory(temporary);
             }
 
-            // If the directory exists, it contains no segment, as checked above.
-            disk.DeleteDirectory(directory);
-            disk.Rename(temporary, directory);
+            // Either directory can hold unrelated files, for example if --wal-dir is mistyped. They must stay.
+            if (disk.List(directory).Count == 0 && disk.List(temporary).Count == 1)
+            {
+                disk.DeleteDirectory(directory);
+                disk.Rename(temporary, directory);
+            }
+            else
+            {
+                disk.CreateDirectory(directory);
+                disk.Rename(segment, Path.Combine(directory, name.ToString()));
+                disk.SyncDirectory(directory);
+                DeleteIfEmpty(disk, temporary);
+            }
         }
         catch
         {
             wal.Dispose();
-            disk.DeleteDirectory(temporary);
+            disk.Delete(segment);
+            DeleteIfEmpty(disk, temporary);
             throw;
         }
 
         wal.MakePlaceDurable(parent);
         return wal;
+    }
+
+    private static void DeleteIfEmpty(IDisk disk, string directory)
+    {
+        if (disk.List(directory).Count == 0)
+        {
+            disk.DeleteDirectory(directory);
+        }
     }
 
     private void MakePlaceDurable(string parent)

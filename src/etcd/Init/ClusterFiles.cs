@@ -110,6 +110,10 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
 
     private static string ConfigurationOf(PlannedMember member) => $"{member.Name}/{Installation.ConfigFile}";
 
+    private string MoveAside(string member) =>
+        $"move {folder.PathOf(member)} aside, to a place outside of {folder.Path}. Keep that directory, because it "
+        + "can contain the only copy of the member's data, and the new member starts without any";
+
     private List<PlannedMember> ReadFolder()
     {
         var found = new List<PlannedMember>();
@@ -123,7 +127,7 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
                 throw new InitException(
                     $"cannot read the address of member {name} from {path}: "
                     + (file.Error.Length > 0 ? file.Error : "initial-advertise-peer-urls is empty")
-                    + $". Fix the file, or remove {Path.GetDirectoryName(path)}");
+                    + $". Fix the file. To set the member up anew instead, {MoveAside(name)}");
             }
 
             _token = file.Settings["initial-cluster-token"].Text;
@@ -150,7 +154,8 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
             if (other is not null && (other.Address != member.Address || !found.Contains(other)))
             {
                 throw new InitException(found.Contains(other)
-                    ? $"member {member.Name} already has the address {other.Address}. To replace it, remove {folder.PathOf(member.Name)} first"
+                    ? $"member {member.Name} already has the address {other.Address}. To replace it, "
+                      + MoveAside(member.Name)
                     : $"two members have the name {member.Name}");
             }
 

@@ -120,7 +120,7 @@ internal sealed partial class InitCommand(StandardStreams streams)
             etcd init --dir out d=10.0.0.4 e=10.0.0.5
 
           Replace member c with a new machine:
-            test -d out/ca && rm -r out/c
+            test -d out/ca && mv out/c c.old
             etcd init --dir out c=10.0.0.6
 
           Renew the members' certificates:

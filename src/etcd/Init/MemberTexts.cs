@@ -53,8 +53,8 @@ internal static class MemberTexts
         # Writes are rejected once the database reaches this size (8 GiB). A larger one slows backups and new members.
         quota-backend-bytes: 8589934592
 
-        # Above this size (5 GiB), old values are compacted early, so that a burst of writes does not reach the quota.
-        auto-compaction-size: 5368709120
+        # Old values are compacted early if they would otherwise fill the quota.
+        auto-compaction-size: auto
 
         """;
 
@@ -66,6 +66,8 @@ internal static class MemberTexts
         Description=%N, distributed key-value store
         Wants=network-online.target
         After=network-online.target
+        # Without its volume, the member would start with no data.
+        RequiresMountsFor={Systemd(place.DataDir)}
         # Never stop restarting.
         StartLimitIntervalSec=0
 

@@ -125,7 +125,9 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
         long exported = await FromDatabaseAsync(path, revision);
         if (!isVerified)
         {
-            context.Warn($"Warning: {path} has no checksum. A member's database may lack the newest writes.");
+            context.Warn(AdjacentWal.FindWarning(_disk, path) is { } warning
+                ? $"Warning: {warning}."
+                : $"Warning: {path} has no checksum. A member's database may lack the newest writes.");
         }
 
         return exported;

@@ -25,10 +25,12 @@ internal sealed class RecoveryAnswer(ClusterRecovery recovery) : Answer
 
         Survivor best = recovery.Best;
         output.Line(TerminalText.Printable($"The most up-to-date directory is {best.Directory}."));
-        output.Line(recovery.IsComplete
-            ? "No acknowledged write is lost: every quorum included one of these members."
-            : $"Writes after entry {best.CommitIndex} may be lost, because the missing members could form a quorum on "
-              + "their own. If you have another member's directory, pass it too.");
+        output.Line(DescribeLoss());
+        foreach (string doubt in recovery.Doubts)
+        {
+            output.Line(TerminalText.Printable(doubt));
+        }
+
         if (best.Last.Index > best.CommitIndex)
         {
             output.Line($"Entries after {best.CommitIndex} are kept too, since they may have been acknowledged; their clients may also have seen an error.");
@@ -42,5 +44,19 @@ internal sealed class RecoveryAnswer(ClusterRecovery recovery) : Answer
             .Raw("{\"path\":").Text(survivor.Directory).Raw(",\"memberID\":").Text($"{survivor.Identity.NodeId:x}").Raw(",\"name\":").Text(survivor.Name)
             .Raw(",\"lastTerm\":").Number(survivor.Last.Term).Raw(",\"lastIndex\":").Number(survivor.Last.Index).Raw(",\"commitIndex\":").Number(survivor.CommitIndex)
             .Raw(",\"problem\":").Text(survivor.Problem).Raw("}"))
+        .Raw(",\"missingMemberIDs\":").List(recovery.Missing, static (json, id) => json.Text($"{id:x}"))
+        .Raw(",\"doubts\":").List(recovery.Doubts, static (json, doubt) => json.Text(doubt))
         .Raw("}").Utf8);
+
+    private string DescribeLoss() => recovery switch
+    {
+        { IsInEveryQuorum: false } =>
+            $"Writes after entry {recovery.Best.CommitIndex} may be lost, because the missing members could form a "
+            + "quorum on their own. If you have another member's directory, pass it too.",
+        { Doubts.Count: > 0 } => "Acknowledged writes may be lost, so keep the old directories.",
+        { Missing.Count: > 0 } =>
+            "Every quorum included one of these members. Later writes may still exist if these directories are old "
+            + "copies, or if a missing member has continued alone after a takeover or --force-new-cluster.",
+        _ => "No acknowledged write is lost, unless these directories are old copies.",
+    };
 }

@@ -15,7 +15,7 @@ internal static class RecoverCommand
         """
         Warning: clients may have seen later revisions, which the new cluster will use again. Their watches would miss
         changes, and their comparisons could succeed against values that they never read. If you have such clients,
-        delete the new data directory and recover every member again with: --bump-revision 1000000000 --mark-compacted
+        recover every member again into another directory, with: --bump-revision 1000000000 --mark-compacted
         """;
 
     /// <summary>The command.</summary>

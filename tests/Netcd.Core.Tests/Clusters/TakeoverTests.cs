@@ -156,26 +156,6 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public void Second_removal_does_not_replace_data_that_must_be_kept()
-    {
-        Start(members: 3, survivors: 1);
-        TestMember member = _lost[0];
-        member.Kill();
-        var data = new RemovedData(member.Disk, member.Options, member.Log);
-        data.Keep("it has more");
-
-        for (int removal = 0; removal < 3; removal++)
-        {
-            member.Disk.CreateDirectory("/data/member");
-            data.Mark(new(1, 1), member.Member!.Membership.View.Members);
-            data.MoveAside();
-        }
-
-        Assert.Equal(["removed", "removed.1"], member.Disk.List("/data"));
-        Assert.True(member.Disk.FileExists("/data/removed.1/member/snap/db"));
-    }
-
-    [Fact]
     public void Stopped_member_leaves_no_task_behind()
     {
         Start(members: 4, survivors: 2);

@@ -74,7 +74,7 @@ public sealed class HealingTests
         var untouched = DirectoryDigest.Of(best);
         CommandResult recovered = OwnUtl.Run("recover", behind, best, "--data-dir", folder["new"]);
         Assert.True(recovered.ExitCode == 0, recovered.StderrText);
-        Assert.Contains($"The most up-to-date directory is {best}.\nNo acknowledged write is lost", recovered.StdoutText);
+        Assert.Contains($"The most up-to-date directory is {best}.\nEvery quorum included", recovered.StdoutText);
         Assert.DoesNotContain("--bump-revision", recovered.StderrText);
         Assert.Equal(untouched, DirectoryDigest.Of(best));
 

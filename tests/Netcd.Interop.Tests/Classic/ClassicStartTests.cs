@@ -54,7 +54,7 @@ public sealed class ClassicStartTests
 
         IOException refused = await Assert.ThrowsAsync<IOException>(() => EtcdProcess.StartAsync(
             NetcdServer.Path, new EtcdOptions { Name = "a", InitialCluster = "", DataDirectory = server.DataDirectory, Arguments = ["-r=3", flag] }));
-        Assert.Contains("stop it before its data is removed", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("stop it first", refused.Message, StringComparison.Ordinal);
 
         await server.KillAsync();
         await server.RestartAsync();

@@ -29,7 +29,11 @@ internal static class MemberDrills
         Advice log = await person.FailToStartAsync('c');
         Assert.Contains("is damaged", log.Text);
         await person.DiagnoseAsync("degraded", "(?s)Check the service log.*c is down");
-        await person.Cluster.RunAsync($"rm -r {string.Join(' ', log.Json["directories-to-empty"]!.AsArray())}");
+        foreach (var directory in log.Json["directories-to-move-aside"]!.AsArray())
+        {
+            await person.Cluster.RunAsync($"mv {directory} {directory}.old");
+        }
+
         await person.ReplaceAsync('c', log.Command("member replace"));
     }
 

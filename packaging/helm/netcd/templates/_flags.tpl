@@ -10,22 +10,6 @@
 {{- range .Values.env }}{{ if eq .name "ETCD_QUOTA_BACKEND_BYTES" }}{{ .value | default "" }}{{ end }}{{ end }}
 {{- end }}
 
-{{/*
-Five eighths of the quota that is in effect, given the root and the chart's own quota. It is empty if all history is to
-be kept, or if a variable sets the size.
-*/}}
-{{- define "netcd.compactionSize" -}}
-{{- $values := (first .).Values }}
-{{- $quota := include "netcd.quotaVariable" (first .) | default (include "netcd.bytes" (last .)) }}
-{{- $retention := include "netcd.scalar" $values.compactionRetention }}
-{{- range $values.extraArgs }}
-{{- if hasPrefix "--quota-backend-bytes=" . }}{{ $quota = splitList "=" . | last }}{{ end }}
-{{- if hasPrefix "--auto-compaction-retention=" . }}{{ $retention = splitList "=" . | last }}{{ end }}
-{{- end }}
-{{- range $values.env }}{{ if eq .name "ETCD_AUTO_COMPACTION_SIZE" }}{{ $quota = 0 }}{{ end }}{{ end }}
-{{- if and (regexMatch "[1-9]" $retention) (gt (int64 $quota) 0) }}{{ div (mul $quota 5) 8 }}{{ end }}
-{{- end }}
-
 {{/* The server's flags, as a YAML list. */}}
 {{- define "netcd.flags" -}}
 {{- $name := include "netcd.name" . }}
@@ -65,9 +49,6 @@ be kept, or if a variable sets the size.
 - --auto-compaction-retention={{ include "netcd.scalar" .Values.compactionRetention }}
 {{- if or .Values.quotaBytes (not (include "netcd.quotaVariable" .)) }}
 - --quota-backend-bytes={{ include "netcd.bytes" $quota }}
-{{- end }}
-{{- with include "netcd.compactionSize" (list . $quota) }}
-- --auto-compaction-size={{ . }}
 {{- end }}
 {{- if .Values.quotaRules }}
 - --quota-file=/quotas/rules

@@ -1,3 +1,4 @@
+using Netcd.Core.Bootstrap;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
@@ -10,15 +11,15 @@ internal static class StartAdvice
     public static string AfterRemoval(EtcdOptions options) =>
         "this member was removed from its cluster, and its ID cannot be used again. " + (options.Member.AutoJoin
             ? "It joins under a new ID at its next start"
-            : $"To join under a new ID, {Join(options)}, and with an empty data directory. Move the old data aside "
-                + "instead of deleting it if it may have writes that the cluster lacks");
+            : $"To join under a new ID, {RecoveryAdvice.MoveAside} and {Join(options)}. Keep the old data, because it "
+                + "may have writes that the cluster lacks");
 
     /// <summary>Returns the log fields to add to an error, whose own text may have to match etcd's.</summary>
     public static LogField[] For(string error, EtcdOptions options)
     {
         string[] directories = options.WalDir.Length > 0 ? [options.DataDir, options.WalDir] : [options.DataDir];
-        return error.Contains("an empty data directory", StringComparison.Ordinal)
-                ? [("directories-to-empty", directories)]
+        return error.Contains(RecoveryAdvice.MoveAside, StringComparison.Ordinal)
+                ? [("directories-to-move-aside", directories)]
             : error.StartsWith("error validating peerURLs", StringComparison.Ordinal)
                 ? [("remedy", $"--initial-cluster must list exactly the current members. To join, {Join(options)}")]
             : [];

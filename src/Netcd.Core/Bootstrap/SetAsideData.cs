@@ -1,0 +1,161 @@
+using Netcd.Core.Mvcc;
+using Netcd.Storage.Disk;
+using Netcd.Storage.Wal;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Bootstrap;
+
+/// <summary>Sets a member's data aside, and decides when it is no longer needed. All calls block on the disk.</summary>
+/// <remarks>
+/// Anything that was set aside may be the last copy of acknowledged writes, whatever the other members report: they may
+/// have been rolled back, or forced into a new cluster. The only accepted evidence is a comparison with the data of the
+/// member that now runs in the same directory. That evidence names this member, and is void for any other.
+/// </remarks>
+internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
+{
+    private const string RemovedName = "removed";
+    private const string InPlacePrefix = "damaged-";
+
+    /// <summary>The data directory of the latest former member. Earlier ones have a number appended.</summary>
+    public string Removed => $"{dataDirectory}/{RemovedName}";
+
+    private string Damaged => dataDirectory + "/damaged";
+
+    /// <summary>Lists everything that is set aside.</summary>
+    /// <param name="current">The member whose data is in the directory now.</param>
+    public SetAsideItem[] List(WalMetadata current) =>
+    [
+        .. FormerMembers().Select(path => new SetAsideItem(path, SizeOf(path), false, IsRedundant(path, current))),
+        .. PathsIn(Damaged, "").Concat(PathsIn(dataDirectory + "/member/snap", InPlacePrefix))
+            .Select(path => new SetAsideItem(path, SizeOf(path), IsDamaged: true, IsRedundant: false)),
+    ];
+
+    /// <summary>Durably moves a damaged file or directory to <c>DATA/damaged</c>, and returns its new path.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public string MoveDamaged(string path)
+    {
+        string name = Path.GetFileName(path);
+        try
+        {
+            disk.CreateDurableDirectory(Damaged);
+            return Move(path, Numbered($"{Damaged}/{name}"));
+        }
+        catch (IOException) when (disk.FileExists(path))
+        {
+            // The file is on another file system. A copy would need room, and would fail at an unreadable sector.
+            return Move(path, Numbered($"{DiskExtensions.ParentOf(path)}/{InPlacePrefix}{name}"));
+        }
+    }
+
+    /// <summary>Durably moves the stopped member's data to <see cref="Removed"/>, if it has any.</summary>
+    /// <param name="walDirectory">The WAL, if it is outside of the member's directory.</param>
+    /// <param name="otherNames">Further entries of the data directory that belong to the member.</param>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void MoveMember(string? walDirectory, params string[] otherNames)
+    {
+        string[] names = [.. disk.List(dataDirectory).Intersect(["member", .. otherNames])];
+        bool hasWal = walDirectory is not null && WriteAheadLog.Exists(disk, walDirectory);
+        if (names.Length == 0 && !hasWal)
+        {
+            return;
+        }
+
+        if (disk.List(Removed).Count > 0)
+        {
+            Move(Removed, Numbered(Removed));
+        }
+
+        disk.CreateDurableDirectory(Removed);
+        Array.ForEach(names, name => Move($"{dataDirectory}/{name}", $"{Removed}/{name}"));
+        if (hasWal && disk.DirectoryExists(walDirectory!))
+        {
+            MoveWal(Path.TrimEndingDirectorySeparator(walDirectory!));
+        }
+
+        log.Warn(
+            "moved the data of a former member aside; keep it, because it may have writes that the cluster lacks",
+            [("path", Removed), ("to-read-it", $"etcdutl recover {Removed} --data-dir NEW")]);
+    }
+
+    /// <summary>Compares a former member's data with a store, and records it if the store has every write.</summary>
+    /// <param name="path">The data directory of the former member.</param>
+    /// <param name="current">The member that owns the store.</param>
+    /// <param name="store">A store whose writes so far are durable.</param>
+    /// <param name="cancellation">Ends the comparison.</param>
+    /// <exception cref="IOException">The data cannot be read.</exception>
+    public void Compare(string path, WalMetadata current, MvccStore store, CancellationToken cancellation)
+    {
+        if (new DataComparison(disk, path).FindDoubt(store, cancellation) is { } doubt)
+        {
+            log.Warn($"keep the data that was moved aside, because {doubt}", [("path", path)]);
+            return;
+        }
+
+        EvidenceIn(path).Write([NameOf(current)]);
+        log.Info("this member has every write of the data that was moved aside; you can delete it", [("path", path)]);
+    }
+
+    /// <summary>Deletes the data that a member has made redundant, so that removals do not fill the disk.</summary>
+    public void DeleteRedundant(WalMetadata current)
+    {
+        foreach (string path in FormerMembers().Where(path => IsRedundant(path, current)))
+        {
+            disk.DeleteDirectory(path);
+            log.Info("deleted the data of a former member, because its successor has every write", [("path", path)]);
+        }
+    }
+
+    private static string NameOf(WalMetadata member) => $"cluster {member.ClusterId:x} member {member.NodeId:x}";
+
+    private SideFile EvidenceIn(string path) => new(disk, path, "contained-in");
+
+    private bool IsRedundant(string path, WalMetadata current) =>
+        EvidenceIn(path).Read() is [var name] && name == NameOf(current);
+
+    private IEnumerable<string> FormerMembers() => PathsIn(dataDirectory, RemovedName).Where(path =>
+        (path == Removed || (path[Removed.Length] == '.' && int.TryParse(path[(Removed.Length + 1)..], out _)))
+        && disk.DirectoryExists(path));
+
+    private IEnumerable<string> PathsIn(string directory, string prefix) => disk.List(directory)
+        .Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Select(name => $"{directory}/{name}");
+
+    private long SizeOf(string path)
+    {
+        try
+        {
+            using IDiskFile? file = disk.FileExists(path) ? disk.Open(path, OpenMode.Read) : null;
+            return file?.Length ?? PathsIn(path, "").Sum(SizeOf);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Data that cannot be measured must still be listed.
+            return 0;
+        }
+    }
+
+    private void MoveWal(string directory)
+    {
+        try
+        {
+            disk.CreateDurableDirectory(Removed + "/member");
+            Move(directory, Removed + "/member/wal");
+        }
+        catch (IOException) when (disk.DirectoryExists(directory))
+        {
+            log.Warn(
+                $"moved the WAL aside on its own file system; to read the data, copy it to {Removed}/member/wal",
+                [("path", Move(directory, Numbered($"{directory}.{RemovedName}")))]);
+        }
+    }
+
+    private string Numbered(string path) => Enumerable.Range(1, int.MaxValue).Select(number => $"{path}.{number}")
+        .First(candidate => !disk.FileExists(candidate) && !disk.DirectoryExists(candidate));
+
+    private string Move(string from, string to)
+    {
+        disk.Rename(from, to);
+        disk.SyncDirectory(DiskExtensions.ParentOf(to));
+        disk.SyncDirectory(DiskExtensions.ParentOf(from));
+        return to;
+    }
+}

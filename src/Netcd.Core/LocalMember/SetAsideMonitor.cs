@@ -1,0 +1,86 @@
+using Netcd.Core.Bootstrap;
+using Netcd.Core.Mvcc;
+using Netcd.Core.World;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.LocalMember;
+
+/// <summary>Reports set-aside data in the metrics, and has it compared once the member has caught up.</summary>
+internal sealed class SetAsideMonitor
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    private readonly MemberEnvironment _environment;
+    private readonly MvccStore _store;
+    private readonly SetAsideData _data;
+    private volatile SetAsideItem[] _items = [];
+
+    public SetAsideMonitor(MemberEnvironment environment, MvccStore store)
+    {
+        (_environment, _store) = (environment, store);
+        _data = new SetAsideData(environment.World.Disk, environment.Options.DataDirectory, environment.Log);
+        Refresh();
+        environment.Metrics.GaugeFrom(
+            "netcd_damaged_files_set_aside",
+            "The damaged files that repairs have replaced and kept.",
+            () => _items.Count(static item => item.IsDamaged));
+        environment.Metrics.GaugesFrom(
+            "netcd_set_aside_bytes",
+            "The size of each file or directory that was moved aside. Its state is damaged, unverified or redundant.",
+            ["path", "state"],
+            () => [.. _items.Select(static i => KeyValuePair.Create(new[] { i.Path, StateOf(i) }, (double)i.Bytes))]);
+    }
+
+    /// <summary>Runs until nothing is set aside. Only a start and a repair add items.</summary>
+    public async Task RunAsync(Func<bool> hasJoined, CancellationToken cancellation)
+    {
+        bool isRepairing = _environment.Files.IsRepairing;
+        for (bool mustCompare = !isRepairing; isRepairing || _items.Length > 0;)
+        {
+            await _environment.Clock.DelayAsync(Interval, cancellation);
+            if (mustCompare && hasJoined())
+            {
+                mustCompare = false;
+                foreach (SetAsideItem item in _items.Where(static item => !item.IsDamaged && !item.IsRedundant))
+                {
+                    await CompareAsync(item.Path, cancellation);
+                }
+            }
+
+            await _environment.World.RunAsync("list set-aside data", Refresh);
+        }
+    }
+
+    private static string StateOf(SetAsideItem item) =>
+        item.IsDamaged ? "damaged" : item.IsRedundant ? "redundant" : "unverified";
+
+    private async Task CompareAsync(string path, CancellationToken cancellation)
+    {
+        try
+        {
+            await _store.Backend.ForceCommitAsync();
+            await _environment.World.RunAsync(
+                "compare set-aside data",
+                () => _data.Compare(path, _environment.Files.Wal.Metadata, _store, cancellation));
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            _environment.Log.Warn(
+                "keep the data that was moved aside, because it could not be compared",
+                [("path", path), ("error", e.Message)]);
+        }
+    }
+
+    private void Refresh()
+    {
+        try
+        {
+            _items = _data.List(_environment.Files.Wal.Metadata);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The operator may be moving the files, so the last list stays until the next attempt.
+            _environment.Log.Debug("failed to list the data that was moved aside", [("error", e.Message)]);
+        }
+    }
+}
