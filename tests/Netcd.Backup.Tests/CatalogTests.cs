@@ -12,7 +12,7 @@ public sealed class CatalogTests
     private static readonly DateTimeOffset Monday = new(2026, 1, 5, 0, 0, 0, TimeSpan.Zero);
 
     private readonly FolderStore _store = new(new MemoryDisk(), "/b");
-    private readonly Retention _retention = new(TimeSpan.FromDays(7), weeks: 4);
+    private Retention _retention = new(TimeSpan.FromDays(7), weeks: 4);
 
     [Fact]
     public void The_last_week_stays_whole_and_of_older_ones_a_copy_each()
@@ -36,16 +36,86 @@ public sealed class CatalogTests
     }
 
     [Fact]
-    public void A_clock_that_is_years_ahead_does_not_empty_the_store()
+    public void Starts_with_wrong_dates_expire_nothing()
     {
-        for (int day = 0; day < 7; day++)
+        for (int day = 0; day < 30; day++)
         {
             AddDay(Timeline(1, 0), day, day * 100);
+            Expire(Timeline(1, 0), Day(day + 1.01));
         }
 
-        AddDay(Timeline(2, 1000), 1000, 700);
-        Expire(Timeline(2, 1000), Day(1000));
-        Assert.Equal(6, Chain.AllIn(_store).Length);
+        FullCopy[] before = [.. Chain.AllIn(_store).Select(static chain => chain.Copy)];
+        for (int start = 2; start < 10; start++)
+        {
+            TimelineId timeline = Timeline(start, 1000 * start);
+            _store.Write(timeline.PathOf(new FullCopy(3000, 3000, timeline.Began, 1).Name), []);
+            Expire(timeline, timeline.Began);
+        }
+
+        Assert.Empty(before.Except(Chain.AllIn(_store).Select(static chain => chain.Copy)));
+    }
+
+    [Fact]
+    public void A_member_whose_date_stays_wrong_keeps_the_last_week_of_another()
+    {
+        for (int day = 0; day < 12; day++)
+        {
+            AddDay(Timeline(1, 0), day, day * 100);
+            AddDay(Timeline(2, 1000, member: 2) with { Tag = "abcd00" }, 1000 + day, day * 100);
+            Expire(Timeline(2, 1000, member: 2) with { Tag = "abcd00" }, Day(1001 + day));
+        }
+
+        Assert.Equal(1, Choose(new(Day(5.5))).Timeline.Number);
+        Assert.Contains("does not cover", Refusal(new(Day(2.5))));
+    }
+
+    [Fact]
+    public void Daily_restarts_do_not_stop_expiry()
+    {
+        for (int day = 0; day < 60; day++)
+        {
+            AddDay(Timeline(day + 1, day), day, day * 100);
+            Expire(Timeline(day + 1, day), Day(day + 1));
+        }
+
+        Assert.InRange(Chain.AllIn(_store).Length, 10, 12);
+    }
+
+    [Theory]
+    [InlineData(365, false, true)]
+    [InlineData(null, false, true)]
+    [InlineData(7, false, false)]
+    [InlineData(365, true, false)]
+    public void Only_an_explicit_setting_shortens_the_retention_of_another_recorder(
+        int? storedDays, bool isExplicit, bool stays)
+    {
+        _retention = isExplicit ? _retention : new Recording.BackupSchedule().Retention;
+        AddDay(Timeline(1, 0), 0, 0);
+        if (storedDays is { } days)
+        {
+            _store.Write(Timeline(1, 0).PathOf(new RetentionPeriod(TimeSpan.FromDays(days), 4).Name), []);
+        }
+
+        for (int day = 1; day < 12; day++)
+        {
+            AddDay(Timeline(2, 1, member: 2), day, day * 100);
+            Expire(Timeline(2, 1, member: 2), Day(day));
+        }
+
+        Assert.Equal(stays, Chain.AllIn(_store)[0] is { Timeline.Number: 1, Segments.Count: 4 });
+    }
+
+    [Fact]
+    public void A_cluster_that_began_empty_is_never_chosen_without_a_timeline()
+    {
+        AddDay(Timeline(1, 0), 0, 0);
+        TimelineId empty = Timeline(2, 2) with { Tag = "abcd01" };
+        for (int day = 2; day < 50; day++)
+        {
+            AddDay(empty, day, (day - 2) * 100);
+            Expire(empty, Day(day));
+            Assert.Contains("choose with --timeline", Refusal(new()));
+        }
     }
 
     [Fact]
@@ -96,7 +166,8 @@ public sealed class CatalogTests
     private void Expire(TimelineId current, DateTimeOffset now)
     {
         var catalog = BackupCatalog.Read(_store);
-        Array.ForEach(_retention.Expired(catalog, current, catalog.Chains[^1].Copy, now), _store.Delete);
+        var run = new RecorderRun(current, 0, now - current.Began, now);
+        Array.ForEach(_retention.Expired(catalog, current, catalog.Chains[^1].Copy, run), _store.Delete);
         Array.ForEach(TimelineId.AllIn(_store), id => _store.DeleteIfEmpty(id.Folder));
     }
 

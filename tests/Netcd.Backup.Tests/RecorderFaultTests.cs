@@ -96,7 +96,12 @@ public sealed class RecorderFaultTests
         successor.Save("new");
         successor.Pass(20);
         Assert.Contains(successor.Chains, static chain => chain is { Timeline.Number: 1, LastRevision: 2 });
-        Assert.InRange(successor.Chains.Length, 2, 5);
+        Assert.InRange(successor.Chains.Length, 2, 6);
+        Assert.True(successor.Log.Has("deleting expired backup files"));
+        Assert.Equal(1, successor.Status.Abandoned!.Number);
+
+        _disk.Rename($"/b/{successor.Status.Abandoned.Folder}", "/elsewhere");
+        successor.Until(() => successor.Status.Abandoned is null);
     }
 
     [Fact]

@@ -61,6 +61,23 @@ public sealed class BackupCatalog
 
     internal History HistoryOf(TimelineId timeline) => _histories[timeline];
 
+    internal FullCopy? FirstCopyOf(History history) =>
+        Array.Find(Extents, extent => HistoryOf(extent.Id) == history && extent.First is not null)?.First;
+
+    /// <summary>Returns the furthest earlier timeline if a history began below its end, and so lacks its data.</summary>
+    internal TimelineExtent? AbandonedBy(History history) =>
+        Extents.TakeWhile(extent => HistoryOf(extent.Id) != history).MaxBy(static e => (e.Revision, e.Id.Number))
+            is { } earlier && earlier.Revision > FirstCopyOf(history)?.Revision
+            ? earlier
+            : null;
+
+    /// <summary>Returns the furthest timeline with data of each history that a timeline may not continue.</summary>
+    internal IEnumerable<TimelineExtent> RivalsOf(TimelineId timeline) => Extents
+        .Where(static extent => extent is { First: not null, Revision: > 1 })
+        .GroupBy(extent => (HistoryOf(extent.Id), extent.Id.Epoch))
+        .Where(group => group.Key != (HistoryOf(timeline), timeline.Epoch))
+        .Select(static group => group.MaxBy(static extent => (extent.Revision, extent.Id.Number))!);
+
     /// <summary>The chain with the newest restorable state of a history, or null if it has no chain.</summary>
     internal Chain? Furthest(History history)
     {

@@ -8,6 +8,9 @@ namespace Netcd.Backup.Catalog;
 /// <param name="Segments">Its changes, the oldest first.</param>
 internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segments)
 {
+    /// <summary>The retention that its recorder has stored, or null if there is none.</summary>
+    public RetentionPeriod? Period { get; init; }
+
     /// <summary>Lists a folder. Segments that are older than <paramref name="from"/> may be left out.</summary>
     /// <exception cref="IOException">The store failed.</exception>
     public static Timeline Read(IBackupStore store, TimelineId id, Segment? from = null)
@@ -17,7 +20,10 @@ internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segm
         return new(
             id,
             [.. names.Select(FullCopy.Parse).OfType<FullCopy>().OrderBy(static copy => copy.Time)],
-            [.. names.Select(Segment.Parse).OfType<Segment>().OrderBy(static segment => (segment.After, segment.Last, segment.To))]);
+            [.. names.Select(Segment.Parse).OfType<Segment>().OrderBy(static segment => (segment.After, segment.Last, segment.To))])
+        {
+            Period = names.Select(RetentionPeriod.Parse).FirstOrDefault(static period => period is not null),
+        };
     }
 
     /// <summary>Each full copy with the segments that lead to the next one, or to the end.</summary>

@@ -23,6 +23,7 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
     private volatile ChangeBuffer? _changes;
+    private (TimelineId Id, long Revision, long Timestamp)? _first;
 
     /// <summary>How it is doing.</summary>
     public BackupStatus Status => _context.Status;
@@ -92,7 +93,11 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
         DateTimeOffset began = changes.Now;
         (int generation, int epoch) = await earlier!.PlaceAsync(cluster, member, changes, stop);
         string tag = TimelineId.TagOf(_context.RandomBytes(2), generation, epoch);
-        return new TimelineId(earlier.NextNumber, tag, cluster, member, began);
+        var id = new TimelineId(earlier.NextNumber, tag, cluster, member, began);
+        Status.Abandoned = _context.Source is MemberBackupSource { BeganEmpty: true }
+            ? earlier.FindAbandoned(id, changes.StartRevision)
+            : null;
+        return id;
     }
 
     private async Task<bool> TryRecordAsync(TimelineId id, ChangeBuffer changes, CancellationToken stop)
@@ -101,7 +106,13 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
         using CancellationTokenRegistration stopping = stop.Register(() => changes.Close("stopped"));
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         _changes = changes;
-        var files = new TimelineFiles(_context, id, changes);
+        TimeProvider clock = _context.World.Clock;
+        var first = _first ??= (id, changes.StartRevision, clock.GetTimestamp());
+        var files = new TimelineFiles(
+            _context,
+            id,
+            changes,
+            () => new(first.Id, first.Revision, clock.GetElapsedTime(first.Timestamp), changes.Now));
         var copies = new FullCopyWriter(_context, id, changes, files);
         Task copying = copies.RunAsync(ended.Token);
         try

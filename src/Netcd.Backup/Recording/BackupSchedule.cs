@@ -1,3 +1,5 @@
+using Netcd.Backup.Catalog;
+
 namespace Netcd.Backup.Recording;
 
 /// <summary>How often backups are written and how long they stay.</summary>
@@ -8,6 +10,9 @@ public sealed record BackupSchedule
     // Half a minute, so that a lost file is noticed and a new timeline has begun within one.
     private const long MaxCheckTicks = 30 * TimeSpan.TicksPerSecond;
 
+    private readonly TimeSpan? _keep;
+    private readonly int? _keepWeekly;
+
     /// <summary>Time between two uploads of changes: what the loss of all members can cost.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(5);
 
@@ -15,14 +20,19 @@ public sealed record BackupSchedule
     public TimeSpan FullInterval { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>How far back every moment stays restorable.</summary>
-    public TimeSpan Keep { get; init; } = TimeSpan.FromDays(7);
+    /// <remarks>If you set it, it also applies to backups that were recorded with a longer retention.</remarks>
+    public TimeSpan Keep { get => _keep ?? RetentionPeriod.Default.Keep; init => _keep = value; }
 
     /// <summary>For how many weeks one full copy a week stays.</summary>
-    public int KeepWeekly { get; init; } = 4;
+    /// <remarks>If you set it, it also applies to backups that were recorded with more weeks.</remarks>
+    public int KeepWeekly { get => _keepWeekly ?? RetentionPeriod.Default.Weeks; init => _keepWeekly = value; }
 
     /// <summary>Bytes of changes that may wait in memory for the store. Beyond it a new timeline begins.</summary>
     /// <remarks>The recorder lowers it to a sixteenth of the available memory.</remarks>
     public long MaxBacklogBytes { get; init; } = 256 << 20;
+
+    /// <summary>Decides which files have expired.</summary>
+    internal Retention Retention => new(_keep, _keepWeekly);
 
     /// <summary>The time between two checks of the running timeline in the store.</summary>
     internal TimeSpan CheckInterval =>

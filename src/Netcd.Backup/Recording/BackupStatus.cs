@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Backup.Catalog;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -28,6 +29,10 @@ public sealed class BackupStatus
         _revision = metrics.Gauge("netcd_backup_revision", "The newest revision that the continuous backup can restore.");
         _gaps = metrics.Counter("netcd_backup_gaps_total", "Periods that this member's continuous backup cannot restore.");
         metrics.GaugeFrom("netcd_backup_lag_seconds", "Seconds of writes that are not known to be in the continuous backup.", () => clock.GetElapsedTime(Volatile.Read(ref _safeUntil)).TotalSeconds);
+        metrics.GaugeFrom(
+            "netcd_backup_has_other_history",
+            "1 if this member began empty although its backup location has data of an earlier cluster, otherwise 0.",
+            () => Abandoned is null ? 0 : 1);
     }
 
     /// <summary>Whether the last attempt at some step has failed.</summary>
@@ -35,6 +40,9 @@ public sealed class BackupStatus
 
     /// <summary>The newest revision that can be restored; 0 before the first full copy.</summary>
     public long Revision => (long)_revision.Value;
+
+    /// <summary>The furthest timeline of an earlier cluster whose data this member began without, or null.</summary>
+    internal TimelineId? Abandoned { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The series that both saved snapshots and continuous backups set.</summary>
     public static Gauge LastBackupIn(MetricRegistry metrics) =>

@@ -26,9 +26,16 @@ internal sealed class FullCopyWriter(
     {
         BackupSchedule schedule = context.Schedule;
         int failures = 0;
+        bool hasOutlivedRetention = false;
         while (!cancellation.IsCancellationRequested && changes.ClosedBecause is null)
         {
             failures = await context.Status.TryAsync("full copy", () => CopyIfDueAsync(cancellation), cancellation) ? 0 : failures + 1;
+            if (!hasOutlivedRetention && changes.Now - timeline.Began > schedule.Keep)
+            {
+                // The time before this timeline did not count, so earlier ones may have expired only now.
+                (hasOutlivedRetention, _isExpiryDue) = (true, _isExpiryDue || !_hasSeenDamage);
+            }
+
             if (_isExpiryDue && failures == 0 && _newest is { } verified)
             {
                 _isExpiryDue = !await files.TryExpireAsync(verified.Copy, cancellation);
@@ -68,6 +75,7 @@ internal sealed class FullCopyWriter(
             return;
         }
 
+        await files.StorePeriodAsync();
         bool isSound = await files.VerifyAsync(copy, stored.Transfer, cancellation);
         _unverified = null;
         if (!isSound)

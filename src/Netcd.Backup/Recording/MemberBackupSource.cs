@@ -11,6 +11,9 @@ namespace Netcd.Backup.Recording;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
 {
+    /// <summary>Whether the member began without data, rather than from a restore.</summary>
+    internal bool BeganEmpty => member.BeganEmpty;
+
     /// <inheritdoc/>
     public async Task<(ulong ClusterId, ulong MemberId)> FollowAsync(ChangeBuffer changes, CancellationToken cancellation)
     {

@@ -68,6 +68,21 @@ internal sealed class Predecessors(RecordingContext context, TimelineExtent[] ti
             [("revision", changes.StartRevision), ("backed-up-revision", recorded)]);
     }
 
+    /// <summary>Returns the timeline with the data that a cluster lacks if it began empty, or null for none.</summary>
+    /// <param name="id">The new timeline.</param>
+    /// <param name="revision">The revision at which it begins.</param>
+    public TimelineId? FindAbandoned(TimelineId id, long revision)
+    {
+        Dictionary<TimelineId, History> histories = History.OfEach(timelines);
+        ILookup<bool, TimelineExtent> isOwn = timelines.Where(static timeline => timeline.First is not null)
+            .ToLookup(t => t.Id.ClusterId == id.ClusterId && histories[t.Id].Generation == id.Generation);
+        long began = isOwn[true].FirstOrDefault()?.First!.Revision ?? revision;
+
+        // A cluster with another ID that began at or above the end of a timeline may have been restored from it.
+        return isOwn[false].Where(t => t.Revision > (t.Id.ClusterId == id.ClusterId ? 1 : began))
+            .MaxBy(static timeline => (timeline.Revision, timeline.Id.Number))?.Id;
+    }
+
     private async Task<KeyValue?> ReadLastPutAsync(TimelineExtent[] latest)
     {
         if (latest.MaxBy(static timeline => timeline.LastWrite?.Revision) is not { LastWrite: { } segment } furthest)

@@ -10,15 +10,17 @@ namespace Netcd.Backup.Recording;
 /// Writes and checks the files of the running timeline. Every deletion that a recorder makes is in this class: a copy
 /// whose damage is proven, and expired files that a verified copy replaces. Thread-safe.
 /// </summary>
-internal sealed class TimelineFiles(RecordingContext context, TimelineId timeline, ChangeBuffer changes)
+internal sealed class TimelineFiles(
+    RecordingContext context, TimelineId timeline, ChangeBuffer changes, Func<RecorderRun> run)
 {
     private const string ExpiryStep = "delete expired files";
 
     private readonly Lock _deleting = new();
-    private readonly Retention _retention = new(context.Schedule.Keep, context.Schedule.KeepWeekly);
+    private readonly Retention _retention = context.Schedule.Retention;
     private volatile Segment? _lastSegment;
     private DateTimeOffset _nextSearchForRoom;
     private bool _hasReportedRival;
+    private bool _hasStoredPeriod;
 
     /// <summary>The newest segment that the store has accepted, or null.</summary>
     public Segment? LastSegment => _lastSegment;
@@ -47,6 +49,16 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
         }
     }
 
+    /// <summary>Stores the retention once, so that a recorder with default settings respects it.</summary>
+    public async Task StorePeriodAsync()
+    {
+        if (!_hasStoredPeriod)
+        {
+            await WriteAsync(new RetentionPeriod(context.Schedule.Keep, context.Schedule.KeepWeekly).Name, []);
+            _hasStoredPeriod = true;
+        }
+    }
+
     /// <summary>Reads a new copy back. A damaged one is deleted, because a restore would prefer it.</summary>
     /// <returns>False if the copy is missing or was damaged.</returns>
     /// <exception cref="IOException">The store failed, which says nothing about the copy.</exception>
@@ -60,6 +72,7 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
             isSound = IsReadable(name, transfer, cancellation) || IsReadable(name, transfer, cancellation);
             if (!isSound)
             {
+                context.Log.Warn("deleting a new full copy that cannot be read back", [("file", name)]);
                 Store.Delete(name);
             }
         });
@@ -78,9 +91,17 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
             && (listed with { Copies = [copy] }).Chains().Single().LastPosition >= stored;
     }
 
-    /// <summary>Logs once if a later timeline has this member's IDs, which only another server can cause.</summary>
+    /// <summary>
+    /// Logs once if a later timeline has this member's IDs, which only another server can cause. It also notices that
+    /// the operator has moved an abandoned history away.
+    /// </summary>
     public Task ReportRivalAsync() => context.InBackgroundAsync(() =>
     {
+        if (context.Status.Abandoned is { } abandoned && !TimelineId.AllIn(Store).Contains(abandoned))
+        {
+            context.Status.Abandoned = null;
+        }
+
         if (!_hasReportedRival && timeline.MemberId != 0 && TimelineId.AllIn(Store).Any(id =>
             id.Name != timeline.Name && id.Number >= timeline.Number
             && (id.ClusterId, id.MemberId) == (timeline.ClusterId, timeline.MemberId)))
@@ -103,7 +124,7 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
             lock (_deleting)
             {
                 var catalog = BackupCatalog.Read(Store);
-                Delete(catalog, _retention.Expired(catalog, timeline, verified, changes.Now));
+                Delete(catalog, _retention.Expired(catalog, timeline, verified, run()));
             }
         }
     }
@@ -131,7 +152,7 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
                 chain.Timeline.ClusterId == timeline.ClusterId && chain.Timeline.Generation == timeline.Generation
                 && chain.Timeline.Epoch == timeline.Epoch))
             {
-                files = _retention.Expired(catalog, chain.Timeline, chain.Copy, changes.Now);
+                files = _retention.Expired(catalog, chain.Timeline, chain.Copy, run());
                 if (files.Length == 0 || IsReadable(chain.Timeline.PathOf(chain.Copy.Name), null, default))
                 {
                     break;
@@ -146,10 +167,30 @@ internal sealed class TimelineFiles(RecordingContext context, TimelineId timelin
 
     private void Delete(BackupCatalog catalog, string[] files)
     {
-        Array.ForEach(files, Store.Delete);
-        foreach (TimelineId id in catalog.Timelines.Select(static listed => listed.Id).Where(HasEnded))
+        foreach (string[] group in files.GroupBy(static file => file.Split('/')[0], static (_, all) => all.ToArray()))
         {
-            Store.DeleteIfEmpty(id.Folder);
+            // The line comes first, so that a deletion which fails halfway is in the log too.
+            string[] copies = [.. group.Where(static file => FullCopy.Parse(Path.GetFileName(file)) is not null)];
+            context.Log.Info(
+                "deleting expired backup files",
+                [
+                    ("location", Store.Location), ("timeline", group[0].Split('/')[0]),
+                    ("full-copies", string.Join(',', copies.Select(Path.GetFileName))),
+                    ("change-files", group.Length - copies.Length),
+                ]);
+            Array.ForEach(group, Store.Delete);
+        }
+
+        HashSet<string> deleted = [.. files];
+        foreach (Timeline ended in catalog.Timelines.Where(listed => HasEnded(listed.Id)))
+        {
+            if (ended.Period is { } period && ended.Copies.Select(static copy => copy.Name)
+                .Concat(ended.Segments.Select(static s => s.Name)).Select(ended.Id.PathOf).All(deleted.Contains))
+            {
+                Store.Delete(ended.Id.PathOf(period.Name));
+            }
+
+            Store.DeleteIfEmpty(ended.Id.Folder);
         }
 
         bool HasEnded(TimelineId id) => id.ClusterId == timeline.ClusterId && id != timeline

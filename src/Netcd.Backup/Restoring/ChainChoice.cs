@@ -24,6 +24,15 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
                 + $"or accept the loss with --revision={chosen.LastRevision} --timeline {chosen.Timeline.Name}");
         }
 
+        if (catalog.AbandonedBy(history) is { } abandoned)
+        {
+            throw new OfflineException(
+                $"timeline {abandoned.Id.Name} ends at revision {abandoned.Revision}, and timeline "
+                + $"{chosen.Timeline.Name} belongs to a cluster that then started over at revision "
+                + $"{catalog.FirstCopyOf(history)!.Revision} (on empty disks, or after a restore): look at `etcdutl "
+                + "backup list` and choose with --timeline");
+        }
+
         DateTimeOffset began = catalog.Extents.First(extent => catalog.HistoryOf(extent.Id) == history).Id.Began;
         return catalog.Extents.LastOrDefault(extent => catalog.HistoryOf(extent.Id) != history
             && extent.Revision > 0 && (extent.Revision > chosen.LastRevision || extent.End > began)) is { } rival

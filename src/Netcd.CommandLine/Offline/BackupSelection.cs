@@ -51,6 +51,17 @@ internal static class BackupSelection
             + $"--revision={newest.LastRevision} --timeline={newest.Timeline.Name}");
     }
 
+    /// <summary>Names the other histories in the location, unless the user has chosen a timeline.</summary>
+    public static void WarnOfOtherHistories(BackupCatalog all, Chain chosen, ToolContext context, FlagValues flags)
+    {
+        foreach (TimelineExtent other in flags.IsSet(Timeline.Name) ? [] : all.RivalsOf(chosen.Timeline))
+        {
+            context.Warn(
+                $"Warning: using timeline {chosen.Timeline.Name}. The location has other data up to revision "
+                + $"{other.Revision}, from {BackupTime.Show(other.End)}. To use that, add --timeline {other.Id.Name}.");
+        }
+    }
+
     /// <summary>Lists all timelines.</summary>
     public static BackupCatalog CatalogOf(BackupArchive archive)
     {

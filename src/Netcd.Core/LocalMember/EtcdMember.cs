@@ -209,6 +209,9 @@ public sealed partial class EtcdMember
     /// <inheritdoc cref="Takeover.NeedsOperator"/>
     internal Task NeedsOperator => _takeover.NeedsOperator;
 
+    /// <inheritdoc cref="BootstrapGuard.BeganEmpty"/>
+    internal bool BeganEmpty => _bootstrap.BeganEmpty;
+
     /// <summary>Canceled when the member stops.</summary>
     internal CancellationToken Stopping => _stop.Token;
 

@@ -15,7 +15,7 @@ internal static class OptionsBuilder
     public static EtcdOptions Build(FlagSettings settings, out string error)
     {
         var options = new EtcdOptions();
-        foreach (FlagSpec flag in FlagTable.All)
+        foreach (FlagSpec flag in FlagTable.All.Where(flag => !flag.SetsOnlyIfGiven || settings.IsSet(flag.Name)))
         {
             options = flag.Set?.Invoke(options, ValueOf(settings, flag)) ?? options;
         }

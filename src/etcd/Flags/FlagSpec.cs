@@ -14,6 +14,9 @@ internal sealed record FlagSpec(string Name, FlagKind Kind, string Default, Flag
     /// <summary>Where its value goes; null for flags that OptionsBuilder reads together with others, and for other names of a flag.</summary>
     public SetOption? Set { get; init; }
 
+    /// <summary>Whether <see cref="Set"/> skips the default, because an explicit value has a further effect.</summary>
+    public bool SetsOnlyIfGiven { get; init; }
+
     /// <summary>The feature gate of etcd 3.6 that switches the same; empty for none. The flag counts when both are set.</summary>
     public string Gate { get; init; } = "";
 

@@ -20,10 +20,10 @@ internal static partial class FlagTable
             { Set = Into.BackupSchedule((o, v) => o with { FullInterval = v.Duration }) },
         new("backup-keep", FlagKind.Duration, "168h0m0s", FlagGroup.Backup,
             "Retention period of the backup. You can restore to any point in time within this period.")
-            { Set = Into.BackupSchedule((o, v) => o with { Keep = v.Duration }) },
+            { Set = Into.BackupSchedule((o, v) => o with { Keep = v.Duration }), SetsOnlyIfGiven = true },
         new("backup-keep-weekly", FlagKind.UInt, "4", FlagGroup.Backup,
             "Number of weeks for which the backup keeps one full copy per week.")
-            { Set = Into.BackupSchedule((o, v) => o with { KeepWeekly = v.Int }) },
+            { Set = Into.BackupSchedule((o, v) => o with { KeepWeekly = v.Int }), SetsOnlyIfGiven = true },
     ];
 
     private static FlagSpec[] Audit() =>

@@ -109,7 +109,7 @@ internal static partial class FlagTable
         new("auto-compaction-size", FlagKind.UInt64, "auto", FlagGroup.Clustering,
             "With auto, a cluster that has a retention or was compacted before discards its oldest history when it "
             + "nears the quota. A number also compacts the older half of the history whenever more than this many "
-            + "bytes of the database are in use. 0 disables both.")
+            + "bytes of the database are in use, unless that would free little. 0 disables both.")
         {
             Unit = FlagUnit.Bytes,
             Choices = ["auto"],

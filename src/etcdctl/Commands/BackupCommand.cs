@@ -52,9 +52,13 @@ internal static class BackupCommand
         {
             Interval = flags.Duration(Interval.Name),
             FullInterval = flags.Duration(FullInterval.Name),
-            Keep = flags.Duration(Keep.Name),
-            KeepWeekly = int.CreateSaturating(flags.Int64(KeepWeekly.Name)),
         };
+
+        // Only an explicit setting may shorten the retention of existing backups.
+        schedule = flags.IsSet(Keep.Name) ? schedule with { Keep = flags.Duration(Keep.Name) } : schedule;
+        schedule = flags.IsSet(KeepWeekly.Name)
+            ? schedule with { KeepWeekly = int.CreateSaturating(flags.Int64(KeepWeekly.Name)) }
+            : schedule;
         if (schedule.FirstError("--") is { Length: > 0 } error)
         {
             throw CommandException.BadArguments(error);
