@@ -13,6 +13,7 @@ namespace Netcd.Core.LocalMember;
 
 /// <summary>
 /// Keeps history from filling the quota. It compacts early if the cluster discards history anyway, and otherwise warns.
+/// It also enforces an explicit <c>--auto-compaction-size</c>.
 /// </summary>
 internal sealed class EarlyCompactor(
     MemberEnvironment environment, MvccStore store, AlarmStore alarms, Proposer proposer, SpaceLevels levels,
@@ -21,11 +22,10 @@ internal sealed class EarlyCompactor(
     private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan Lasting = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(30);
 
     private readonly Counter _compactions = environment.Metrics.Counter(
-        "netcd_early_compactions_total", "Compactions that this member started to stay below the quota.");
+        "netcd_early_compactions_total", "Compactions that this member started to stay below the quota or size limit.");
 
     private readonly Gauge _lastCompaction = environment.Metrics.Gauge(
         "netcd_last_early_compaction_timestamp_seconds", "When this member last compacted early, or 0 if it has not.");
@@ -35,15 +35,21 @@ internal sealed class EarlyCompactor(
 
     private readonly TimeProvider _clock = environment.Clock;
     private readonly EarlyDefragmenter _defragmenter = new(store, levels, environment.Clock, environment.Log);
-    private long? _compacted;
-    private bool _needsMoreRoom;
+    private readonly RecentWrites _recent = new(environment.Clock);
+    private readonly long _sizeLimit = environment.Options.AutoCompactionBytes;
+    private long _examined;
+    private bool _wasCompacted;
     private long? _ownAlarmSince;
 
     public required HistoryMeter Meter { get; init; }
 
     public required BackupHold Backups { get; init; }
 
-    private bool DiscardsHistory => environment.Options.HasRetention || store.CompactedRevision > 0;
+    private bool DiscardsHistory => environment.Options.HasRetention || _wasCompacted;
+
+    private bool GuardsQuota => environment.Options.CompactsEarly && DiscardsHistory && levels.CanMakeRoom;
+
+    private EarlyCompactionRule Rule => field ??= new(Meter, _recent, levels, _sizeLimit, _clock);
 
     private bool IsFull => alarms.IsActive(AlarmType.Nospace) && store.Backend.Size > levels.Roomy;
 
@@ -78,23 +84,35 @@ internal sealed class EarlyCompactor(
             return;
         }
 
+        _recent.Sample(store.CurrentRevision, store.Backend.SizeInUse);
+        ExamineLastCompaction();
         await WarnIfNeededAsync(cancellation);
-        if (environment.Options.CompactsEarly && DiscardsHistory && levels.CanMakeRoom)
-        {
-            await CompactIfNeededAsync(cancellation);
+        await CompactIfNeededAsync(cancellation);
 
-            // During an alarm, SpaceRecovery decides whether to defragment.
-            if (!alarms.AnyActive)
-            {
-                await _defragmenter.RunIfNeededAsync();
-            }
+        // During an alarm, SpaceRecovery decides whether to defragment.
+        if (GuardsQuota && !alarms.AnyActive)
+        {
+            await _defragmenter.RunIfNeededAsync();
+        }
+    }
+
+    // A restore with --mark-compacted and a takeover with loss mark a revision at which nothing was written. That is
+    // no consent to discard history. A requested compaction keeps the writes of its own revision.
+    private void ExamineLastCompaction()
+    {
+        long compacted = store.CompactedRevision;
+        if (!DiscardsHistory && compacted > _examined)
+        {
+            _wasCompacted = compacted == 1;
+            store.ScanHistory(compacted, compacted, (_, _, pair) => !(_wasCompacted = !pair.IsEmpty));
+            _examined = compacted;
         }
     }
 
     private async Task WarnIfNeededAsync(CancellationToken cancellation)
     {
         long half = levels.Quota / 2;
-        if (DiscardsHistory || environment.Options.AutoCompactionBytes > 0)
+        if (DiscardsHistory || _sizeLimit > 0)
         {
             _needsRetention.Set(0);
         }
@@ -111,23 +129,25 @@ internal sealed class EarlyCompactor(
 
     private async Task CompactIfNeededAsync(CancellationToken cancellation)
     {
-        bool isNearQuota = store.Backend.SizeInUse > (IsFull ? levels.Roomy : levels.NearlyFull);
-        if (!IsResponsible() || !isNearQuota || !await Meter.UpdateAsync(static () => true, cancellation)
-            || ChooseRevision() is not (> 0 and long wanted) || wanted <= store.CompactedRevision)
+        bool isNearQuota = GuardsQuota && store.Backend.SizeInUse > (IsFull ? levels.Roomy : levels.NearlyFull);
+        bool isAboveLimit = _sizeLimit > 0 && store.Backend.SizeInUse > _sizeLimit;
+        if (!IsResponsible() || !(isNearQuota || isAboveLimit)
+            || !await Meter.UpdateAsync(static () => true, cancellation))
         {
             return;
         }
 
-        if (environment.Options.AutoCompactionBytes > 0)
+        long forQuota = isNearQuota ? Rule.ForQuota(IsFull, store.Backend.Size) : 0;
+        long wanted = Math.Min(Math.Max(forQuota, isAboveLimit ? Rule.ForSizeLimit() : 0), store.CurrentRevision);
+        if (wanted <= Math.Max(0, store.CompactedRevision))
         {
-            // An explicit size promises to keep the most recent history.
-            await Task.Delay(SizeCompactor.KeptTime, _clock, cancellation);
+            return;
         }
 
         long revision = await Backups.LimitAsync(wanted, IsFull, cancellation);
         if (revision > Math.Max(0, store.CompactedRevision) && IsResponsible())
         {
-            await CompactAsync(revision);
+            await CompactAsync(revision, isForQuota: forQuota >= wanted);
         }
 
         if (store.CompactedRevision < wanted)
@@ -144,31 +164,19 @@ internal sealed class EarlyCompactor(
         return isLeader() || (_ownAlarmSince is { } since && _clock.GetElapsedTime(since) >= LeaderTimeout);
     }
 
-    /// <summary>Returns the revision that makes lasting room, or 0 if history is not what fills the database.</summary>
-    private long ChooseRevision()
-    {
-        long live = Meter.InUse - Meter.History;
-
-        // If the database has filled up soon after an early compaction, the writes need more room than it made.
-        _needsMoreRoom = (_needsMoreRoom || IsFull) && _compacted is { } last && _clock.GetElapsedTime(last) < Lasting;
-        long target = _needsMoreRoom ? 0 : levels.Target;
-        long excess = Meter.InUse - Math.Max(target, live + ((levels.Roomy - live) / 4));
-        return live <= levels.Roomy && excess > 0 && (IsFull || Meter.History >= Meter.InUse / 6)
-            ? Math.Min(Meter.RevisionThatFrees(excess), store.CurrentRevision)
-            : 0;
-    }
-
-    private async Task CompactAsync(long revision)
+    private async Task CompactAsync(long revision, bool isForQuota)
     {
         ApplyResult result =
             await proposer.ProposeAsync(InternalRequestKind.Compaction, new CompactionRequest { Revision = revision });
         if (result.Error == EtcdError.None)
         {
-            _compacted = _clock.GetTimestamp();
+            Rule.OnCompacted();
             _compactions.Add();
             _lastCompaction.Set(_clock.GetUtcNow().ToUnixTimeSeconds());
             environment.Log.Warn(
-                "compacted early because history was filling the quota; raise --quota-backend-bytes to keep more",
+                isForQuota
+                    ? "compacted early because history was filling the quota; raise --quota-backend-bytes to keep more"
+                    : "compacted early because the database exceeds --auto-compaction-size; raise it to keep more",
                 [
                     ("revision", revision), ("current-revision", store.CurrentRevision),
                     ("history-size-bytes", Meter.History), ("quota-size-bytes", levels.Quota),

@@ -161,6 +161,93 @@ public sealed class EarlyCompactionTests
         Assert.True(Write(10));
     }
 
+    [Fact]
+    public void The_last_15_minutes_stay_while_writes_still_fit()
+    {
+        Start();
+        while (Leader.Backend.SizeInUse < 0.87 * Quota)
+        {
+            Assert.True(Write(1, pauseMs: 500));
+            Assert.Equal(-1, Leader.Store.CompactedRevision);
+        }
+
+        for (int minute = 1; minute <= 16; minute++)
+        {
+            Pass(60);
+            Assert.True(minute > 13 || Leader.Store.CompactedRevision < 0, $"compacted in minute {minute}");
+        }
+
+        Assert.True(Leader.Store.CompactedRevision > 0);
+    }
+
+    [Fact]
+    public void An_explicit_size_compacts_only_when_that_helps_and_reports_it()
+    {
+        Start(static o => o with { AutoCompactionBytes = Quota / 4 });
+        Assert.True(Write(60, static i => $"live/{i}") && Write(100, bytes: 1));
+        Pass(30);
+        Assert.Equal(-1, Leader.Store.CompactedRevision);
+
+        Assert.True(Write(30));
+        Pass(15);
+        Assert.True(_cluster.Leader!.Log.Has("exceeds --auto-compaction-size"));
+    }
+
+    [Fact]
+    public void An_explicit_size_waits_for_a_backup()
+    {
+        Start(static o => o with { QuotaBackendBytes = 8 * Quota, AutoCompactionBytes = Quota / 4 });
+        WatchStream backup = Follower.Member!.OpenWatchStream();
+        backup.Create(new() { Key = Bytes("\0"), RangeEnd = Bytes("\0"), WatchId = BackupWatch.Id }, EtcdError.None);
+        Assert.True(Write(1100, bytes: 1, pauseMs: 0) && Write(100, bytes: 50_000));
+
+        Pass(90);
+
+        Assert.InRange(Leader.Store.CompactedRevision, -1, 1110);
+    }
+
+    [Fact]
+    public void A_restore_that_marks_history_as_compacted_is_no_consent()
+    {
+        _cluster = new TestCluster(1, 1, static o => o with { QuotaBackendBytes = Quota, MaxRequestBytes = 60_000 });
+        TestMember member = _cluster.Start().Members[0];
+        member.Stop();
+        var restore = new Netcd.Offline.SnapshotRestoreOptions
+        {
+            SnapshotPath = "/data/member/snap/db",
+            DataDirectory = "/new",
+            SkipHashCheck = true,
+            BumpRevision = 100,
+            MarkCompacted = true,
+        };
+        new Netcd.Offline.SnapshotRestore(restore, member.Disk, member.Clock, member.Log).Run();
+        member.Options = member.Options with { DataDirectory = "/new" };
+        _cluster.Start();
+
+        Assert.False(Write(300));
+
+        Assert.Equal(100, Leader.Store.CompactedRevision);
+        Assert.True(member.Log.Has("--auto-compaction-retention"));
+    }
+
+    [Fact]
+    public void Only_running_time_counts_toward_the_retention()
+    {
+        _cluster = new TestCluster(1, 1, static o => o with { AutoCompactionPeriod = TimeSpan.FromSeconds(60) });
+        _cluster.Start();
+        Assert.True(Write(5));
+        for (int run = 1; run <= 5; run++)
+        {
+            Pass(20);
+            Assert.True(run > 3 || Leader.Store.CompactedRevision < 0, $"compacted in run {run}");
+            _cluster.Members[0].Kill();
+            Pass(100);
+            _cluster.Start();
+        }
+
+        Assert.Equal(6, Leader.Store.CompactedRevision);
+    }
+
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 
     private void Start(Func<MemberOptions, MemberOptions>? change = null, int seed = 1) =>

@@ -15,6 +15,7 @@ public sealed class AutoCompactorTests : IDisposable
 
     public void Dispose() => _compactors.ForEach(c => c.Dispose());
 
+#pragma warning disable CS0618 // Programs can still use this released type.
     [Fact]
     public void Above_a_size_the_history_is_halved_until_it_fits_but_the_last_seconds_stay()
     {
@@ -50,6 +51,7 @@ public sealed class AutoCompactorTests : IDisposable
 
         Assert.Equal(7, compacted);
     }
+#pragma warning restore CS0618
 
     [Theory]
     [InlineData(10)]

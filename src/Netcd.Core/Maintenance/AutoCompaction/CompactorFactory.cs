@@ -1,7 +1,6 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
 using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -23,29 +22,19 @@ internal static class CompactorFactory
             { AutoCompactByRevision: false } when options.AutoCompactionPeriod > TimeSpan.Zero => new PeriodicCompactor(options.AutoCompactionPeriod, clock, CurrentRevision, CompactAsync, log),
             _ => null,
         };
-        AutoCompactor? bySize = options.AutoCompactionBytes > 0
-            ? new SizeCompactor(options.AutoCompactionBytes, clock, () => (store.Backend.SizeInUse, store.CompactedRevision, store.CurrentRevision), CompactAndWaitAsync, log)
-            : null;
         AutoCompactor? resumed = byRetention is PeriodicCompactor
             ? new ResumedCompactor(
                 options.AutoCompactionPeriod, new SideFile(world.Disk, options.DataDirectory, "revision-times"), clock,
                 () => (store.CompactedRevision, store.CurrentRevision), CompactAsync, log)
             : null;
-        AutoCompactor[] compactors = [.. new[] { byRetention, resumed, bySize }.OfType<AutoCompactor>()];
+        AutoCompactor[] compactors = [.. new[] { byRetention, resumed }.OfType<AutoCompactor>()];
         Array.ForEach(compactors, static compactor => compactor.Start());
         return compactors;
 
         long CurrentRevision() => store.CurrentRevision;
 
-        async ValueTask<EtcdError> CompactAsync(long revision, CancellationToken cancellation) => (await ProposeAsync(revision)).Error;
-
-        async ValueTask<EtcdError> CompactAndWaitAsync(long revision, CancellationToken cancellation)
-        {
-            ApplyResult result = await ProposeAsync(revision);
-            await (result.Response as Task ?? Task.CompletedTask);
-            return result.Error;
-        }
-
-        ValueTask<ApplyResult> ProposeAsync(long revision) => proposer.ProposeAsync(InternalRequestKind.Compaction, new CompactionRequest { Revision = revision });
+        async ValueTask<EtcdError> CompactAsync(long revision, CancellationToken cancellation) =>
+            (await proposer.ProposeAsync(InternalRequestKind.Compaction, new CompactionRequest { Revision = revision }))
+            .Error;
     }
 }

@@ -11,12 +11,10 @@ namespace Netcd.Core.Maintenance.AutoCompaction;
 /// <param name="compact">Compacts to a revision through the log, and ends when the space is free.</param>
 /// <param name="log">Where runs are told.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
+[Obsolete("A member compacts by size itself. Set MemberOptions.AutoCompactionBytes.")]
 public sealed class SizeCompactor(long limit, TimeProvider clock, Func<(long Bytes, long Compacted, long Revision)> measure, Func<long, CancellationToken, ValueTask<EtcdError>> compact, ILog log)
-    : AutoCompactor(clock, KeptTime, compact, log)
+    : AutoCompactor(clock, EarlyCompactionRule.KeptTime, compact, log)
 {
-    /// <summary>The time between two steps, whose history is always kept.</summary>
-    internal static readonly TimeSpan KeptTime = TimeSpan.FromSeconds(10);
-
     private long _revisionAtLastStep;
 
     /// <inheritdoc/>
