@@ -8,6 +8,8 @@ public sealed class ForwardedTypeTests
     [InlineData("Netcd.Classic.V2Proxy.HostedProxy, Netcd.Classic")]
     [InlineData("Netcd.Offline.SnapshotRestore, Netcd.Offline")]
     [InlineData("Netcd.WebConsole.ConsoleSite, Netcd.Console")]
+    [InlineData("Netcd.WebConsole.Cluster.MetricsPage, Netcd.Console")]
+    [InlineData("Netcd.WebConsole.Cluster.MetricsPage, Netcd.WebConsole")]
     public void A_type_loads_from_the_assembly_that_it_was_released_in(string name) =>
         Assert.NotNull(Type.GetType(name));
 }

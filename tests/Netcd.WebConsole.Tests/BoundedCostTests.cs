@@ -2,6 +2,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Microsoft.Extensions.Time.Testing;
 using Netcd.Client;
+using Netcd.Diagnosis.Answers;
 using Netcd.Testing;
 using Netcd.TestSupport;
 using Netcd.WebConsole.Answers;

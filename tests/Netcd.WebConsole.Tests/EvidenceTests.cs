@@ -1,9 +1,11 @@
 using System.Text;
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Risks;
+using Netcd.Diagnosis.Sampling;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
-using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.WebConsole.Tests;
 

@@ -3,16 +3,18 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Netcd.Client;
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Checks;
+using Netcd.Diagnosis.Risks;
+using Netcd.Diagnosis.Sampling;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Processes;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Testing;
 using Netcd.TestSupport;
-using Netcd.WebConsole.Answers;
-using Netcd.WebConsole.Checks;
 using Netcd.WebConsole.Cluster;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.WebConsole.Tests;
 
@@ -54,7 +56,7 @@ public sealed class IncidentTests : IDisposable
 
         await using var sampler = new ClusterSampler(new ClientSource(client), TimeProvider.System);
         ClusterSample sample = await sampler.LookAsync();
-        OverviewAnswer overview = Overview.Of(sample, 0, await new Diagnosis(client).RunAsync(sample, sample));
+        OverviewAnswer overview = Overview.Of(sample, 0, await new ClusterChecks(client).RunAsync(sample, sample));
 
         Assert.Matches(remedy, overview.Next!.Command);
         Assert.Matches(cause, Assert.Single(overview.Risks, static r => r is { View: not null, Member: null }).Title);
@@ -173,7 +175,7 @@ public sealed class IncidentTests : IDisposable
         {
             await using var sampler = new ClusterSampler(new ClientSource(client), TimeProvider.System);
             ClusterSample sample = await sampler.LookAsync();
-            OverviewAnswer overview = Overview.Of(sample, 0, await new Diagnosis(client).RunAsync(sample, sample));
+            OverviewAnswer overview = Overview.Of(sample, 0, await new ClusterChecks(client).RunAsync(sample, sample));
             return (finding = overview.Risks.FirstOrDefault(risk => risk.Title == title)) is not null;
         });
         return finding!;

@@ -3,10 +3,10 @@ using System.Text;
 using System.Text.Json;
 using Netcd.Client;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Auth;
 using Netcd.Testing;
 using Netcd.TestSupport;
-using Netcd.WebConsole.Sessions;
 
 namespace Netcd.WebConsole.Tests;
 

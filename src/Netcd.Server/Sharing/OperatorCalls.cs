@@ -4,11 +4,11 @@ using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Core.Api;
 using Netcd.Core.Membership;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Network.Peers;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Server.Hosting;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Server.Sharing;
 

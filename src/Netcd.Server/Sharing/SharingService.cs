@@ -2,6 +2,7 @@ using Netcd.Core.Auth;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Quotas;
 using Netcd.Core.Usage;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Network.Peers;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Sharing;
@@ -13,7 +14,6 @@ using Netcd.Server.Hosting;
 using Netcd.Storage;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Server.Sharing;
 

@@ -1,8 +1,8 @@
 using Netcd.Core.Api;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Server.Grpc;
 using Netcd.Server.Sharing;
 using Netcd.WebConsole.Cluster;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Server.WebConsole;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Netcd.Diagnosis.Answers;
 
 namespace Netcd.WebConsole.Answers;
 

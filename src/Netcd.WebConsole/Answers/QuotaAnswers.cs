@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Netcd.Diagnosis.Answers;
 using Netcd.Protocol.Sharing;
 
 namespace Netcd.WebConsole.Answers;

@@ -1,11 +1,12 @@
 using Netcd.Client;
-using Netcd.WebConsole.Cluster;
-using Netcd.WebConsole.Sessions;
+using Netcd.Diagnosis.Checks;
+using Netcd.Diagnosis.Risks;
+using Netcd.Diagnosis.Sampling;
 
 namespace Netcd.WebConsole.Checks;
 
 /// <summary>
-/// Repeats the <see cref="Diagnosis"/> for all pages of one viewer, as often as its cost allows. It runs in the
+/// Repeats the <see cref="ClusterChecks"/> for all pages of one viewer, as often as its cost allows. It runs in the
 /// background, because the overview must not wait for a scan of a large database. Thread-safe.
 /// </summary>
 internal sealed class ViewerDiagnosis(EtcdClient client)
@@ -18,19 +19,19 @@ internal sealed class ViewerDiagnosis(EtcdClient client)
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
-    private readonly Diagnosis _diagnosis = new(client);
+    private readonly ClusterChecks _diagnosis = new(client);
     private readonly TimeProvider _clock = client.Options.Clock;
     private readonly Lock _lock = new();
     private Task<Result>? _running;
     private Result? _latest;
 
     /// <summary>Returns the findings for a viewer who may see the members but no keys.</summary>
-    public static Findings Skipped(string reason) => new([Diagnosis.NotChecked(Subject, reason)]);
+    public static Findings Skipped(string reason) => new([ClusterChecks.NotChecked(Subject, reason)]);
 
     /// <summary>Returns the newest findings.</summary>
     public async Task<Findings> ReadAsync(ClusterSample sample, KeyAccess access, CancellationToken cancellation)
     {
-        if (!Diagnosis.CanRun(sample))
+        if (!ClusterChecks.CanRun(sample))
         {
             return Findings.None;
         }

@@ -1,4 +1,4 @@
-using Netcd.WebConsole.Answers;
+using Netcd.Diagnosis.Answers;
 
 namespace Netcd.WebConsole.Http;
 
@@ -49,7 +49,7 @@ internal sealed class ExpensiveCalls(TimeProvider clock) : IDisposable
         await _running.WaitAsync(cancellation);
         try
         {
-            return JsonReply.BytesOf(await call());
+            return JsonProperties.BytesOf(await call());
         }
         finally
         {

@@ -1,6 +1,5 @@
-using System.Buffers;
 using System.Text.Json;
-using Netcd.WebConsole.Answers;
+using Netcd.Diagnosis.Answers;
 
 namespace Netcd.WebConsole.Http;
 
@@ -11,19 +10,7 @@ internal static class JsonReply
     public const string Type = "application/json";
 
     /// <summary>Answers with an object.</summary>
-    public static ValueTask WriteAsync(this ConsoleExchange exchange, IAnswer answer, int status = 200) => exchange.WriteAsync(status, Type, BytesOf(answer));
-
-    /// <summary>An object as JSON in UTF-8.</summary>
-    public static ReadOnlyMemory<byte> BytesOf(IAnswer answer)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(output))
-        {
-            json.Put(answer);
-        }
-
-        return output.WrittenMemory;
-    }
+    public static ValueTask WriteAsync(this ConsoleExchange exchange, IAnswer answer, int status = 200) => exchange.WriteAsync(status, Type, JsonProperties.BytesOf(answer));
 
     /// <summary>What the body of a request says.</summary>
     /// <param name="exchange">The request.</param>

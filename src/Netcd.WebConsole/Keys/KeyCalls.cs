@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Answers;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Sessions;

@@ -1,13 +1,14 @@
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
+using Netcd.Restoring;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Http;
-using Netcd.WebConsole.Sessions;
 
 namespace Netcd.WebConsole.Keys;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.WebConsole.Answers;
-using Netcd.WebConsole.Sessions;
 
 namespace Netcd.WebConsole.Keys;
 

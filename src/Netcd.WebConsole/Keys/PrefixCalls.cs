@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Answers;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.WebConsole.Answers;

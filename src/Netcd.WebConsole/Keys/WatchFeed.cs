@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Client;
 using Netcd.Client.Kv;
 using Netcd.Client.Watch;
+using Netcd.Diagnosis.Answers;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.WebConsole.Answers;
@@ -121,5 +122,5 @@ internal sealed class WatchFeed(EtcdClient client, CancellationToken signedOut)
     }
 
     private static byte[] EventOf(string name, IAnswer data) =>
-        [.. Encoding.UTF8.GetBytes($"event: {name}\ndata: "), .. JsonReply.BytesOf(data).Span, .. "\n\n"u8];
+        [.. Encoding.UTF8.GetBytes($"event: {name}\ndata: "), .. JsonProperties.BytesOf(data).Span, .. "\n\n"u8];
 }

@@ -1,12 +1,12 @@
 using Google.Protobuf;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Keys;
 using Netcd.WebConsole.Sessions;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.WebConsole.Live;
 

@@ -2,13 +2,13 @@ using System.Text;
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Keys;
-using Netcd.WebConsole.Sessions;
 
 namespace Netcd.WebConsole.Live;
 

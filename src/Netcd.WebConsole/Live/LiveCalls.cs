@@ -1,12 +1,15 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Checks;
+using Netcd.Diagnosis.Sampling;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Protocol.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Keys;
 using Netcd.WebConsole.Sessions;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.WebConsole.Live;
 

@@ -1,11 +1,11 @@
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.WebConsole.Keys;
-using Netcd.WebConsole.Sessions;
 
 namespace Netcd.WebConsole.Live;
 

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;

@@ -1,3 +1,4 @@
+using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;

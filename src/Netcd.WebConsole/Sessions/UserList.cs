@@ -1,5 +1,7 @@
 using Netcd.Client.Auth;
 using Netcd.Client.Kv;
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Auth;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;

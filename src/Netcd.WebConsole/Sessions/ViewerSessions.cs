@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Netcd.Client;
+using Netcd.Diagnosis.Sampling;
 using Netcd.Rpc;
 using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Http;

@@ -1,7 +1,6 @@
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
-using Netcd.WebConsole.Answers;
-using Netcd.WebConsole.Http;
+using Netcd.Diagnosis.Answers;
 
 namespace Netcd.Etcdctl.Answers;
 
@@ -18,5 +17,5 @@ internal sealed class JsonAnswer<T>(T answer, Action<TextOutput, T> write) : Ans
     public override void WriteSimple(TextOutput output, PrintStyle style) => write(output, answer);
 
     /// <inheritdoc/>
-    public override void WriteJson(TextOutput output, PrintStyle style) => output.Line(JsonReply.BytesOf(answer).Span);
+    public override void WriteJson(TextOutput output, PrintStyle style) => output.Line(JsonProperties.BytesOf(answer).Span);
 }

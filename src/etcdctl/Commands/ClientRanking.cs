@@ -3,12 +3,12 @@ using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
-using Netcd.WebConsole.Answers;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Etcdctl.Commands;
 

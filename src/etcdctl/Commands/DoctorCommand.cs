@@ -1,11 +1,13 @@
 using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Checks;
+using Netcd.Diagnosis.Risks;
+using Netcd.Diagnosis.Sampling;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
 using Netcd.Rpc;
-using Netcd.WebConsole.Answers;
-using Netcd.WebConsole.Checks;
 using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Etcdctl.Commands;
@@ -75,7 +77,7 @@ internal static class DoctorCommand
         context.ShowProgress("");
         commands.ExtendsTimeout = !session.Flags.IsSet(GlobalFlags.CommandTimeout)
             && sample.Members.Any(static member => member.Status?.DbSize > LargeDatabaseBytes);
-        Findings more = await new Diagnosis(client).RunAsync(before, sample);
+        Findings more = await new ClusterChecks(client).RunAsync(before, sample);
         OverviewAnswer found = Overview.Of(sample, sampler.History.Growth, more);
         found = found with
         {

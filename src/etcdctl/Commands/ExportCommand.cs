@@ -14,8 +14,8 @@ using Netcd.Etcdctl.Transfer;
 using Netcd.Offline;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
+using Netcd.Restoring;
 using Netcd.Storage.Disk.Local;
-using Netcd.WebConsole.Restoring;
 
 namespace Netcd.Etcdctl.Commands;
 

@@ -5,7 +5,7 @@ using Netcd.CommandLine.Flags;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
 using Netcd.Etcdctl.Transfer;
-using Netcd.WebConsole.Restoring;
+using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Commands;
 

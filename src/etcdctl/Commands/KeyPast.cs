@@ -6,6 +6,7 @@ using Netcd.CommandLine.Commands;
 using Netcd.Etcdctl.Session;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
+using Netcd.Restoring;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Keys;

@@ -1,10 +1,10 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
 using Netcd.Protocol.Sharing;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Etcdctl.Commands;
 

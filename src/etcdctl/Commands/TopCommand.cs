@@ -3,9 +3,9 @@ using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.Diagnosis.Answers;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
-using Netcd.WebConsole.Answers;
 
 namespace Netcd.Etcdctl.Commands;
 

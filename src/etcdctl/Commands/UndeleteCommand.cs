@@ -6,7 +6,7 @@ using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
-using Netcd.WebConsole.Restoring;
+using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Commands;
 

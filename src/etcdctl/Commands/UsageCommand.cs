@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Etcdctl.Session;
-using Netcd.WebConsole.Sharing;
 
 namespace Netcd.Etcdctl.Commands;
 

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Netcd.CommandLine.Commands;
 using Netcd.Primitives.GoText;
-using Netcd.WebConsole.Restoring;
+using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Transfer;
 

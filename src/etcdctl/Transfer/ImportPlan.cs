@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
-using Netcd.WebConsole.Restoring;
+using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Transfer;
 

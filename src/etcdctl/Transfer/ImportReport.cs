@@ -3,7 +3,7 @@ using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.Etcdctl.Output;
 using Netcd.Protocol.Mvcc;
-using Netcd.WebConsole.Restoring;
+using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Transfer;
 

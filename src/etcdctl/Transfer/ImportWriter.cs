@@ -1,8 +1,8 @@
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.Primitives.GoText;
+using Netcd.Restoring;
 using Netcd.Rpc;
-using Netcd.WebConsole.Restoring;
 
 namespace Netcd.Etcdctl.Transfer;
 

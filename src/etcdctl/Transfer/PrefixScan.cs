@@ -2,8 +2,8 @@ using Google.Protobuf;
 using Netcd.Client.Kv;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
+using Netcd.Restoring;
 using Netcd.Rpc;
-using Netcd.WebConsole.Restoring;
 
 namespace Netcd.Etcdctl.Transfer;
 

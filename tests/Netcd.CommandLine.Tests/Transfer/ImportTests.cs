@@ -5,8 +5,8 @@ using Netcd.CommandLine.Output;
 using Netcd.CommandLine.Tests.Scripting;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Transfer;
+using Netcd.Restoring;
 using Netcd.TestSupport;
-using Netcd.WebConsole.Restoring;
 using static Netcd.CommandLine.Tests.Transfer.TransferServer;
 
 namespace Netcd.CommandLine.Tests.Transfer;

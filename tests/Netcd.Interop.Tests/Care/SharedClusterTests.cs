@@ -123,9 +123,9 @@ public sealed class SharedClusterTests : IDisposable
         _endpoint = server.Endpoint;
         string[] commands =
         [
-            .. ((string[])["Cluster/RiskList", "Cluster/SpaceRisks", "Cluster/Verdict", "Sharing/SharingRisks"])
+            .. ((string[])["Risks/RiskList", "Risks/SpaceRisks", "Risks/Verdict", "Sharing/SharingRisks"])
                 .Select(static name => name + ".cs")
-                .Select(static file => File.ReadAllText(Path.Join(RepositoryPaths.Root, "src/Netcd.WebConsole", file)))
+                .Select(static file => File.ReadAllText(Path.Join(RepositoryPaths.Root, "src/Netcd.Diagnosis", file)))
                 .SelectMany(static source => Regex.Matches(source, "\"etcdctl ([^\"{]*[^\"{. ])\""))
                 .Select(match => match.Groups[1].Value.Replace("HOST:2380", learner.Endpoint))
                 .Distinct()

@@ -1,0 +1,35 @@
+using System.Text.RegularExpressions;
+using Netcd.Diagnosis.Sampling;
+
+namespace Netcd.Diagnosis.Risks;
+
+/// <summary>Fits advice to the place where it will be used.</summary>
+internal static partial class AdviceText
+{
+    /// <summary>Names configuration keys instead of server flags for members that ignore flags.</summary>
+    public static string ForDeployment(string text, ClusterSample sample)
+    {
+        bool[] usesFile = [.. sample.Members.Select(static m => m.Figures?.Settings.UsesFile).OfType<bool>()];
+        return !usesFile.Contains(true) ? text : ServerFlag().Replace(text, flag =>
+        {
+            string key = flag.Groups[1].Value;
+            string entry = flag.Groups[2].Success ? $"`{key}: \"{flag.Groups[2]}\"`"
+                : key == "take-over-accept-loss" ? $"`{key}: true`"
+                : $"`{key}`";
+            return usesFile.Contains(false)
+                ? $"{flag} ({entry} in a configuration file)"
+                : $"{entry} in the configuration file";
+        });
+    }
+
+    /// <summary>Returns a name or URL for a command, or a placeholder if a shell would interpret it.</summary>
+    public static string Argument(string? text, string placeholder) =>
+        text is not null && PlainWord().IsMatch(text) ? text : placeholder;
+
+    [GeneratedRegex(@"--((?:take-over|quota|auto-compaction|audit-log|backup|emulated|listen|advertise)-[a-z-]+)"
+        + @"(?:=(\S*\w))?")]
+    private static partial Regex ServerFlag();
+
+    [GeneratedRegex(@"^\w[\w.,:/\[\]-]*\z")]
+    private static partial Regex PlainWord();
+}

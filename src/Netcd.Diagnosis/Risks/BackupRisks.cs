@@ -1,0 +1,91 @@
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Sampling;
+using Netcd.WebConsole.Cluster;
+
+namespace Netcd.Diagnosis.Risks;
+
+/// <summary>Reports the state of the backups.</summary>
+internal static class BackupRisks
+{
+    private static readonly TimeSpan BackupInterval = TimeSpan.FromDays(1);
+
+    public static IEnumerable<RiskAnswer> Of(ClusterSample sample) =>
+        OfAge(sample).Concat(sample.Members.SelectMany(OfMember));
+
+    /// <summary>Sums up the backups of all members.</summary>
+    public static BackupAnswer StateOf(ClusterSample sample)
+    {
+        string Names(Func<MemberFigures, bool> match) =>
+            Amounts.List([.. sample.Members.Where(m => m.Figures is { } f && match(f)).Select(static m => m.Name)]);
+
+        long? revision = sample.Members.Max(static member => member.Figures?.BackupRevision);
+        DateTimeOffset? last = sample.Members.Max(static member => member.Figures?.LastBackup);
+        (string state, string text) =
+            Names(static f => f.BackupFails) is [_, ..] failing ? ("failing", $"backup failing on {failing}")
+            : revision > 0 ? ("running", $"continuous backup on {Names(static f => f.BackupRevision > 0)}")
+            : revision == 0 ? ("starting", "continuous backup starting")
+            : sample.Members.Any(static m => m.Figures?.Integrity is null) ? ("unknown", "backups unknown")
+            : ("none", "no continuous backup");
+        string age = last is { } at ? $", last saved {Amounts.Of(sample.At - at)} ago" : "";
+        return new BackupAnswer(state, text + age, revision > 0 ? revision : null, last?.ToUnixTimeMilliseconds());
+    }
+
+    private static IEnumerable<RiskAnswer> OfAge(ClusterSample sample)
+    {
+        MemberFigures[] figures = [.. sample.Members.Select(static member => member.Figures).OfType<MemberFigures>()];
+        if (figures.Length < sample.Members.Count || figures.Any(static f => f.Backups is null || f.Started is null))
+        {
+            yield break;
+        }
+
+        DateTimeOffset? last = figures.Max(static f => f.LastBackup);
+        bool hasNone = figures.All(static f => f.Backups == 0);
+        TimeSpan age = sample.At - (last ?? figures.Min(static f => f.Started!.Value));
+        if ((hasNone || last is not null) && age > BackupInterval)
+        {
+            yield return new(
+                Severity.Warning,
+                last is null
+                    ? $"No backup for at least {Amounts.Of(age)}"
+                    : $"The last backup is {Amounts.Of(age)} old",
+                "Replication does not protect against a wrong command or the loss of the whole cluster. This check "
+                + "cannot see backups made with disk snapshots. The following command overwrites backup.db if "
+                + "it exists.",
+                "etcdctl snapshot save backup.db");
+        }
+    }
+
+    private static IEnumerable<RiskAnswer> OfMember(MemberSample member)
+    {
+        if (member.Figures?.BackupFails == true)
+        {
+            yield return new(
+                Severity.Critical,
+                $"The backup of {member.Name} is failing",
+                "New writes may be missing from the backup. The member keeps retrying and logs the cause. Check that "
+                + "it can write to the location of --backup-to.",
+                "journalctl -u etcd -g backup",
+                member.Member.Name);
+        }
+
+        if (member.Figures?.BackupGaps is > 0 and var gaps)
+        {
+            yield return new(
+                Severity.Info,
+                $"The backup of {member.Name} has {Amounts.Count((int)gaps, "gap")}",
+                "The backup of another member may cover that time.",
+                "etcdutl backup list LOCATION",
+                member.Member.Name);
+        }
+
+        if (member.Figures?.Settings.OmitsV2Keys == true)
+        {
+            yield return new(
+                Severity.Warning,
+                $"The backup of {member.Name} leaves out v2 keys",
+                "The member serves the v2 API, but backups and snapshots hold only v3 data. To keep v2 keys, copy the "
+                + "data directory with etcdutl backup.",
+                Member: member.Member.Name);
+        }
+    }
+}

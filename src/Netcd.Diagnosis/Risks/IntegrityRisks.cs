@@ -1,0 +1,99 @@
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Sampling;
+using Netcd.WebConsole.Cluster;
+
+namespace Netcd.Diagnosis.Risks;
+
+/// <summary>Reports damaged data, repairs, running scrubs and members whose keys differ.</summary>
+internal static class IntegrityRisks
+{
+    /// <summary>Returns the findings for all members.</summary>
+    public static IEnumerable<RiskAnswer> Of(ClusterSample sample) => sample.Members
+        .SelectMany(member => member.Integrity is { } report ? OfMember(sample, member, report) : [])
+        .Concat(sample.Members.SelectMany(static member => member.Integrity?.Divergent ?? [])
+            .Distinct()
+            .SelectMany(id => OfDivergence(sample, id)));
+
+    private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member, IntegrityReport report)
+    {
+        (string name, string? link) = (member.Name, member.Member.Name);
+        if (report.IsRepairing)
+        {
+            yield return new(
+                Severity.Critical,
+                $"{name} is repairing its damaged database",
+                "It still votes, but serves no clients until the leader has sent a new copy. "
+                + (ObstacleOf(report) ?? "Check its disk."),
+                Member: link);
+        }
+        else if (report.DamagedPages > 0)
+        {
+            yield return new(
+                Severity.Critical,
+                $"The database of {name} is damaged",
+                $"{Amounts.Count(report.DamagedPages, "page")} failed verification, and requests that need them fail. "
+                + (sample.Voters.Count > 1
+                    ? ObstacleOf(report) ?? "The member repairs itself as soon as an intact member leads."
+                    : "The member's log names the affected keys and the command that restores a backup."),
+                Member: link);
+        }
+        else if (report.IsLogDamaged)
+        {
+            yield return new(
+                Severity.Critical,
+                $"A WAL or snapshot file of {name} is damaged",
+                "The member replaces the file once the cluster has a quorum. Do not restart it before then.",
+                Member: link);
+        }
+        else if (report.WasDamaged)
+        {
+            yield return new(
+                Severity.Warning,
+                $"{name} has repaired damaged data",
+                "Its disk may be failing. Check the disk, then delete the damaged files that its log names.",
+                Member: link);
+        }
+
+        if (report.Progress < 1)
+        {
+            string last = report.LastScrub is { } at ? $" The last scrub ended {Amounts.Of(sample.At - at)} ago." : "";
+            yield return new(
+                Severity.Info,
+                $"{name} is scrubbing its data",
+                $"It has verified {(int)(report.Progress * 100)}% of its database.{last}",
+                Member: link);
+        }
+    }
+
+    private static string? ObstacleOf(IntegrityReport report) => report switch
+    {
+        { MissingBytes: > 0 } =>
+            $"The repair is waiting for disk space. Free {(report.MissingBytes >> 20) + 1} MiB in its data directory.",
+        { LacksSource: true } =>
+            "The repair is waiting for a leader with an intact database. Start the missing members. If no member is "
+            + "intact, stop this one and put its intact database file back, or restore a backup.",
+        _ => null,
+    };
+
+    private static IEnumerable<RiskAnswer> OfDivergence(ClusterSample sample, string id)
+    {
+        const string Compare = "etcdctl endpoint hashkv --cluster --write-out=table";
+        if (id == "0")
+        {
+            yield return new(
+                Severity.Critical,
+                "The members have different keys",
+                "No majority agrees, so it is not known which members are right. Compare their hashes and keys.",
+                Compare);
+        }
+        else if (sample.Members.FirstOrDefault(member => member.Id == id) is { } member)
+        {
+            yield return new(
+                Severity.Critical,
+                $"{member.Name} has different keys than the majority",
+                "Compare the hashes, then replace the member. Replacing a member discards its data.",
+                Compare,
+                member.Member.Name);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Sampling;
+using Netcd.WebConsole.Cluster;
+
+namespace Netcd.Diagnosis.Risks;
+
+/// <summary>Reports settings that have no effect, or that contradict the member's data.</summary>
+internal static class SettingRisks
+{
+    public static IEnumerable<RiskAnswer> Of(ClusterSample sample) => sample.Members.SelectMany(member =>
+        Of(sample, member, member.Figures?.Settings ?? new()).Select(risk => risk with { Member = member.Name }));
+
+    private static IEnumerable<RiskAnswer> Of(ClusterSample sample, MemberSample member, SettingsReport settings)
+    {
+        if (settings.Ignored.Count > 0)
+        {
+            string[] keys = [.. settings.Ignored.Where(static s => s.Key.Length > 0).Select(static s => $"`{s.Key}`")];
+            yield return new(
+                Severity.Warning,
+                $"{member.Name} ignores {Amounts.List([.. settings.Ignored.Select(static s => s.Setting)])}",
+                "A member with a configuration file ignores flags, variables and unknown keys. Remove them"
+                + (keys.Length > 0 ? $", set {Amounts.List(keys)} in the file if you need that," : "")
+                + " and restart the member.");
+        }
+
+        if (settings.UnrecordedPeerUrls is { } urls)
+        {
+            const string Cause = "The cluster has recorded http://localhost:2380 for it, so no member can join.";
+            string update = $"etcdctl member update {member.Id} --peer-urls={AdviceText.Argument(urls, "URL")}";
+            yield return settings.IsRestoredAlone
+                ? new(
+                    Severity.Critical,
+                    $"{member.Name} was restored as a separate cluster",
+                    $"Its settings list other members, but its data does not. {Cause} If the others are running, run "
+                    + "etcdctl doctor with the endpoints of all. To keep this cluster, correct the URL.",
+                    update)
+                : new(Severity.Warning, $"The peer URL of {member.Name} is wrong", Cause, update);
+        }
+
+        if (settings.HasTakeover)
+        {
+            yield return new(
+                Severity.Warning,
+                $"{member.Name} is set to take over from lost members",
+                sample.IsDown
+                    ? "Its log says what the takeover is waiting for, or why it was refused."
+                    : "If those members have taken over too, they are a separate cluster that this one cannot see. "
+                        + "Run etcdctl doctor with the endpoints of both sides. Then remove --take-over-from.");
+        }
+    }
+}

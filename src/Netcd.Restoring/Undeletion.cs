@@ -1,0 +1,65 @@
+using Google.Protobuf;
+using Netcd.Protocol.Mvcc;
+using Netcd.Protocol.Rpc;
+
+namespace Netcd.Restoring;
+
+/// <summary>Collects deletions and restores their keys, for the console and <c>etcdctl undelete</c>.</summary>
+internal sealed class Undeletion(BulkKv kv)
+{
+    private readonly Dictionary<ByteString, Tombstone> _deleted = [];
+
+    /// <summary>The number of collected keys.</summary>
+    public int Count => _deleted.Count;
+
+    /// <summary>Adds a delete event with its previous value. It replaces an earlier deletion of that key.</summary>
+    public void Add(Event change) => _deleted[change.Kv.Key] = new Tombstone(
+        change.Kv.Key,
+        change.Kv.ModRevision,
+        change.PrevKv?.Value.Length ?? 0,
+        change.PrevKv?.Lease ?? 0,
+        change.PrevKv is null ? TombstoneState.Compacted : TombstoneState.Restorable);
+
+    /// <summary>Forgets a key.</summary>
+    public void Remove(ByteString key) => _deleted.Remove(key);
+
+    /// <summary>Looks up the present state of the collected keys, and returns them newest deletion first.</summary>
+    public async Task<List<Tombstone>> InspectAsync(long compactedAt)
+    {
+        var leases = new LeaseRule(kv);
+        List<Tombstone> inspected = [];
+        IEnumerable<Tombstone> ordered = _deleted.Values.OrderByDescending(static gone => gone.Revision);
+        foreach (Tombstone[] batch in kv.Batches(ordered, static gone => gone.Key.Length))
+        {
+            long[] revisions = await kv.RevisionsAsync(batch.Select(static gone => gone.Key));
+            inspected.AddRange(await Task.WhenAll(batch.Zip(revisions, InspectKeyAsync)));
+        }
+
+        return inspected;
+
+        async Task<Tombstone> InspectKeyAsync(Tombstone gone, long current)
+        {
+            if (current != 0 || gone.Revision <= compactedAt)
+            {
+                return gone with { State = current != 0 ? TombstoneState.Exists : TombstoneState.Compacted };
+            }
+
+            (long lease, bool isExpired) = await leases.ResolveAsync(gone.Key, gone.Lease);
+            return gone with { Lease = lease, State = isExpired ? TombstoneState.Expired : gone.State };
+        }
+    }
+
+    /// <summary>Creates keys with the values that they had before their deletion, and reports each outcome.</summary>
+    /// <exception cref="Rpc.RpcException">A call failed, or the values were compacted in the meantime.</exception>
+    public async Task RestoreAsync(IEnumerable<Tombstone> keys, Action<GuardedWrite, WriteOutcome> report)
+    {
+        foreach (Tombstone[] batch in kv.Batches(keys, static gone => BulkKv.SizeOf(gone.Key.Length, gone.Size)))
+        {
+            KeyValue?[] last = await kv.ReadAsync(
+                [.. batch.Select(static gone => new RangeRequest { Key = gone.Key, Revision = gone.Revision - 1 })]);
+            await kv.WriteAsync(
+                [.. batch.Zip(last, static (gone, pair) => new GuardedWrite(gone.Key, pair!.Value, gone.Lease, 0))],
+                report);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using System.Text.Json;
+using Netcd.Client.Kv;
+using Netcd.Diagnosis.Answers;
+using Netcd.Protocol.Mvcc;
+using Netcd.Protocol.Rpc;
+using Netcd.Restoring;
+using Netcd.WebConsole.Http;
+using Netcd.WebConsole.Sessions;
+
+namespace Netcd.WebConsole.Keys;
+
+/// <summary>The call that restores the keys of one deletion.</summary>
+internal static class RestoreCall
+{
+    private const int MaxKeys = 50_000;
+    private const int MaxKeyBytes = 8 << 20;
+
+    /// <summary>Handles <c>POST restore</c>, and <c>GET restore</c>, which only counts the keys.</summary>
+    public static async Task<IAnswer> RunAsync(ConsoleExchange exchange, Viewer viewer)
+    {
+        var kv = new BulkKv(viewer.Client, exchange.Aborted);
+        var undeletion = new Undeletion(kv);
+        await CollectAsync(exchange, viewer, kv, undeletion);
+        ILookup<TombstoneState, Tombstone> keys =
+            (await undeletion.InspectAsync(compactedAt: 0)).ToLookup(static gone => gone.State);
+        if (keys.Contains(TombstoneState.Compacted))
+        {
+            throw Compacted();
+        }
+
+        (int recreated, int expired) = (0, 0);
+        if (exchange.Method == "POST")
+        {
+            await undeletion.RestoreAsync(keys[TombstoneState.Restorable], (_, outcome) =>
+            {
+                recreated += outcome == WriteOutcome.Conflict ? 1 : 0;
+                expired += outcome == WriteOutcome.LeaseExpired ? 1 : 0;
+            });
+        }
+
+        return new RestoreAnswer(
+            keys[TombstoneState.Restorable].Count() - recreated - expired,
+            keys[TombstoneState.Exists].Count() + recreated,
+            keys[TombstoneState.Expired].Count() + expired);
+    }
+
+    private static async Task CollectAsync(ConsoleExchange exchange, Viewer viewer, BulkKv kv, Undeletion undeletion)
+    {
+        var query = new Query(exchange.Query);
+        long revision = query.Number("revision") is > 0 and var given
+            ? given
+            : throw ConsoleException.Invalid("revision is missing.", "Send a deletedAt that GET deleted returned.");
+        string remedy = $"Run: etcdctl undelete --prefix --rev {revision} PREFIX";
+        var scan = new RevisionScan(viewer.Client, isNetcd: viewer.Insight is not null);
+        long keyBytes = 0;
+        foreach (KeyRange range in (await viewer.Access.ReadAsync(exchange.Aborted)).RangesOf(query.Bytes("prefix")))
+        {
+            long newest = (await kv.GetAsync(new RangeRequest { Key = range.Start, CountOnly = true })).Header.Revision;
+            if (revision > newest)
+            {
+                throw ConsoleException.NotFound($"Revision {revision} does not exist yet.");
+            }
+
+            if (!await scan.ReadAsync(range, revision - 1, newest, onlyDeletions: true, Take, exchange.Aborted))
+            {
+                throw new ConsoleException(503, "unavailable", "Reading the deletion took too long.", remedy);
+            }
+
+            if (scan.CompactedAt >= revision)
+            {
+                throw Compacted();
+            }
+        }
+
+        bool Take(Event change)
+        {
+            if (change.Kv.ModRevision == revision)
+            {
+                undeletion.Add(change);
+                keyBytes += change.Kv.Key.Length;
+            }
+            else
+            {
+                // A key that came back and was deleted again belongs to that later deletion.
+                undeletion.Remove(change.Kv.Key);
+            }
+
+            return undeletion.Count <= MaxKeys && keyBytes <= MaxKeyBytes
+                ? true
+                : throw new ConsoleException(413, "invalid", "This deletion is too large for the console.", remedy);
+        }
+    }
+
+    private static ConsoleException Compacted() => new(
+        410,
+        "compacted",
+        "The deleted values have been compacted.",
+        "Read them from a backup with etcdctl export --from, and write them with etcdctl import.");
+
+    private sealed record RestoreAnswer(long Restored, long Existing, long Skipped) : IAnswer
+    {
+        public void WriteTo(Utf8JsonWriter json) =>
+            json.Put("restored", Restored).Put("existing", Existing).Put("skipped", Skipped);
+    }
+}
