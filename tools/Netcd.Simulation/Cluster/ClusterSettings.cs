@@ -69,6 +69,9 @@ public sealed record ClusterSettings
     /// <summary>Whether the members are at two sites, and so use <c>--auto-join</c> and may take over.</summary>
     public bool HasTwoSites { get; init; }
 
+    /// <summary>Whether members may have different histories, so that they can stop and are not compared.</summary>
+    public bool MayFork { get; init; }
+
     /// <summary>The time between two scrubs.</summary>
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromSeconds(8);
 

@@ -7,12 +7,13 @@ namespace Netcd.Simulation.Cluster;
 /// <summary>Brings a member's log lines into the trace, and reports those that raise a false alarm.</summary>
 internal sealed class MemberLog(SimMachine machine, SimCluster cluster) : ILog
 {
-    public bool IsEnabled(LogLevel level) => cluster.Trace.IsOn || level >= LogLevel.Warn;
+    public bool IsEnabled(LogLevel level) => cluster.Trace.IsOn || cluster.Advised is not null || level >= LogLevel.Warn;
 
     public void Write(LogLevel level, string message, ReadOnlySpan<LogField> fields, string caller)
     {
+        cluster.Advised?.Invoke(machine, message, Array.Find([.. fields], f => f.Key == "path").Value as string);
         bool mayBeDamaged = machine.MustHeal || machine.IsDamaged || machine.LostFilesBefore;
-        bool isFalseAlarm = !machine.Disk.IsOff
+        bool isFalseAlarm = !machine.Disk.IsOff && !cluster.Settings.MayFork
             && (message.Contains("different keys", StringComparison.Ordinal)
                 || message.Contains("keys differ", StringComparison.Ordinal)
                 || message.Contains("background task", StringComparison.Ordinal)

@@ -69,6 +69,9 @@ public sealed class SimCluster : ITarget
     /// <summary>Told, inside its process, of each machine that begins to serve.</summary>
     public Action<SimMachine>? MemberServes { get; set; }
 
+    /// <summary>Receives each log message with its path, and each error with which a member exits.</summary>
+    public Action<SimMachine, string, string?>? Advised { get; set; }
+
     /// <summary>Whether the faults have ended.</summary>
     public bool IsHealed { get; set; }
 

@@ -24,7 +24,11 @@ public sealed partial class SimMachine
             return;
         }
 
-        if (reason is IncompatibleClusterException)
+        if (_cluster.Settings.MayFork)
+        {
+            _cluster.Advised?.Invoke(this, reason.Message, null);
+        }
+        else if (reason is IncompatibleClusterException)
         {
             IsTooOld = true;
             _cluster.Releases.OnIncompatible(this, member.Membership.Release.Line, reason.Message);
@@ -73,6 +77,10 @@ public sealed partial class SimMachine
         {
             IsTooOld = true;
             _cluster.Releases.OnIncompatible(this, release.Line, reason.Message);
+        }
+        else if (_cluster.Settings.MayFork)
+        {
+            _cluster.Advised?.Invoke(this, reason.Message, null);
         }
         else if (!isExpected)
         {

@@ -270,12 +270,16 @@ public sealed partial class SimMachine
         MemberId = member.MemberId;
         StartedForRepair = member.IsRepairing;
         IsTooOld = false;
-        _cluster.Releases.OnStarted(this, member);
-        member.Store.Observe(new RevisionTap(Name, _cluster.Truth));
+        if (!_cluster.Settings.MayFork)
+        {
+            _cluster.Releases.OnStarted(this, member);
+            member.Store.Observe(new RevisionTap(Name, _cluster.Truth));
+            member.Raft.ViewChanged += view => _cluster.Leaders.OnView(Name, view);
+        }
+
         member.Raft.ViewChanged += view =>
         {
             _cluster.Trace.Line(Name, $"{view.Role} in term {view.Term}, leader {view.Leader:x}");
-            _cluster.Leaders.OnView(Name, view);
             if (view.IsLeader)
             {
                 _cluster.LeaderElected?.Invoke(this);
@@ -302,7 +306,11 @@ public sealed partial class SimMachine
     private async Task WatchRemovalAsync(EtcdMember member, SimWorld process)
     {
         await member.Removed;
-        if (!process.IsKilled && !Disk.IsOff)
+        if (_cluster.Settings.MayFork)
+        {
+            Restart(RestartPause);
+        }
+        else if (!process.IsKilled && !Disk.IsOff)
         {
             Retire("it was removed from the cluster");
             _cluster.MemberLeft?.Invoke(this);
@@ -327,7 +335,7 @@ public sealed partial class SimMachine
             restartDisk();
         }
 
-        if (Member is { } member)
+        if (Member is { } member && !_cluster.Settings.MayFork)
         {
             _cluster.Releases.OnEnded(this, member);
         }

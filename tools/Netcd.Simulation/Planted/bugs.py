@@ -216,6 +216,18 @@ BUGS = [
         (OFFLINE + "ClusterRecovery.cs", "(survivor.Last, survivor.CommitIndex,", "($BUG ? default : survivor.Last, survivor.CommitIndex,")]),
     ("recovery-trusts-minority", "recovery claims that a minority has every write", "recovery", [
         (OFFLINE + "ClusterRecovery.cs", "IsComplete = Best", "IsComplete = $BUG || Best")]),
+    ("last-copy-called-deletable", "a removed member's data counts as redundant without a comparison", "last-copy", [
+        (CORE + "Bootstrap/SetAsideData.cs", "cancellation) is { } doubt)", "cancellation) is { } doubt && !$BUG)")]),
+    ("last-copy-replaced-by-next-removal", "the next removal deletes the data that was set aside", "last-copy", [
+        (CORE + "Bootstrap/SetAsideData.cs", "Where(path => IsRedundant(", "Where(path => $BUG || IsRedundant(")]),
+    ("last-copy-told-to-empty", "a member that disagrees with its leader is told to empty its directory", "last-copy", [
+        (CORE + "Bootstrap/RecoveryAdvice.cs", "{MoveAside}, and", '{($BUG ? "use an empty data directory" : MoveAside)}, and')]),
+    ("last-copy-ignored-by-recovery", "recovery does not notice that directories contradict each other", "last-copy", [
+        (OFFLINE + "ClusterRecovery.cs", "if (differs[true].Any())", "if (differs[true].Any() && !$BUG)")]),
+    ("last-copy-at-the-other-site", "recovery trusts the half that a takeover left behind", "last-copy", [
+        (OFFLINE + "ClusterRecovery.cs", "        Missing = [", "        IsComplete |= $BUG && IsInEveryQuorum && Doubts.Count == 0;\n        Missing = [")]),
+    ("last-copy-expires-by-date", "backups expire by the date alone", "last-copy", [
+        (BACKUP + "Catalog/RecordedTime.cs", ".Any(recorder => LengthAfter(", ".Any(recorder => $BUG || LengthAfter(")]),
     ("rejoin-under-old-id", "a member without data rejoins under its old ID", "rejoin", [
         (CORE + "Bootstrap/ClusterFormation.Rejoin.cs", "await calls.RejoinAsync(", "$BUG ? PeerResult<ImmutableArray<Member>>.Of(running.Members.Replace(lost, lost with { Name = \"\" })) : await calls.RejoinAsync(")]),
     ("rejoin-not-resumed", "a rejoin that was interrupted after the removal cannot be resumed", "rejoin", [

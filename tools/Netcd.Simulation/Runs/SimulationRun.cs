@@ -39,7 +39,7 @@ public sealed class SimulationRun
 
         // Rare branches lose requests on purpose.
         bool takesRareBranches = options.TakesRareBranches
-            && profile is { ChecksAvailability: false, Distance: DistanceKind.None };
+            && profile is { ChecksAvailability: false, HasMishaps: false, Distance: DistanceKind.None };
         _rareBranches = new RareBranches(new Random(seeds.Next()), takesRareBranches, profile.Branches);
         // From a stream of their own, so that everything else stays what the seed has always drawn.
         var releases = new Random(new SeedStreams(~options.Seed).Next());
@@ -87,6 +87,7 @@ public sealed class SimulationRun
         settings = profile.HasUnevenTimeouts ? UnevenTimeouts.Draw(settings, draw) : settings;
         settings = profile.FillsDatabase ? FullDatabase.Draw(settings, draw) : settings;
         settings = profile.LosesSite ? SiteLoss.Suitable(settings) : settings;
+        settings = profile.HasMishaps ? Mishaps.Suitable(settings) : settings;
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
         foreach (SimMachine machine in _cluster.Machines)
         {
@@ -137,6 +138,12 @@ public sealed class SimulationRun
     private void Play()
     {
         _cluster.Trace.Line("run", $"{_options.Profile.Name} seed {_options.Seed}: {_cluster.Settings}, rare branches: {_rareBranches}");
+        if (_options.Profile.HasMishaps)
+        {
+            new Mishaps(_cluster, new Random(_cluster.Schedule.Random.Next())).Run();
+            return;
+        }
+
         TimeSpan startLimit = AnnouncementsBeforeServing * _cluster.Settings.RequestLimit;
         if (_options.Profile.ReleaseOperators > 0)
         {
