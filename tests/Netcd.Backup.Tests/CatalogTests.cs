@@ -28,8 +28,10 @@ public sealed class CatalogTests
         }
 
         Chain[] chains = Chain.AllIn(_store);
-        Assert.Equal([stranger, current], TimelineId.AllIn(_store));
-        Assert.Equal([0, 14, 21, 28, .. Enumerable.Range(32, 9)], chains.Select(static chain => (chain.Copy.Time - Monday).Days));
+
+        // The first copy of the second cluster stays, because it shows that the cluster began without the other's data.
+        Assert.Equal([stranger, Timeline(2, 0), current], TimelineId.AllIn(_store));
+        Assert.Equal([0, 0, 14, 21, 28, .. Enumerable.Range(32, 9)], chains.Select(static chain => (chain.Copy.Time - Monday).Days));
         Assert.DoesNotContain(chains, static chain => chain.LacksSegment);
         Assert.Equal(3300, Choose(new(Day(33.01))).Copy.Revision);
         Assert.Equal(1400, Choose(new(Revision: 1400)).LastRevision);

@@ -37,7 +37,7 @@ public sealed class VerdictTests
     }
 
     [Theory]
-    [InlineData(4, "No acknowledged write is lost")]
+    [InlineData(4, "have not taken over themselves")]
     [InlineData(3, "--take-over-accept-loss")]
     public void Lost_quorum_names_the_takeover_and_its_price(int total, string price)
     {
@@ -173,6 +173,31 @@ public sealed class VerdictTests
         OverviewAnswer overview = Overview.Of(Sample(Liveness.Of([], [Witness(["2", "3"]), b, Member(2, true)])), 0);
 
         Assert.Equal((state, title), (overview.State, Assert.Single(overview.Risks).Title));
+    }
+
+    [Theory]
+    [InlineData("damaged", false)]
+    [InlineData("unverified", false)]
+    [InlineData("redundant", true)]
+    public void Kept_data_is_shown_with_its_size_and_is_deletable_only_if_it_is_redundant(string state, bool deletable)
+    {
+        OverviewAnswer overview = OverviewWith(
+            $"netcd_set_aside_bytes{{path=\"/d/x\",state=\"{state}\"}} 512\n"
+            + $"netcd_damaged_files_set_aside {(state == "damaged" ? 1 : 0)}");
+
+        Assert.Contains("/d/x (512 B)", Assert.Single(overview.Risks).Reason);
+        Assert.Equal(deletable, overview.Risks[0].Reason.Contains("delete"));
+    }
+
+    [Fact]
+    public void A_cluster_that_began_empty_beside_its_backup_is_not_healthy() =>
+        Assert.Equal("degraded", OverviewWith("netcd_backup_has_other_history 1").State);
+
+    private static OverviewAnswer OverviewWith(string metrics)
+    {
+        var page = new MetricsPage(System.Text.Encoding.UTF8.GetBytes($"\n{metrics}\nnetcd_scrub_progress_ratio 1\n"));
+        MemberSample b = Member(1, true) with { Figures = MemberFigures.Of(page, Now) with { MemberId = "2" } };
+        return Overview.Of(Sample(Liveness.Of([], [Witness(["2", "3"]), b, Member(2, true)])), 0);
     }
 
     [Theory]

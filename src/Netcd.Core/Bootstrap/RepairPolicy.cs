@@ -201,8 +201,8 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
         files.Snapshots.RemoveTemporary();
         files.Snapshots.ReleaseDatabases(index);
         log.Warn(
-            "replaced the damaged database with a verified copy from another member; check the disk, then delete the "
-            + "damaged file",
+            "replaced the damaged database with a verified copy from another member; check the disk, then move the "
+            + "damaged file to other storage",
             [("damaged-file", aside), ("snapshot-index", index)]);
     }
 }

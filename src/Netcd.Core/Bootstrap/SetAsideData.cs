@@ -148,8 +148,12 @@ internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
         }
     }
 
-    private string Numbered(string path) => Enumerable.Range(1, int.MaxValue).Select(number => $"{path}.{number}")
-        .First(candidate => !disk.FileExists(candidate) && !disk.DirectoryExists(candidate));
+    private string Numbered(string path)
+    {
+        IReadOnlyList<string> taken = disk.List(DiskExtensions.ParentOf(path));
+        return Enumerable.Range(1, taken.Count + 1).Select(number => $"{path}.{number}")
+            .First(candidate => !taken.Contains(Path.GetFileName(candidate)));
+    }
 
     private string Move(string from, string to)
     {

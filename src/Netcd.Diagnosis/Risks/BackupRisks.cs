@@ -10,7 +10,7 @@ internal static class BackupRisks
     private static readonly TimeSpan BackupInterval = TimeSpan.FromDays(1);
 
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) =>
-        OfAge(sample).Concat(sample.Members.SelectMany(OfMember));
+        OfAge(sample).Concat(OfOtherHistory(sample)).Concat(sample.Members.SelectMany(OfMember));
 
     /// <summary>Sums up the backups of all members.</summary>
     public static BackupAnswer StateOf(ClusterSample sample)
@@ -52,6 +52,22 @@ internal static class BackupRisks
                 + "cannot see backups made with disk snapshots. The following command overwrites backup.db if "
                 + "it exists.",
                 "etcdctl snapshot save backup.db");
+        }
+    }
+
+    // A member that joins a restored cluster begins empty too, so all members with a working backup must agree.
+    private static IEnumerable<RiskAnswer> OfOtherHistory(ClusterSample sample)
+    {
+        if (sample.Members.Any(static member => member.Figures?.HasOtherHistory == true)
+            && !sample.Members.Any(static member => member.Figures is { HasOtherHistory: false, BackupRevision: > 0 }))
+        {
+            yield return new(
+                Severity.Critical,
+                "The cluster began empty, but its backup location has earlier data",
+                "Its volumes may be lost or not mounted. Mount them, or restore the earlier history with etcdutl "
+                + "restore --timeline. If you meant to start over, give this cluster a new --backup-to, or move the "
+                + "earlier timelines to another location.",
+                "etcdutl backup list LOCATION");
         }
     }
 

@@ -25,7 +25,7 @@ internal static class HistoryRisks
                 "The history was compacted early to stay below the quota",
                 $"This has happened {Amounts.Count(count, "time")} since the members started, so watchers have less "
                 + "time to resume. Find the keys with the most history and write them less often, shorten the "
-                + "retention, or raise --quota-backend-bytes on every member.",
+                + "retention, or raise --quota-backend-bytes and any explicit --auto-compaction-size on every member.",
                 "etcdctl du")
             {
                 View = SpaceRisks.View,
@@ -41,7 +41,7 @@ internal static class HistoryRisks
                 + $"{AddRetention} {SpaceRisks.CompactionDeletes(revision)}",
                 $"etcdctl compact --physical {revision}");
         }
-        else if (members.Any(static member => member is { NeedsRetention: true, Compacted: not > 0 }))
+        else if (members.Any(static member => member.NeedsRetention))
         {
             yield return new(
                 Severity.Warning,

@@ -7,6 +7,9 @@ namespace Netcd.Diagnosis.Risks;
 /// <summary>Reports damaged data, repairs, running scrubs and members whose keys differ.</summary>
 internal static class IntegrityRisks
 {
+    private const string MayBeLastCopy =
+        "That data may have writes that the cluster lacks. To free the space, move it to other storage.";
+
     /// <summary>Returns the findings for all members.</summary>
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) => sample.Members
         .SelectMany(member => member.Integrity is { } report ? OfMember(sample, member, report) : [])
@@ -50,7 +53,26 @@ internal static class IntegrityRisks
             yield return new(
                 Severity.Warning,
                 $"{name} has repaired damaged data",
-                "Its disk may be failing. Check the disk, then delete the damaged files that its log names.",
+                "Its disk may be failing, so check it."
+                + (Kept(report, "damaged") is { } files ? $" The member has kept {files}. {MayBeLastCopy}" : ""),
+                Member: link);
+        }
+
+        if (Kept(report, "unverified") is { } unverified)
+        {
+            yield return new(
+                Severity.Warning,
+                $"{name} keeps the data of a former member",
+                $"It is in {unverified}, and etcdutl recover can read it. {MayBeLastCopy}",
+                Member: link);
+        }
+
+        if (Kept(report, "redundant") is { } redundant)
+        {
+            yield return new(
+                Severity.Info,
+                $"{name} keeps data that it no longer needs",
+                $"The member has verified that it has every write of {redundant}. You can delete that data.",
                 Member: link);
         }
 
@@ -64,6 +86,11 @@ internal static class IntegrityRisks
                 Member: link);
         }
     }
+
+    private static string? Kept(IntegrityReport report, string state) =>
+        report.Kept.Where(item => item.State == state).ToArray() is [_, ..] items
+            ? Amounts.List([.. items.Select(static item => $"{item.Path} ({Amounts.OfBytes(item.Bytes)})")])
+            : null;
 
     private static string? ObstacleOf(IntegrityReport report) => report switch
     {
@@ -91,7 +118,7 @@ internal static class IntegrityRisks
             yield return new(
                 Severity.Critical,
                 $"{member.Name} has different keys than the majority",
-                "Compare the hashes, then replace the member. Replacing a member discards its data.",
+                "Compare the hashes, then replace the member. Move its data aside, because no other member has it.",
                 Compare,
                 member.Member.Name);
         }

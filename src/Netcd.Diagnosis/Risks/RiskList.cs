@@ -54,7 +54,7 @@ internal static class RiskList
                     Severity.Critical,
                     $"{name} has data that differs from the other members'",
                     "Its disk or memory may be faulty. Compare the hashes, then replace the member that differs. "
-                    + "Replacing a member discards its data.",
+                    + "Move its data aside, because no other member has it.",
                     "etcdctl endpoint hashkv --cluster --write-out=table"),
                 _ => new(Severity.Warning, $"{name} has raised an alarm", "Its type is unknown.", "etcdctl alarm list"),
             };

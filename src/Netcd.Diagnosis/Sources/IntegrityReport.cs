@@ -26,6 +26,7 @@ internal sealed record IntegrityReport(
     private const string LogName = "netcd_wal_damaged";
     private const string FindingsName = "netcd_scrub_findings_total";
     private const string SetAsideName = "netcd_damaged_files_set_aside";
+    private const string KeptName = "netcd_set_aside_bytes";
     private const string SourceName = "netcd_database_repair_lacks_source";
     private const string RoomName = "netcd_database_repair_missing_bytes";
 
@@ -33,7 +34,7 @@ internal sealed record IntegrityReport(
     public static string[] Names =>
     [
         DivergentName, ProgressName, LastScrubName, PagesName, RepairingName, LogName, FindingsName, SetAsideName,
-        SourceName, RoomName,
+        SourceName, RoomName, KeptName,
     ];
 
     /// <summary>Whether a repair waits for a leader that can send an intact database.</summary>
@@ -41,6 +42,9 @@ internal sealed record IntegrityReport(
 
     /// <summary>The disk space that must be freed before a repair can continue.</summary>
     public long MissingBytes { get; init; }
+
+    /// <summary>The files and directories that the member has moved aside.</summary>
+    public IReadOnlyList<(string Path, string State, long Bytes)> Kept { get; init; } = [];
 
     /// <summary>Reads a metrics page. Returns null for a member that does not check its data, such as etcd.</summary>
     public static IntegrityReport? Of(MetricsPage page, IReadOnlyList<string> divergent) =>
@@ -57,5 +61,10 @@ internal sealed record IntegrityReport(
             {
                 LacksSource = page.Sum(SourceName) > 0,
                 MissingBytes = (long)(page.Sum(RoomName) ?? 0),
+                Kept =
+                [
+                    .. page.Values(KeptName).Select(static s =>
+                        (MetricsPage.LabelOf(s.Labels, "path"), MetricsPage.LabelOf(s.Labels, "state"), (long)s.Value)),
+                ],
             };
 }

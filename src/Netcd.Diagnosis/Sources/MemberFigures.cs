@@ -16,7 +16,7 @@ public sealed record MemberFigures
         "etcd_network_active_peers", "etcd_server_quota_backend_bytes", "grpc_server_started_total", "netcd_certificate_expiry_timestamp_seconds", "netcd_disk_free_bytes",
         "netcd_last_backup_timestamp_seconds", "netcd_backup_failing", "netcd_backup_gaps_total", "netcd_audit_lost_events_total", "process_start_time_seconds",
         "etcd_debugging_mvcc_compact_revision", "etcd_server_id", "etcd_server_has_leader",
-        "netcd_disk_wal_stall_seconds", "netcd_disk_backend_stall_seconds",
+        "netcd_disk_wal_stall_seconds", "netcd_disk_backend_stall_seconds", "netcd_backup_has_other_history",
         "netcd_certificate_file_expiry_timestamp_seconds", "netcd_leader_priority",
         "netcd_early_compactions_total", "netcd_last_early_compaction_timestamp_seconds",
         "netcd_history_needs_retention",
@@ -56,6 +56,9 @@ public sealed record MemberFigures
 
     /// <summary>Whether a step of its continuous backup fails.</summary>
     public bool BackupFails { get; init; }
+
+    /// <summary>Whether it began empty beside the backup of an earlier cluster, or null if it does not say.</summary>
+    internal bool? HasOtherHistory { get; init; }
 
     /// <summary>Periods that its continuous backup cannot restore.</summary>
     public double? BackupGaps { get; init; }
@@ -151,6 +154,7 @@ public sealed record MemberFigures
             Backups = Calls("Snapshot"),
             LastBackup = TimeOf(page.Sum("netcd_last_backup_timestamp_seconds")),
             BackupFails = page.Sum("netcd_backup_failing") > 0,
+            HasOtherHistory = page.Sum("netcd_backup_has_other_history") is { } other ? other > 0 : null,
             BackupGaps = page.Sum("netcd_backup_gaps_total"),
             LostAuditEvents = page.Sum("netcd_audit_lost_events_total"),
             Compacted = (long?)page.Sum("etcd_debugging_mvcc_compact_revision"),

@@ -14,7 +14,7 @@ public sealed record ClassicOptions
     /// <summary>The delay between attempts to join.</summary>
     public TimeSpan JoinInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether to delete the member's data at startup.</summary>
+    /// <summary>Whether to move the member's data aside at startup.</summary>
     public bool DropData { get; init; }
 
     /// <summary>

@@ -131,7 +131,7 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             Step(
                 $"Replace {old}. This command waits for the new member, so do the next steps in another terminal:",
                 $"etcdctl member replace {old}{(name == old ? "" : " --name=" + name)} --peer-urls={Shell(url)}");
-            Line($"The new member needs an empty data directory, {files.PlaceOf(members[0]).DataDir}.");
+            Line($"Move any old data in {files.PlaceOf(members[0]).DataDir} aside before the new member starts.");
             Start(members);
             return;
         }

@@ -141,7 +141,7 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
             ?? throw new CommandException(ExitCode.Error, $"the new member {id:x} was removed by another client");
         if (next.Name.Length == 0)
         {
-            return $"waiting for {Describe(next)}: start it with an empty data directory and the settings above";
+            return $"waiting for {Describe(next)}: move any old data aside, and start it with the settings above";
         }
 
         // Until it started, the learner had no name that could show whether an earlier run had added it.

@@ -46,7 +46,7 @@ public sealed class ClassicStartTests
     [InlineData("-f")]
     [InlineData("-i")]
     [InlineData("-force")]
-    public async Task Old_data_is_dropped_when_asked_for_but_not_from_under_a_server(string flag)
+    public async Task Old_data_is_moved_aside_when_asked_for_but_not_from_under_a_server(string flag)
     {
         using var call = new V2Call();
         await using EtcdProcess server = await StartAsync("a", "-r=3", flag);
@@ -59,6 +59,7 @@ public sealed class ClassicStartTests
         await server.KillAsync();
         await server.RestartAsync();
         Assert.Equal(404, (await call.SendAsync("GET", server.ClientUrl + "/v2/keys/foo")).Status);
+        Assert.NotEmpty(Directory.GetFiles(server.DataDirectory + "/removed/member/wal", "*.wal"));
     }
 
     [ExtendedFact]

@@ -56,7 +56,7 @@ internal sealed class Operator(DrillCluster cluster, DrillWriter writer)
 
     public async Task StartAsToldAsync(char member, ShellJob replace)
     {
-        await replace.LineAsync("start it with an empty data directory and the settings above");
+        await replace.LineAsync("move any old data aside, and start it with the settings above");
         await cluster.RunAsync($"rm -rf out/{member}/data");
         cluster.Configure(
             $"{member}", [.. Regex.Matches(replace.Text, "(?<=\n  )[a-z-]+: .*").Select(static key => key.Value)]);

@@ -56,6 +56,16 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public void The_generated_files_require_the_volume_and_keep_history()
+    {
+        Run("--data-dir=/srv/etcd", "a=10.0.0.1");
+
+        Assert.Contains("\nRequiresMountsFor=/srv/etcd\n", File.ReadAllText(Path.Join(Out, "a/etcd.service")));
+        var member = Start.With("--config-file", Path.Join(Out, "a/etcd.conf.yml")).Options.Member;
+        Assert.Equal((0, true), (member.AutoCompactionBytes, member.CompactsEarly));
+    }
+
+    [Fact]
     public void Nobody_else_may_read_what_it_makes()
     {
         Run("a=10.0.0.1");
