@@ -138,6 +138,10 @@ internal sealed class KeysOnlyReader
             _keys.Clear();
             view.CopyKeys(0, view.Count, _keys);
             _position = view.LowerBound(start, out _);
+            if (_leaf.LiveCount == 0 && _nextLeaf is not null)
+            {
+                _index.SkipSubtrees(ref _nextLeaf, new KeyRange(start, [0]), _revision, most: 0);
+            }
         }
 
         return _position < _leaf.Count;

@@ -35,8 +35,12 @@ internal readonly struct RangeOrder(in RangeRequestView request)
     public static long KeysToList(in RangeRequestView request) =>
         request.CountOnly ? 0
         : request.Limit is <= 0 or long.MaxValue || request.HasFilters ? long.MaxValue
-        : request.SortOrder != 0 && !IsKeyOrder(request) ? long.MaxValue
+        : request.SortOrder != 0 && request.SortTarget != 0 ? long.MaxValue
         : request.Limit + 1;
+
+    /// <summary>Returns whether the <see cref="KeysToList"/> are the last ones of the range.</summary>
+    public static bool ListsLastKeys(in RangeRequestView request) =>
+        request.SortOrder == Descend && KeysToList(request) is > 0 and < long.MaxValue;
 
     /// <summary>Divides the positions of a list into steps.</summary>
     public static IEnumerable<Range> StepsOver(int count)

@@ -75,7 +75,9 @@ internal struct RangePairs : IDisposable
         // The rest of a transaction can still replace pairs in the revision that it is writing.
         (_field, ReadAt) = (RangePairsField, state.IsPartial && revision == state.Revision ? revision - 1 : revision);
         (_revisions, _source) = scan?.Take() ?? (new RevisionList(range.IsSingle ? 1 : (int)Math.Min(limit, 64)), null);
-        _count = scan?.Count ?? state.Index.Collect(range, revision, limit, ref _revisions, countsAll);
+        _count = scan?.Count ?? (RangeOrder.ListsLastKeys(request)
+            ? state.Index.CollectLast(range, revision, limit, ref _revisions)
+            : state.Index.Collect(range, revision, limit, ref _revisions, countsAll));
         if (scan?.IsOvertaken ?? !state.Index.IsReliable(revision))
         {
             return false;

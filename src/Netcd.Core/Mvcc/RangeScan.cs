@@ -20,6 +20,10 @@ internal sealed class RangeScan : IDisposable
     private readonly byte[] _end;
     private byte[]? _next;
     private RangeCursor? _cursor;
+
+    // For the last keys of a range, a first pass only counts. The second begins here again, and skips the others.
+    private byte[]? _secondPass;
+    private long _offset;
     private RevisionList _found = new(64);
 
     /// <param name="store">The store to read.</param>
@@ -36,6 +40,7 @@ internal sealed class RangeScan : IDisposable
             _cursor = RangeCursor.TryOpen(store, view.State.Index, request, _revision);
             IsOvertaken = _cursor is null;
             _next = IsOvertaken ? null : request.Key.ToArray();
+            _secondPass = RangeOrder.ListsLastKeys(request) ? _next : null;
         }
     }
 
@@ -68,7 +73,14 @@ internal sealed class RangeScan : IDisposable
         if (_next is not null)
         {
             var rest = new KeyRange(_next, _end);
-            Count += View.State.Index.CollectPart(rest, _revision, _limit, ref _found, LeavesPerStep, out _next);
+            long limit = _secondPass is null ? _limit : 0;
+            Count += View.State.Index.CollectPart(
+                rest, _revision, limit, ref _found, LeavesPerStep, out _next, offset: _offset - Count);
+        }
+
+        if (_next is null && _secondPass is not null)
+        {
+            (_next, _secondPass, _offset, Count) = (_secondPass, null, Math.Max(0, Count - _limit), 0);
         }
 
         return _next is not null;

@@ -38,6 +38,12 @@ internal readonly record struct RequestCost(long Listed, long Counted, long Comp
     {
         long keys = index.Estimate(new KeyRange(range.Key, range.RangeEnd));
         long listed = Math.Min(keys, RangeOrder.KeysToList(range));
+        if (listed > MaxLightKeys && TryCount(index, range) is { } existing && existing <= MaxLightKeys)
+        {
+            // The estimate includes deleted keys, such as the earlier holders of a lock, which the read skips.
+            keys = listed = existing;
+        }
+
         long held = RangeOrder.HasCursor(range) && !isOfWrite ? Math.Min(listed, MaxLightKeys) : listed;
         return new RequestCost(listed, keys - listed, Held: held);
     }
@@ -82,6 +88,16 @@ internal readonly record struct RequestCost(long Listed, long Counted, long Comp
 
         var operation = new Primitives.Protobuf.ProtoReader(Field(request, 2));
         return operation.Next() && operation.Field < (int)RequestOpKind.Txn ? Field(operation.Bytes(), 1) : default;
+    }
+
+    // Returns null if the count would need more than the leaves at both ends of the range.
+    private static long? TryCount(KeyIndex index, in RangeRequestView request)
+    {
+        var range = new KeyRange(request.Key, request.RangeEnd);
+        long revision = request.Revision > 0 ? request.Revision : long.MaxValue;
+        RevisionList none = default;
+        long count = index.CollectPart(range, revision, limit: 0, ref none, leaves: 2, out byte[]? rest);
+        return rest is null ? count : null;
     }
 
     private static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int field) =>

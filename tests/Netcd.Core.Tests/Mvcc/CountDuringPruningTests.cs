@@ -9,13 +9,14 @@ public sealed class CountDuringPruningTests
     private const int Leaf = IndexLeaf.MaxEntries;
 
     [Fact]
-    public void Removal_of_a_leaf_tells_scans_not_to_rely_on_totals()
+    public void A_scan_does_not_use_the_total_of_a_leaf_that_it_has_already_read()
     {
         KeyIndex index = IndexWithADeletedLeaf();
 
+        byte[] next = index.CopyLeaf(Key(0), new IndexLeaf())!;
         Prune(index);
 
-        Assert.Equal(1, index.Merges);
+        Assert.Equal(0, index.SkipSubtrees(ref next, new KeyRange(Key(0), [0]), 2, long.MaxValue));
     }
 
     [Fact]

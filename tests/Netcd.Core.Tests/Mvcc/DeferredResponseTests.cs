@@ -92,7 +92,9 @@ public sealed class DeferredResponseTests
 
         Assert.False(IsHeavy(new RangeRequest { Key = Bytes(100), RangeEnd = Bytes(200) }));
         Assert.False(IsHeavy(new RangeRequest(All()) { Limit = 1 }));
-        Assert.True(IsHeavy(new RangeRequest(All()) { Limit = 1, SortOrder = RangeRequest.Types.SortOrder.Descend }));
+        var last = new RangeRequest(All()) { Limit = 1, SortOrder = RangeRequest.Types.SortOrder.Descend };
+        Assert.False(IsHeavy(last));
+        Assert.True(IsHeavy(new RangeRequest(last) { SortTarget = RangeRequest.Types.SortTarget.Value }));
         Assert.InRange(store.Store.Index.Estimate(new KeyRange([0], [0])), Keys / 2, Keys * 2);
 
         bool IsHeavy(RangeRequest request) => RangeRequestView.TryParse(request.ToByteArray(), out var view)

@@ -70,7 +70,13 @@ RACES: list[Bug] = [
         "index-merge-not-noticed",
         "has a wrong count",
         "index",
-        [(CORE + "Mvcc/Index/IndexScans.cs", "merges == index.Merges;", "($BUG || merges == index.Merges);")],
+        [
+            (
+                CORE + "Mvcc/Index/SubtreeSkipping.cs",
+                "int end = isAligned ?",
+                "int end = isAligned || ($BUG && branch.Child(0) is IndexLeaf) ?",
+            )
+        ],
     ),
     # A request arrives while the only worker has decided to leave, but still counts.
     (

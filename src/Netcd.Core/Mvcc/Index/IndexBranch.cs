@@ -12,12 +12,15 @@ internal sealed class IndexBranch : IndexNode
 
     private SeparatorList _separators = new();
     private ChildArray _children;
+    private long _keys;
+    private long _since;
 
     public IndexBranch(IndexNode left, byte[] separator, IndexNode right)
     {
         (_children[0], _children[1]) = (left, right);
         _separators.Insert(0, separator, 0);
         Count = 2;
+        AdoptChildren();
     }
 
     private IndexBranch()
@@ -52,11 +55,29 @@ internal sealed class IndexBranch : IndexNode
         return _children[position];
     }
 
+    /// <inheritdoc/>
+    public override (long Keys, long Since) ReadTotal() => (Volatile.Read(ref _keys), Volatile.Read(ref _since));
+
+    /// <summary>Writer: notes in this branch and its ancestors that keys were created or deleted.</summary>
+    /// <remarks>
+    /// The versions stay as they are, or every new key would restart all readers. The revision is written first and
+    /// read last instead, so a reader that sees the new number also sees that it is too new.
+    /// </remarks>
+    public void AddToTotals(long keys, long revision)
+    {
+        for (IndexBranch? branch = this; branch is not null; branch = branch.Parent)
+        {
+            Volatile.Write(ref branch._since, Math.Max(branch._since, revision));
+            Volatile.Write(ref branch._keys, branch._keys + keys);
+        }
+    }
+
     public void InsertAfter(int position, byte[] separator, IndexNode child)
     {
         Span<IndexNode?> children = _children;
         children[(position + 1)..Count].CopyTo(children[(position + 2)..]);
         children[position + 1] = child;
+        child.Parent = this;
         _separators.Insert(position, separator, Count - 1);
         Count++;
     }
@@ -86,7 +107,22 @@ internal sealed class IndexBranch : IndexNode
         moved.CopyTo(right._children);
         moved.Clear();
         Count = half;
+        AdoptChildren();
+        right.AdoptChildren();
         return right;
+    }
+
+    private void AdoptChildren()
+    {
+        (_keys, _since) = (0, 0);
+        for (int i = 0; i < Count; i++)
+        {
+            // The writer may be changing a leaf, so it must not wait for the leaf's version.
+            IndexNode child = Child(i);
+            (long keys, long since) =
+                child is IndexLeaf leaf ? (leaf.LiveCount, leaf.MaxCreatedOrDeleted) : child.ReadTotal();
+            (child.Parent, _keys, _since) = (this, _keys + keys, Math.Max(_since, since));
+        }
     }
 
     [InlineArray(MaxChildren)]

@@ -50,6 +50,20 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
     /// <summary>Writer: the state at a position.</summary>
     public KeyState this[int position] => StateCodec.Read(EntryAt(position));
 
+    /// <inheritdoc/>
+    public override (long Keys, long Since) ReadTotal()
+    {
+        while (true)
+        {
+            int version = Version.Read();
+            (long, long) total = (LiveCount, MaxCreatedOrDeleted);
+            if (Version.IsUnchanged(version))
+            {
+                return total;
+            }
+        }
+    }
+
     /// <summary>Writer: copies the contents to a reusable page, which is replaced if it is too small.</summary>
     public LeafPage CopyPage(ref LeafPage? reusable)
     {

@@ -18,13 +18,22 @@ internal static class IndexScans
         bool countsAll = true) =>
         index.CollectPart(range, revision, limit, ref found, int.MaxValue, out _, countsAll);
 
+    /// <summary>Does the same as <see cref="Collect"/>, but collects the last keys of the range.</summary>
+    public static long CollectLast(
+        this KeyIndex index, KeyRange range, long revision, long limit, ref RevisionList found)
+    {
+        long total = index.Collect(range, revision, limit: 0, ref found);
+        index.CollectPart(range, revision, limit, ref found, int.MaxValue, out _, offset: total - limit);
+        return total;
+    }
+
     /// <summary>
     /// Does the same as <see cref="Collect"/>, but stops after it has read a number of <c>leaves</c>. The remainder of
-    /// the range then begins at <c>next</c>, which is null at the end.
+    /// the range then begins at <c>next</c>, which is null at the end. The first <c>offset</c> keys are only counted.
     /// </summary>
     public static long CollectPart(
         this KeyIndex index, KeyRange range, long revision, long limit, ref RevisionList found, int leaves,
-        out byte[]? next, bool countsAll = true)
+        out byte[]? next, bool countsAll = true, long offset = 0)
     {
         next = null;
         if (range.IsSingle)
@@ -45,7 +54,6 @@ internal static class IndexScans
 
         long total = 0;
         ReadOnlySpan<byte> start = range.Key;
-        int merges = index.Merges;
         LeafParent parent = default;
         while (true)
         {
@@ -56,13 +64,7 @@ internal static class IndexScans
             }
 
             bool isLast = upper is null || !range.IsBeforeEnd(upper);
-
-            // A leaf that is entirely inside the range can be counted from its total. Keys were already counted, so
-            // this is not the first leaf, and only a merge could have moved counted keys into it.
-            bool isInside = total > 0 && !isLast && merges == index.Merges;
-            long count = isInside && found.Count >= limit && leaf.MaxCreatedOrDeleted <= revision
-                ? leaf.LiveCount
-                : CollectLeaf(index, leaf.View, start, range, revision, limit, ref found);
+            long count = CollectLeaf(index, leaf.View, start, range, revision, offset - total, limit, ref found);
             if (!leaf.Version.IsUnchanged(version))
             {
                 found.Truncate(mark);
@@ -76,7 +78,14 @@ internal static class IndexScans
                 return total;
             }
 
-            total += found.Count >= limit ? parent.SkipWholeLeaves(range, revision, ref upper) : 0;
+            // A leaf without keys is often the first of many, as in a queue.
+            long unwanted = found.Count >= limit ? long.MaxValue : Math.Max(0, offset - total);
+            if (unwanted > 0 || count == 0)
+            {
+                total += index.SkipSubtrees(ref upper!, range, revision, unwanted);
+                parent = default;
+            }
+
             if (--leaves == 0)
             {
                 next = upper;
@@ -88,7 +97,7 @@ internal static class IndexScans
     }
 
     private static long CollectLeaf(
-        KeyIndex index, LeafView view, ReadOnlySpan<byte> start, KeyRange range, long revision, long limit,
+        KeyIndex index, LeafView view, ReadOnlySpan<byte> start, KeyRange range, long revision, long offset, long limit,
         ref RevisionList found)
     {
         int position = view.LowerBound(start, out _);
@@ -100,8 +109,7 @@ internal static class IndexScans
             Revision at = StateCodec.ReadRevision(state);
             if (at.Main <= revision ? StateCodec.IsLive(state) : index.Resolve(view[position], revision, out at, out _))
             {
-                count++;
-                if (found.Count < limit)
+                if (++count > offset && found.Count < limit)
                 {
                     found.Add(at);
                 }

@@ -66,7 +66,9 @@ internal sealed partial class KeyIndex
         }
         else if (leaf.Count > 0)
         {
-            LinkRight(DescendForInsert(start, out _), start, leaf);
+            IndexLeaf left = DescendForInsert(start, out _);
+            left.Parent?.AddToTotals(leaf.LiveCount, leaf.MaxCreatedOrDeleted);
+            LinkRight(left, start, leaf);
         }
     }
 

@@ -131,7 +131,6 @@ internal sealed partial class KeyIndex
 
         // A neighbor takes over the leaf's range, as in a merge. A scan that has just counted it can meet it again.
         MarkFrom(keeper, leaf, begin: true);
-        Volatile.Write(ref _merges, _merges + 1);
         _path[keeper].Branch.Remove(_path[keeper].Position);
         CollapseRoot();
         MarkFrom(keeper, leaf, begin: false);
@@ -148,7 +147,6 @@ internal sealed partial class KeyIndex
         parent.Version.Begin();
         leaf.Version.Begin();
         right.Version.Begin();
-        Volatile.Write(ref _merges, _merges + 1);
         leaf.Absorb(right, _keys);
         parent.Remove(position + 1);
         right.Version.End();
@@ -168,6 +166,7 @@ internal sealed partial class KeyIndex
                 branch.Version.Begin();
             }
 
+            branch.Child(0).Parent = null;
             Volatile.Write(ref _root, branch.Child(0));
             if (!marked)
             {

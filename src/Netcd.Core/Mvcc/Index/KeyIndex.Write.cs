@@ -159,7 +159,7 @@ internal sealed partial class KeyIndex
             leaf.Version.Begin();
             leaf.Replace(first, states);
             leaf.Version.End();
-            Volatile.Write(ref _liveKeys, _liveKeys - deleted);
+            AddLiveKeys(leaf, -deleted);
         }
 
         return deleted;
@@ -203,7 +203,7 @@ internal sealed partial class KeyIndex
         leaf.Version.Begin();
         leaf.Replace(position, next);
         leaf.Version.End();
-        Volatile.Write(ref _liveKeys, _liveKeys + lives);
+        AddLiveKeys(leaf, lives);
     }
 
     private void InsertKey(ReadOnlySpan<byte> key, IndexLeaf leaf, int position, in KeyState state)
@@ -226,9 +226,15 @@ internal sealed partial class KeyIndex
         leaf.Version.Begin();
         leaf.Insert(position, key, state, _keys);
         leaf.Version.End();
-        if (state.IsLive)
+        AddLiveKeys(leaf, state.IsLive ? 1 : 0);
+    }
+
+    private void AddLiveKeys(IndexLeaf leaf, int keys)
+    {
+        if (keys != 0)
         {
-            Volatile.Write(ref _liveKeys, _liveKeys + 1);
+            leaf.Parent?.AddToTotals(keys, leaf.MaxCreatedOrDeleted);
+            Volatile.Write(ref _liveKeys, _liveKeys + keys);
         }
     }
 

@@ -13,13 +13,12 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
     private IndexNode _root = new IndexLeaf();
     private long _prunedThrough = long.MinValue;
     private long _liveKeys;
-    private int _merges;
 
     /// <summary>The number of keys that exist in the newest state. Thread-safe.</summary>
     public long LiveKeys => Volatile.Read(ref _liveKeys);
 
-    /// <summary>The number of times that a leaf took over the range of another. Thread-safe.</summary>
-    public int Merges => Volatile.Read(ref _merges);
+    /// <summary>Reader: the root. It may have been replaced by the time that its version is read.</summary>
+    public IndexNode Root => Volatile.Read(ref _root);
 
     /// <summary>Writer: the number of changes recorded since the index was created or unpacked.</summary>
     public long Changes { get; private set; }
