@@ -43,19 +43,19 @@ def issue(name: str, *options: str) -> None:
 
 
 @contextlib.contextmanager
-def cluster(programs: str) -> Iterator[list[int]]:
+def cluster(programs: str, scheme: str = "https") -> Iterator[list[int]]:
     """Runs three members, and yields their process IDs."""
     tls = ["cert-file=member.crt", "key-file=member.key", "trusted-ca-file=ca.crt", "client-cert-auth"]
-    shared = [prefix + flag for prefix in ("--", "--peer-") for flag in tls]
-    shared.append("--initial-cluster=" + ",".join(f"{host}=https://{host}:{PEER_PORT}" for host in HOSTS))
+    shared = [prefix + flag for prefix in ("--", "--peer-") for flag in tls if scheme == "https"]
+    shared.append("--initial-cluster=" + ",".join(f"{host}={scheme}://{host}:{PEER_PORT}" for host in HOSTS))
 
     # Connections between loopback addresses all come from 127.0.0.1, which the certificate includes.
     with tempfile.TemporaryDirectory() as data, contextlib.ExitStack() as stack:
         pids = []
         for host in HOSTS:
             flags = [f"--name={host}", f"--data-dir={data}/{host}", *shared]
-            flags += [f"--{kind}-client-urls=https://{host}:{CLIENT_PORT}" for kind in ("listen", "advertise")]
-            flags += [f"--{kind}-peer-urls=https://{host}:{PEER_PORT}" for kind in ("listen", "initial-advertise")]
+            flags += [f"--{kind}-client-urls={scheme}://{host}:{CLIENT_PORT}" for kind in ("listen", "advertise")]
+            flags += [f"--{kind}-peer-urls={scheme}://{host}:{PEER_PORT}" for kind in ("listen", "initial-advertise")]
             member = subprocess.Popen([f"{programs}/etcd", *flags], env=ENVIRONMENT, stderr=subprocess.DEVNULL)
             stack.enter_context(member)
             stack.callback(member.kill)

@@ -5,6 +5,7 @@ using Netcd.CommandLine.Output;
 using Netcd.Etcd;
 using Netcd.Etcd.Heap;
 using Netcd.Rpc.Certificates;
+using Netcd.Rpc.Connections;
 using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
 using Netcd.Server.World;
@@ -16,6 +17,12 @@ HomeDirectory.EnsureDefined();
 // Buffers and pools take their sizes from the heap limit, so it must be right before they are created.
 ProcessHeap.Limit = HeapLimit.OfProcess.Refresh();
 
+// The mount that hides the memory limit from the runtime (see HeapLimit) also hides a CPU quota.
+if (Environment.GetEnvironmentVariable("DOTNET_PROCESSOR_COUNT") is null or "")
+{
+    Processors.Count = Math.Min(Processors.Count, CgroupLimit.ReadProcessors() ?? int.MaxValue);
+}
+
 // Handle a request on the thread that polled its socket, which saves a thread switch per request. Only half of the
 // processors get such a thread, because all of its connections stall whenever it waits for a processor. The runtime
 // reads these variables once, before the first socket is created.
@@ -24,7 +31,7 @@ const string SocketThreads = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
 if (Environment.GetEnvironmentVariable(InlineSockets) is null && Environment.GetEnvironmentVariable(SocketThreads) is null)
 {
     Environment.SetEnvironmentVariable(InlineSockets, "1");
-    Environment.SetEnvironmentVariable(SocketThreads, Math.Max(1, Environment.ProcessorCount / 2).ToString(CultureInfo.InvariantCulture));
+    Environment.SetEnvironmentVariable(SocketThreads, Math.Max(1, Processors.Count / 2).ToString(CultureInfo.InvariantCulture));
 }
 
 // The runtime reads this variable when a pool is first used.

@@ -22,6 +22,7 @@ internal sealed class StorageExchange(RawNode node, MemoryStorage log, ulong mem
 {
     private (ulong Index, ulong Term) _stable;
     private (ulong Index, ulong Term) _lastToApply;
+    private (ulong Leader, ulong Term, ulong Index) _acknowledged;
     private ulong _ownCommit;
 
     /// <summary>Makes entries, votes and received snapshots durable.</summary>
@@ -43,7 +44,7 @@ internal sealed class StorageExchange(RawNode node, MemoryStorage log, ulong mem
     public void Append(in Message append)
     {
         Backlog.OnAppend(append, clock.Now);
-        Wal.Append(WithCommit(append));
+        Wal.Append(WithCommit(IsCommitNotice(append) ? append with { Responses = default } : append));
     }
 
     /// <summary>Sends a storage-apply message to the apply loop.</summary>
@@ -109,9 +110,23 @@ internal sealed class StorageExchange(RawNode node, MemoryStorage log, ulong mem
             else
             {
                 Outbox.Send(response);
+                if (response is { Type: MessageType.MsgAppResp, Reject: false })
+                {
+                    _acknowledged = (response.To, response.Term, response.Index);
+                }
             }
         }
     }
+
+    /// <summary>
+    /// Returns whether an append only commits entries that this follower has already acknowledged. A second
+    /// acknowledgment would wake the WAL loop and the leader for nothing. If the first was lost, the leader sends
+    /// another append after the next heartbeat. That one does not move the commit index, so it gets a response.
+    /// </summary>
+    private bool IsCommitNotice(in Message append) =>
+        append is { Entries.IsEmpty: true, Snapshot: null, HardState.IsEmpty: false }
+        && append.Responses.Span is [{ Type: MessageType.MsgAppResp, Reject: false } response]
+        && (response.To, response.Term, response.Index) == _acknowledged && append.Commit >= response.Index;
 
     /// <summary>
     /// An append that only moves the commit index repeats the log position of the previous one. Raft would log a

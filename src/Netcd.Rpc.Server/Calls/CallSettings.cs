@@ -32,10 +32,10 @@ internal sealed class CallSettings(HttpServerOptions options, int maxReceiveMess
 
     public OutputBudget Output { get; } = new();
 
-    public BurstLane Bursts { get; } = new(Math.Max(1, Environment.ProcessorCount / 2));
+    public BurstLane Bursts { get; } = new(Math.Max(1, Processors.Count / 2));
 
     /// <summary>Compresses large responses. In <see cref="Bursts"/>, requests would wait for all of them.</summary>
-    public BurstLane Compression { get; } = new(Math.Max(1, Environment.ProcessorCount / 2));
+    public BurstLane Compression { get; } = new(Math.Max(1, Processors.Count / 2));
 
     public SpareCompressor SpareCompressor { get; } = new();
 

@@ -13,6 +13,7 @@ internal sealed class TimerThread(string name, Action<TimerCallback, object?> in
 
     private readonly long _origin = System.GetTimestamp();
     private readonly List<Entry> _entries = [];
+    private readonly ThreadSignal _changed = new();
     private bool _hasThread;
 
     private TimeSpan Now => GetElapsedTime(_origin);
@@ -46,10 +47,10 @@ internal sealed class TimerThread(string name, Action<TimerCallback, object?> in
                     _hasThread = true;
                 }
             }
-
-            Monitor.Pulse(_entries);
-            return !entry.IsDisposed;
         }
+
+        _changed.Set();
+        return !entry.IsDisposed;
     }
 
     private void Run()
@@ -62,37 +63,50 @@ internal sealed class TimerThread(string name, Action<TimerCallback, object?> in
 
     private Entry? WaitForNext()
     {
-        lock (_entries)
+        while (true)
         {
-            while (_entries.Count > 0)
+            TimeSpan delay;
+            lock (_entries)
             {
-                Entry first = _entries[0];
-                foreach (Entry entry in _entries)
+                if (_entries.Count == 0)
                 {
-                    first = entry.Due < first.Due ? entry : first;
+                    _hasThread = false;
+                    return null;
                 }
 
-                TimeSpan now = Now;
-                if (first.Due > now)
+                if (TakeDue(out delay) is { } due)
                 {
-                    double milliseconds = Math.Ceiling((first.Due - now).TotalMilliseconds);
-                    Monitor.Wait(_entries, (int)Math.Min(milliseconds, int.MaxValue));
-                    continue;
+                    return due;
                 }
-
-                // Periods that were missed during a pause are skipped, as with the timers of .NET.
-                first.Due = RoundDown(now + first.Period, first.Period);
-                if (first.Period <= TimeSpan.Zero)
-                {
-                    _entries.Remove(first);
-                }
-
-                return first;
             }
 
-            _hasThread = false;
+            _changed.Wait((int)Math.Min(Math.Ceiling(delay.TotalMilliseconds), int.MaxValue));
+        }
+    }
+
+    private Entry? TakeDue(out TimeSpan delay)
+    {
+        Entry first = _entries[0];
+        foreach (Entry entry in _entries)
+        {
+            first = entry.Due < first.Due ? entry : first;
+        }
+
+        TimeSpan now = Now;
+        delay = first.Due - now;
+        if (delay > TimeSpan.Zero)
+        {
             return null;
         }
+
+        // Periods that were missed during a pause are skipped, as with the timers of .NET.
+        first.Due = RoundDown(now + first.Period, first.Period);
+        if (first.Period <= TimeSpan.Zero)
+        {
+            _entries.Remove(first);
+        }
+
+        return first;
     }
 
     private sealed class Entry(TimerThread owner, TimerCallback callback, object? state) : ITimer

@@ -1,6 +1,7 @@
 using Netcd.Core.Api;
 using Netcd.Network.Settings;
 using Netcd.Primitives.GoText;
+using Netcd.Rpc.Connections;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
@@ -41,7 +42,7 @@ internal static class StartupLog
             ("go-os", BuildInfo.OperatingSystemName),
             ("go-arch", BuildInfo.Architecture),
             ("netcd-version", BuildInfo.Netcd),
-            ("max-cpu-set", Environment.ProcessorCount),
+            ("max-cpu-set", Processors.Count),
             ("max-cpu-available", Environment.ProcessorCount),
             ("member-initialized", isInitialized),
             ("name", options.Name),

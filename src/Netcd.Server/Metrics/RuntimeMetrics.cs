@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Netcd.Network.Settings;
+using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Server.Metrics;
@@ -14,7 +15,7 @@ public static class RuntimeMetrics
         registry.Gauges("go_info", "Information about the runtime environment.", "version").With(BuildInfo.Runtime).Set(1);
         registry.GaugeFrom("go_goroutines", "Number of threads and queued work items of the thread pool.", () => ThreadPool.PendingWorkItemCount + ThreadPool.ThreadCount);
         registry.GaugeFrom("go_threads", "Number of OS threads created.", ProcFiles.Threads);
-        registry.GaugeFrom("go_sched_gomaxprocs_threads", "Number of processors the runtime uses.", () => Environment.ProcessorCount);
+        registry.GaugeFrom("go_sched_gomaxprocs_threads", "Number of processors the runtime uses.", () => Processors.Count);
         registry.GaugeFrom("go_gc_gogc_percent", "Heap growth that starts a collection; .NET decides by itself.", () => 0);
         registry.GaugeFrom("go_gc_gomemlimit_bytes", "Memory the garbage collector may use.", () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         registry.SummaryFrom("go_gc_duration_seconds", "A summary of the pause duration of garbage collections.", Pauses);

@@ -1,4 +1,5 @@
 using Netcd.Core.World;
+using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http2;
 
 namespace Netcd.Server.World;
@@ -13,7 +14,7 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
     private const int MinShared = 16;
 
     // A turn of a flood fills many batches. One processor is left for the loops and for small calls.
-    private static readonly BurstLane Lane = new(Math.Max(1, Environment.ProcessorCount - 1));
+    private static readonly BurstLane Lane = new(Math.Max(1, Processors.Count - 1));
 
     private readonly ICompletion?[] _completions = new ICompletion?[Capacity];
 

@@ -1,3 +1,5 @@
+using Netcd.Rpc.Connections;
+
 namespace Netcd.Server.World;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace Netcd.Server.World;
 /// </summary>
 internal sealed class LoopThread(string name) : IDisposable
 {
-    private readonly AutoResetEvent _signal = new(false);
+    private readonly ThreadSignal _signal = new();
     private PoolLoop? _first;
     private Thread? _thread;
     private int _isTaken;
@@ -46,7 +48,11 @@ internal sealed class LoopThread(string name) : IDisposable
     {
         while (true)
         {
-            _signal.WaitOne();
+            if (!_signal.Wait())
+            {
+                continue;
+            }
+
             if (_first is not { } first)
             {
                 return;

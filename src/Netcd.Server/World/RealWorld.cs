@@ -64,7 +64,7 @@ public sealed class RealWorld : IWorld, IDisposable
     public long AvailableMemory => ProcessHeap.Limit;
 
     /// <inheritdoc/>
-    public int ProcessorCount => Environment.ProcessorCount;
+    public int ProcessorCount => Processors.Count;
 
     /// <inheritdoc/>
     public void OnMemoryReleased(long bytes) => ProcessHeap.OnReleased(bytes);

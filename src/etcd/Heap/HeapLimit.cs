@@ -13,6 +13,7 @@ namespace Netcd.Etcd.Heap;
 internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, string?> variable)
 {
     private const string Explicit = "DOTNET_GCHeapHardLimit";
+    private const long Rounding = 1 << 20;
     private const long SupportedMemory = 1L << 30;
 
     private bool _overrides;
@@ -44,7 +45,10 @@ internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, s
     public long? Correct(long current)
     {
         long? limit = cgroup();
-        _overrides |= limit < current && (variable(Explicit) ?? variable(Explicit + "Percent")) is null or "";
+
+        // The runtime does not read memory.high, so its choice can be below the limit and still leave too little room.
+        bool isTooHigh = limit is { } bytes && ShareOf(bytes) + Rounding < current;
+        _overrides |= isTooHigh && (variable(Explicit) ?? variable(Explicit + "Percent")) is null or "";
         long wanted = Math.Min(initial, ShareOf(limit ?? long.MaxValue));
         return _overrides && wanted != current ? wanted : null;
     }

@@ -22,6 +22,22 @@ public sealed class HeapLimitTests
         File.WriteAllText(root["sys/fs/cgroup/system.slice/etcd.service/memory.max"], "2000\n");
 
         Assert.Equal(1000, CgroupLimit.Read(root[""]));
+
+        File.WriteAllText(root["sys/fs/cgroup/system.slice/etcd.service/memory.high"], "800\n");
+        Assert.Equal(800, CgroupLimit.Read(root[""]));
+
+        File.WriteAllText(root["sys/fs/cgroup/system.slice/etcd.service/cpu.max"], "max 100000\n");
+        Assert.Null(CgroupLimit.ReadProcessors(root[""]));
+        File.WriteAllText(root["sys/fs/cgroup/system.slice/cpu.max"], "150000 100000\n");
+        Assert.Equal(2, CgroupLimit.ReadProcessors(root[""]));
+    }
+
+    [Fact]
+    public void A_soft_limit_just_below_the_hard_limit_lowers_the_heap()
+    {
+        var limit = new HeapLimit(768 * MiB, static () => 800 * MiB, static _ => null);
+
+        Assert.Equal(600 * MiB, limit.Correct(768 * MiB));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Net;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Watch;
+using Netcd.Rpc.Connections;
 using Netcd.Server.Hosting;
 using Netcd.Server.Options;
 using static Netcd.Server.Startup.Parts.MemberSetting;
@@ -87,7 +88,7 @@ internal static class MemberSettings
             (m, o) => m with { BcryptCost = o.Auth.UsableBcryptCost }) with { Source = "Auth.BcryptCost" },
         Map(m => m.PeerUrlComparer, (m, o) => m with { PeerUrlComparer = new ResolvedUrls() }),
         Map(m => m.SoleBootstrapDelay, (m, o) => m with { SoleBootstrapDelay = SoleBootstrapDelay(o) }),
-        Map(m => m.PasswordParallelism, (m, o) => m with { PasswordParallelism = Environment.ProcessorCount }),
+        Map(m => m.PasswordParallelism, (m, o) => m with { PasswordParallelism = Processors.Count }),
 
         // EtcdServer sets these when it opens the member.
         Map(m => m.Discovery, (m, o) => m with { Discovery = null }) with { Source = "Cluster.DiscoveryUrl" },
