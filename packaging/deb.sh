@@ -57,13 +57,17 @@ CONTROL
 echo /etc/etcd/etcd.conf.yml >"$work/DEBIAN/conffiles"
 {
   printf '#!/bin/sh\nset -e\n[ "$1" = configure ] || exit 0\nbefore=$2\n'
-  cat "$scripts/former-deb.sh" "$scripts/takeover.sh" "$scripts/installed.sh"
+  cat "$scripts/policy.sh" "$scripts/former-deb.sh" "$scripts/takeover.sh" "$scripts/installed.sh"
 } >"$work/DEBIAN/postinst"
 {
   printf '#!/bin/sh\nset -e\n[ "$1" = remove ] || exit 0\n'
-  cat "$scripts/removed.sh"
+  cat "$scripts/policy.sh" "$scripts/removed.sh"
 } >"$work/DEBIAN/prerm"
-chmod 755 "$work"/DEBIAN/{postinst,prerm}
+{
+  printf '#!/bin/sh\nset -e\n[ "$1" = purge ] || exit 0\n'
+  cat "$scripts/purged.sh"
+} >"$work/DEBIAN/postrm"
+chmod 755 "$work"/DEBIAN/{postinst,prerm,postrm}
 (cd "$work" && find . -path ./DEBIAN -prune -o -type f -printf '%P\0' | sort -z | xargs -0 md5sum) >"$work/DEBIAN/md5sums"
 chmod -R u=rwX,go=rX "$work"
 [ "${LEVEL:-9}" = 0 ] && compression=(-Znone) || compression=(-Zxz "-z${LEVEL:-9}")

@@ -36,10 +36,10 @@ chmod -R u=rwX,go=rX %{buildroot}
 /usr/share/zsh/site-functions/*
 %post
 before=\$([ "\$1" = 1 ] || echo before)
-$(sed 's/%/%%/g' "$scripts/takeover.sh" "$scripts/installed.sh")
+$(sed 's/%/%%/g' "$scripts/policy.sh" "$scripts/takeover.sh" "$scripts/installed.sh")
 %preun
 [ "\$1" = 0 ] || exit 0
-$(cat "$scripts/removed.sh")
+$(cat "$scripts/policy.sh" "$scripts/removed.sh")
 SPEC
 [ "${LEVEL:-9}" = 0 ] && payload=w0.gzdio || payload=w${LEVEL:-9}.xzdio
 rpmbuild --quiet -bb --target "$arch" "$work/netcd.spec" \

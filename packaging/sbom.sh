@@ -26,6 +26,10 @@ jq --slurpfile debian "$work/debian.json" --argjson time "${SOURCE_DATE_EPOCH:?}
   --slurpfile page src/Netcd.WebConsole/web/package-lock.json '
   .metadata.timestamp = ($time | todate)
   | .components |= map(select(.scope != "excluded"))
+  | .components += [.components[] | select(.name | test("^(AWSSDK[.]|System[.]IO[.]Hashing$)"))
+      | { type, "bom-ref": "Netcd.Private.\(.name)", name: "Netcd.Private.\(.name)", version, scope: "required",
+          licenses: (.licenses // []), pedigree: { ancestors: [{ type, name, version, purl }] },
+          description: "A renamed copy in the NuGet package Netcd.Embedded" }]
   | .components += ["Microsoft.NETCore.App.Runtime.NativeAOT", "Microsoft.AspNetCore.App.Runtime" | . + (".linux-x64", ".linux-arm64")
       | . as $name | "pkg:nuget/\($name)@\($runtime)" as $id
       | { type: "framework", "bom-ref": $id, name: $name, version: $runtime, scope: "required", licenses: [{ license: { id: "MIT" } }], purl: $id }]

@@ -10,9 +10,9 @@ if [ -d /run/systemd/system ]; then
   systemctl daemon-reload
   # These do not wait, because a member may need the other members to become ready.
   if [ -n "$before" ]; then
-    systemctl --no-block try-restart etcd.service
+    ! is_allowed restart || systemctl --no-block try-restart etcd.service
   elif [ -z "$refused" ] && systemctl --quiet is-enabled etcd.service 2>/dev/null; then
-    systemctl --no-block start etcd.service
+    ! is_allowed start || systemctl --no-block start etcd.service
   elif [ -z "$refused" ]; then
     echo "etcd is not started yet. Check its settings in ${variables:-$own_settings}," \
       "then run: systemctl enable --now etcd"

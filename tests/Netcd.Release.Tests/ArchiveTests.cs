@@ -79,6 +79,13 @@ public sealed class ArchiveTests(ReleaseFiles release)
         string[] parts = [.. bill.RootElement.GetProperty("components").EnumerateArray().Select(static c => c.GetProperty("name").GetString()!)];
         Assert.Contains("Google.Protobuf", parts);
         Assert.Contains("AWSSDK.S3", parts);
+        Assert.Contains("Netcd.Private.AWSSDK.S3", parts);
+        string notices = File.ReadAllText(Path.Join(Netcd.TestSupport.RepositoryPaths.Root, "THIRD-PARTY-NOTICES"));
+        Assert.All(
+            bill.RootElement.GetProperty("components").EnumerateArray()
+                .Select(static c => $"{c.GetProperty("name")} {(c.TryGetProperty("version", out var v) ? v : "")}")
+                .Where(static part => part.StartsWith("AWSSDK.", StringComparison.Ordinal)),
+            part => Assert.Contains(part, notices));
         Assert.Contains("preact", parts);
         Assert.Contains("debian", parts);
         Assert.Contains("&upstream=glibc", bill.RootElement.GetRawText());

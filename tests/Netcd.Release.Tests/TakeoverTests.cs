@@ -53,6 +53,24 @@ public sealed class TakeoverTests(ReleaseFiles release)
 
         Assert.Equal("greeting\nhello\n", machine.Run(Read));
         machine.Run("dpkg -r netcd && test -L /etc/systemd/system/multi-user.target.wants/etcd.service");
+
+        machine.Run("dpkg --purge netcd && test ! -e /etc/systemd/system/etcd.service.d");
+        machine.Run("test -s /var/lib/etcd/db1/member/snap/db");
+    }
+
+    [ExtendedFact]
+    public async Task The_deb_neither_starts_nor_stops_the_service_if_the_policy_forbids_it()
+    {
+        await using Machine machine = await Machine.StartAsync(release.Folder);
+        machine.Run($"data=/var/lib/etcd/db1 settings=/etc/default/etcd\n{FormerMember}");
+        machine.Run("printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d");
+
+        Assert.Contains("does not allow the package to start", machine.Run("dpkg -i /mnt/netcd_*.deb 2>&1"));
+        Assert.Equal("inactive\n", machine.Run("systemctl show -P ActiveState etcd"));
+
+        string process = machine.Run("systemctl start etcd && systemctl show -P MainPID etcd");
+        machine.Run("dpkg -i /mnt/netcd_*.deb && dpkg -r netcd");
+        Assert.Equal(process, machine.Run("systemctl show -P MainPID etcd"));
     }
 
     [ExtendedFact]
