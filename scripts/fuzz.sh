@@ -8,7 +8,7 @@
 #
 # A run resumes from the inputs that earlier runs left in OUT.
 #
-# Targets: http2 http1 json protobuf peer wal bolt backup dns
+# Targets: http2 http1 json protobuf peer wal bolt backup dns jwt
 set -uo pipefail
 shopt -s nullglob
 out=$(realpath -m "${OUT:-$(dirname "$0")/../artifacts/fuzz}")

@@ -19,6 +19,7 @@ public abstract class FuzzTarget
         ["bolt"] = () => new BoltTarget(),
         ["backup"] = () => new BackupTarget(),
         ["dns"] = () => new DnsTarget(),
+        ["jwt"] = () => new JwtTarget(),
     };
 
     /// <summary>Words of the format, which the fuzzer would rarely guess.</summary>
