@@ -29,7 +29,7 @@ trap 'rm -rf "$work"' EXIT
 if [[ ! -e $cache/complete ]]; then
   echo "fetching etcd's tests, their libraries and the compiler" >&2
   source "$here/debian.sh"
-  use_debian "$work/apt" trixie
+  use_debian "$work/apt" sid
   packages=$(apt-get install -s golang-etcd-server-dev golang-go golang-github-stretchr-testify-dev | awk '/^Inst golang-/ { print $2 }')
   rm -rf "$cache"
   mkdir -p "$cache/root" "$work/debs"

@@ -21,7 +21,7 @@
 #   vm         checks the deb, the image, power cuts and the chart in a virtual machine, for a release (needs root and
 #              x64); PARTS="deb image power chart" selects among them
 #
-# Each stage's output is kept in artifacts/soak/STAGE.log. The summary has the sizes for docs/concepts/testing.md.
+# Each stage's output is kept in artifacts/soak/STAGE.log.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 source scripts/test-tools.sh

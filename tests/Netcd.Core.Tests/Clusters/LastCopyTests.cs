@@ -35,6 +35,7 @@ public sealed class LastCopyTests
     [Theory]
     [InlineData("key", "lacks its write at revision 2")]
     [InlineData("compacted key", "has compacted the history")]
+    [InlineData("key in the WAL", "its WAL ends with requests")]
     [InlineData("role", "users or roles differ")]
     public void Writes_that_a_forced_cluster_lacks_survive_further_removals(string write, string reason)
     {
@@ -50,6 +51,7 @@ public sealed class LastCopyTests
             Put("only here");
         }
 
+        Pass(write == "key in the WAL" ? 0 : 5);
         KillAll();
         First.Options = First.Options with { ForceNewCluster = true };
         First.Start();
@@ -181,6 +183,25 @@ public sealed class LastCopyTests
 
     private static ClusterRecovery Recover(params TestMember[] members) =>
         new([.. members.Select(static member => Survivor.Read(member.Disk, "/data"))]);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_negative_retention_compacts_nothing(bool byRevision)
+    {
+        _cluster = new TestCluster(3, 1, o => o with
+        {
+            AutoCompactByRevision = byRevision,
+            AutoCompactionPeriod = TimeSpan.FromHours(-1),
+            AutoCompactionRevisions = -1,
+        }).Start();
+        Pass(10);
+        Put("a");
+        Put("b");
+        Pass(400);
+
+        Assert.InRange(First.Member!.Store.CompactedRevision, -1, 0);
+    }
 
     private void Start(int members = 3, int snapshotCount = 10_000)
     {

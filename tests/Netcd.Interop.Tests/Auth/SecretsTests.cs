@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using Netcd.Protocol.Rpc;
 using Netcd.TestSupport;
@@ -45,6 +46,9 @@ public sealed class SecretsTests
             Assert.DoesNotContain(lines, line => line.Contains(secret, StringComparison.Ordinal));
         }
 
+        Assert.All(
+            Directory.GetFiles(server.Process.DataDirectory, "*", SearchOption.AllDirectories),
+            static file => Assert.Equal(-1, File.ReadAllBytes(file).AsSpan().IndexOf(Encoding.UTF8.GetBytes(Password))));
         Assert.DoesNotContain(lines, static line => line.Length > 0 && JsonDocument.Parse(line).RootElement.GetProperty("msg").GetString() == "forged");
     }
 }
