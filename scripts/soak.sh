@@ -12,6 +12,7 @@
 #   processes  kills, pauses and partitions real servers under load, and fills their disks (needs root)
 #   workloads  runs fresh generated workloads beside etcd (needs what scripts/test-extended.sh needs)
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
+#   locks      lets the services, the .NET client and etcd's Go client contend for a lock, with 30 fresh seeds
 #   drills     causes mishaps in real clusters, and recovers by following the advice that netcd prints
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
@@ -90,6 +91,12 @@ soak_clusters() {
   prepare_interop_tests && dotnet test "${arguments[@]}" --no-build && run_extended_tests "${arguments[@]}"
 }
 
+soak_locks() {
+  local -x NETCD_LOCK_SEEDS
+  NETCD_LOCK_SEEDS=$(shuf -i 2-1000000000 -n 30)
+  prepare_interop_tests && run_extended_tests tests/Netcd.Interop.Tests --filter LockContestTests
+}
+
 soak_drills() {
   local -x NETCD_DRILLS=all
   prepare_interop_tests && run_extended_tests tests/Netcd.Interop.Tests --filter DrillTests
@@ -140,7 +147,7 @@ size_of() {
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
       ;;
     workloads) sed -nE 's/^Workloads: ([0-9]+)/\1 workloads/p' ;;
-    clusters | drills | tenants)
+    clusters | locks | drills | tenants)
       awk '/^(Passed|Failed|Skipped)! / { failed += $4; passed += $6; skipped += $8 }
         END { if (passed + failed) printf "%d tests passed, %d failed, %d skipped\n", passed, failed, skipped }'
       ;;
@@ -150,7 +157,8 @@ size_of() {
 }
 
 stages=("$@")
-(($# > 0)) || stages=(seeds planted threads processes workloads clusters drills upgrade chart space undo tenants)
+(($# > 0)) ||
+  stages=(seeds planted threads processes workloads clusters locks drills upgrade chart space undo tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2

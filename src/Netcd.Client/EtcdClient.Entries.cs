@@ -143,14 +143,18 @@ public sealed partial class EtcdClient : IEtcdClient
 
     /// <summary>Reads until a member responds. Background checks use this, because they outlast outages.</summary>
     /// <exception cref="RpcException">The cluster refused the request.</exception>
-    internal async Task<RangeResponse> ReadUntilAnsweredAsync(RangeRequest request, CancellationToken cancellation)
+    internal Task<RangeResponse> ReadUntilAnsweredAsync(RangeRequest request, CancellationToken cancellation) =>
+        UntilAnsweredAsync(() => Kv.GetAsync(request, cancellation), cancellation);
+
+    /// <summary>Repeats a read until it succeeds or is refused.</summary>
+    internal async Task<T> UntilAnsweredAsync<T>(Func<Task<T>> read, CancellationToken cancellation)
     {
         var pause = new Backoff(Options.Clock);
         while (true)
         {
             try
             {
-                return await Kv.GetAsync(request, cancellation).ConfigureAwait(false);
+                return await read().ConfigureAwait(false);
             }
             catch (RpcException e) when (!_shared.Calls.IsFinal(e))
             {

@@ -45,7 +45,7 @@ internal sealed class EtcdDistributedLock(string name, EtcdDistributedLockProvid
     {
         bool isEndless = timeout == Timeout.InfiniteTimeSpan;
         long started = Stopwatch.GetTimestamp();
-        while (true)
+        for (bool isFirst = true; ; isFirst = false)
         {
             IEtcdSession session = await provider.GetSessionAsync(cancellationToken).ConfigureAwait(false);
             try
@@ -56,9 +56,11 @@ internal sealed class EtcdDistributedLock(string name, EtcdDistributedLockProvid
                     : await session.TryLockAsync(name, left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
                 return held is null ? null : new EtcdDistributedLockHandle(held);
             }
-            catch (EtcdException) when (session.Lost.IsCancellationRequested && (isEndless || Stopwatch.GetElapsedTime(started) < timeout))
+            catch (EtcdException e) when ((e is LeaseLostException || session.Lost.IsCancellationRequested)
+                && (isFirst || isEndless || Stopwatch.GetElapsedTime(started) < timeout))
             {
-                // The waiter's key was deleted with the session, so the wait continues with a new session.
+                // The wait continues with a new key. The session may have been revoked before this call, so even a
+                // call that does not wait gets a second attempt.
             }
         }
     }

@@ -5,6 +5,7 @@ using Netcd.Etcdctl.Session;
 using Netcd.Rpc.Certificates;
 
 HomeDirectory.EnsureDefined();
+ChildProcess.IgnoreUserSignals();
 var error = new StandardStream(2);
 var context = new CtlContext
 {

@@ -118,4 +118,17 @@ public sealed class DistributedLockTests(RunningMember member) : IClassFixture<R
 
         long Queue() => member.Client.CountAsync(EtcdKeys.Prefix("waits/")).GetAwaiter().GetResult();
     }
+
+    [Fact]
+    public async Task A_revoked_session_is_replaced_before_its_next_renewal()
+    {
+        await using var locks = new EtcdDistributedLockProvider(member.Client, TimeSpan.FromHours(1));
+        await using var first = (EtcdDistributedLockHandle)await locks.AcquireLockAsync("revoked");
+        await member.Client.Leases.RevokeAsync((await member.Client.GetAsync(first.Key))!.LeaseId);
+
+        await using IDistributedSynchronizationHandle? other = await locks.TryAcquireLockAsync("after-revocation");
+
+        Assert.NotNull(other);
+        Assert.True(first.HandleLostToken.IsCancellationRequested);
+    }
 }

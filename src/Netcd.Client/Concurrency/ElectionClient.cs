@@ -49,11 +49,11 @@ public sealed class ElectionClient
     /// <exception cref="Netcd.Rpc.RpcException">The call failed.</exception>
     public async IAsyncEnumerable<RangeResponse> ObserveAsync(EtcdBytes name, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
+        EtcdBytes prefix = name.Append("/");
         KeyValue? seen = null;
+        RangeResponse leader = await LeaderAsync(name, cancellation).ConfigureAwait(false);
         while (true)
         {
-            RangeResponse leader = await LeaderAsync(name, cancellation).ConfigureAwait(false);
-
             // Revisions cannot tell: the next leader's key may be older than the last value of the previous leader.
             if (leader.Kvs.Count > 0 && !leader.Kvs[0].Equals(seen))
             {
@@ -61,18 +61,32 @@ public sealed class ElectionClient
                 yield return leader;
             }
 
-            KeyRange range = leader.Kvs.Count > 0 ? KeyRange.One(leader.Kvs[0].Key) : KeyRange.Prefix(name.Append("/"));
-            await foreach (RangeResponse changed in ChangesAsync(range, leader, cancellation).ConfigureAwait(false))
+            await foreach (RangeResponse changed in ChangesAsync(prefix, leader, cancellation).ConfigureAwait(false))
             {
                 seen = changed.Kvs[0];
                 yield return changed;
+                if (!WaiterKeys.IsAttached(seen, prefix))
+                {
+                    break;
+                }
             }
+
+            leader = await _client.UntilAnsweredAsync(() => LeaderAsync(name, cancellation), cancellation)
+                .ConfigureAwait(false);
         }
     }
 
-    /// <summary>New values of a key until it is deleted, or nothing until somebody stands for election.</summary>
-    private async IAsyncEnumerable<RangeResponse> ChangesAsync(KeyRange range, RangeResponse leader, [EnumeratorCancellation] CancellationToken cancellation)
+    /// <summary>Yields the leader's new values, and ends when there may be another leader.</summary>
+    private async IAsyncEnumerable<RangeResponse> ChangesAsync(
+        EtcdBytes prefix, RangeResponse leader, [EnumeratorCancellation] CancellationToken cancellation)
     {
+        if (leader.Kvs is [var key] && !WaiterKeys.IsAttached(key, prefix))
+        {
+            await Task.Delay(WaiterKeys.DetachedInterval, _client.Options.Clock, cancellation).ConfigureAwait(false);
+            yield break;
+        }
+
+        KeyRange range = leader.Kvs.Count > 0 ? KeyRange.One(leader.Kvs[0].Key) : KeyRange.Prefix(prefix);
         var request = new WatchCreateRequest { Key = range.Start, RangeEnd = range.End, StartRevision = leader.Header.Revision + 1 };
         IAsyncEnumerator<WatchResponse> batches = WatchContinuity
             .WatchAsync(_client, request, null, endsAtReconnect: true, cancellation).GetAsyncEnumerator(cancellation);

@@ -93,7 +93,7 @@ internal sealed class EtcdSession(EtcdClient client, LeaseHandle lease) : IEtcdS
 
     private async Task<IDisposable?> EnterAsync(EtcdBytes name, TimeSpan wait, CancellationToken cancellation)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, client.Leases.Closed);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lease.Lost);
         try
         {
             return await _queues.EnterAsync(name, wait, stop.Token).ConfigureAwait(false);
@@ -101,7 +101,8 @@ internal sealed class EtcdSession(EtcdClient client, LeaseHandle lease) : IEtcdS
         catch (OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            throw new ObjectDisposedException(typeof(EtcdClient).FullName);
+            ObjectDisposedException.ThrowIf(client.Leases.IsClosing, typeof(EtcdClient));
+            throw new LeaseLostException();
         }
     }
 

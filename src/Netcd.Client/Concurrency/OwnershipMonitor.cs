@@ -8,7 +8,7 @@ namespace Netcd.Client.Concurrency;
 
 /// <summary>
 /// Detects that a lock or leadership is lost, because its lease ended or its key was deleted. The key is watched only
-/// once the holder asks for the token. Thread-safe.
+/// once a waiter or the holder asks for the token. Thread-safe.
 /// </summary>
 internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, EtcdBytes key, long revision)
 {
@@ -61,6 +61,7 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
             if (!stop.IsCancellationRequested)
             {
                 await _lost.CancelAsync().ConfigureAwait(false);
+                await lease.VerifyAsync(_given.Token).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException or EtcdException or WatchCanceledException or ObjectDisposedException)

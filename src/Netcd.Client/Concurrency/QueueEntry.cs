@@ -10,7 +10,8 @@ namespace Netcd.Client.Concurrency;
 
 /// <summary>
 /// An entry in the queue for a lock or an election. It is the key <c>PREFIX/LEASE</c>, and its create revision is its
-/// position. etcd's client uses the same layout, so both kinds of clients wait in one queue.
+/// position. etcd's client uses the same layout, so both kinds of clients wait in one queue. An entry wins
+/// only if its key still exists, with the same create revision, and no older contender's key does.
 /// </summary>
 internal sealed class QueueEntry
 {
@@ -51,6 +52,13 @@ internal sealed class QueueEntry
         try
         {
             place = await CreateAsync(place, value, isShared, cancellation).ConfigureAwait(false);
+            lease.Places.Track(key, place.DeleteIfDetachedAsync);
+        }
+        catch (RpcException e) when (e.Code == RpcStatusCode.NotFound)
+        {
+            lease.Places.Exit(key);
+            await lease.MarkGoneAsync().ConfigureAwait(false);
+            throw;
         }
         catch
         {
@@ -145,20 +153,12 @@ internal sealed class QueueEntry
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _lease.Lost);
         try
         {
-            while (await LastInFrontAsync(waiting.Token).ConfigureAwait(false) is { } other)
+            while (await _client.UntilAnsweredAsync(() => LastInFrontAsync(waiting.Token), waiting.Token)
+                .ConfigureAwait(false) is { } other)
             {
-                // Looks again now and then: the watch may hang at a frozen member for as long as its connection counts as alive.
-                TimeSpan interval = Timeouts.Clamp(_lease.TimeToLive / 2);
-                using var inTime = new CancellationTokenSource(interval, _client.Options.Clock);
-                using var looking = CancellationTokenSource.CreateLinkedTokenSource(waiting.Token, inTime.Token);
-                try
-                {
-                    await DeletionAsync(other.Kvs[0].Key, other.Header.Revision, looking.Token).ConfigureAwait(false);
-                }
-                catch (OperationCanceledException) when (!waiting.IsCancellationRequested)
-                {
-                    continue;
-                }
+                await WaitForChangeAsync(other.Kvs[0], other.Header.Revision, waiting.Token).ConfigureAwait(false);
+                waiting.Token.ThrowIfCancellationRequested();
+                _loss.Token.ThrowIfCancellationRequested();
             }
 
             await ConfirmAsync(waiting.Token).ConfigureAwait(false);
@@ -168,8 +168,9 @@ internal sealed class QueueEntry
         {
             await LeaveAsync().ConfigureAwait(false);
             cancellation.ThrowIfCancellationRequested();
-            if (e is OperationCanceledException)
+            if (e is OperationCanceledException or LeaseLostException)
             {
+                await _lease.VerifyAsync(cancellation).ConfigureAwait(false);
                 throw new LeaseLostException();
             }
 
@@ -194,56 +195,43 @@ internal sealed class QueueEntry
         return changed.Succeeded ? changed.Header : throw new LeaseLostException();
     }
 
-    /// <summary>
-    /// Gives the place up. While no member can be reached this goes on in the background, until the lease has ended and taken the key with it.
-    /// </summary>
+    /// <summary>Deletes the key. While no member is reachable, this continues in the background.</summary>
     public async Task LeaveAsync()
     {
         _loss.End();
-        if (_lease.Places.Exit(Key) && !await TryLeaveAsync().ConfigureAwait(false))
+        if (!_lease.Places.Exit(Key))
         {
-            _ = GoOnLeavingAsync();
+            return;
+        }
+
+        Task deletion = _client.Leases.CleanUpAsync(DeleteAsync);
+        await deletion.WaitAsync(_lease.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await (_lease.IsAbandoned ? Task.CompletedTask : deletion).ConfigureAwait(false);
+    }
+
+    private async Task DeleteAsync()
+    {
+        // A release must not wait forever, even where other calls may.
+        EtcdClient client = _client.Options.RequestTimeout is null ? _client.WithTimeout(LongestFarewell) : _client;
+        long revision = Revision;
+        if (revision == 0 && !_lease.Lost.IsCancellationRequested)
+        {
+            RangeResponse found = await client.Kv.GetAsync(Key, cancellation: _lease.Lost).ConfigureAwait(false);
+            revision = found.Kvs.FirstOrDefault()?.CreateRevision ?? 0;
+        }
+
+        // Without a revision of its own, this entry may have read the key of the lease's next user.
+        if (Revision > 0 || (revision > 0 && !_lease.Places.Has(Key)))
+        {
+            await OrphanedWaiterCleanup.DeleteAsync(client, Key, revision, default).ConfigureAwait(false);
         }
     }
 
-    private async Task GoOnLeavingAsync()
+    private Task<TxnResponse> DeleteIfDetachedAsync()
     {
-        var pause = new Backoff(_client.Options.Clock);
-        do
-        {
-            await pause.WaitAsync(_lease.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-        while (!_lease.Lost.IsCancellationRequested && !_lease.Places.Has(Key) && !await TryLeaveAsync().ConfigureAwait(false));
-    }
-
-    private async Task<bool> TryLeaveAsync()
-    {
-        if (_lease.Lost.IsCancellationRequested)
-        {
-            return true;
-        }
-
-        try
-        {
-            // Whoever waits for the end of a lock must not wait for ever, even where calls may.
-            EtcdClient client = _client.Options.RequestTimeout is null ? _client.WithTimeout(LongestFarewell) : _client;
-            long revision = Revision > 0 ? Revision : (await client.Kv.GetAsync(Key, cancellation: _lease.Lost).ConfigureAwait(false)).Kvs.FirstOrDefault()?.CreateRevision ?? 0;
-            if (revision > 0)
-            {
-                await OrphanedWaiterCleanup.DeleteAsync(client, Key, revision, _lease.Lost).ConfigureAwait(false);
-            }
-
-            return true;
-        }
-        catch (RpcException e)
-        {
-            return e.Code is RpcStatusCode.PermissionDenied or RpcStatusCode.InvalidArgument;
-        }
-        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
-        {
-            // The key goes with the lease, which nobody renews any more.
-            return true;
-        }
+        Compare isDetached = Condition.Lease(Key, Compare.Types.CompareResult.NotEqual, _lease.Id);
+        var request = new TxnRequest { Compare = { StillHeld(), isDetached }, Success = { Operation.Delete(Key) } };
+        return _client.Kv.TxnAsync(request, Repeat.IfLate, CancellationToken.None);
     }
 
     private async Task<QueueEntry> WithValueAsync(EtcdBytes value, CancellationToken cancellation)
@@ -276,28 +264,38 @@ internal sealed class QueueEntry
         return found.Kvs.Count > 0 ? found : null;
     }
 
-    private async Task DeletionAsync(EtcdBytes key, long revision, CancellationToken cancellation)
+    /// <summary>Waits until the predecessor may have left, this entry is lost, or the token is canceled.</summary>
+    private async Task WaitForChangeAsync(KeyValue predecessor, long revision, CancellationToken cancellation)
     {
+        // The wait is limited because a restore from a backup removes keys without an event.
+        TimeSpan interval = WaiterKeys.IsAttached(predecessor, _prefix)
+            ? Timeouts.Clamp(_lease.TimeToLive / 2)
+            : WaiterKeys.DetachedInterval;
+        using var timer = new CancellationTokenSource(interval, _client.Options.Clock);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token, _loss.Token);
+        var request = new WatchCreateRequest { Key = predecessor.Key, StartRevision = revision + 1 };
         try
         {
-            await foreach (WatchResponse batch in _client.Watch.WatchAsync(new WatchCreateRequest { Key = key, StartRevision = revision + 1 }, null, cancellation).ConfigureAwait(false))
+            await foreach (WatchResponse batch in _client.Watch.WatchAsync(request, null, stop.Token)
+                .ConfigureAwait(false))
             {
-                if (batch.Events.Any(static e => e.Type == Event.Types.EventType.Delete))
+                if (batch.Events.Any(e => e.Type == Event.Types.EventType.Delete || e.Kv.Lease != predecessor.Lease))
                 {
                     return;
                 }
             }
         }
-        catch (WatchCompactedException)
+        catch (Exception e) when (e is WatchCompactedException or OperationCanceledException)
         {
-            // Looking again tells whether the key is still there.
+            // The caller reads the queue again.
         }
     }
 
     /// <summary>The key may have gone with its lease while this place moved up.</summary>
     private async Task ConfirmAsync(CancellationToken cancellation)
     {
-        RangeResponse own = await _client.Kv.GetAsync(Key, cancellation: cancellation).ConfigureAwait(false);
+        RangeResponse own = await _client.ReadUntilAnsweredAsync(new RangeRequest { Key = Key }, cancellation)
+            .ConfigureAwait(false);
         if (own.Kvs.Count == 0 || own.Kvs[0].CreateRevision != Revision)
         {
             throw new LeaseLostException();

@@ -7,13 +7,20 @@ using SortOrder = Netcd.Protocol.Rpc.RangeRequest.Types.SortOrder;
 namespace Netcd.Client.Concurrency;
 
 /// <summary>
-/// Finds the keys of those who hold or wait for a lock or an election. Such a key is the queue's prefix followed by the
-/// key's own lease ID in hexadecimal, here and in etcd's client. Any other key below the prefix is application data or
-/// belongs to a lock with a longer name, and must not block the queue.
+/// Finds the contenders for a lock or an election. A contender's key is the queue's prefix followed by the ID of a live
+/// lease, whichever lease the key now has. Any other key below the prefix is application data or belongs to a lock with
+/// a longer name, and must not block the queue.
 /// </summary>
 internal static class WaiterKeys
 {
+    /// <summary>How often a detached contender is checked, because the end of its lease causes no event.</summary>
+    public static readonly TimeSpan DetachedInterval = TimeSpan.FromSeconds(1);
+
     private const int PageSize = 256;
+    private const int LookupsAtOnce = 32;
+
+    /// <summary>Returns whether a key has the lease that it is named after. A plain put detaches it.</summary>
+    public static bool IsAttached(KeyValue pair, EtcdBytes prefix) => LeasesInName(pair, prefix).Contains(pair.Lease);
 
     /// <summary>Returns a response with the oldest waiter, or without keys if the queue is empty.</summary>
     public static Task<RangeResponse> FindFirstAsync(
@@ -39,7 +46,7 @@ internal static class WaiterKeys
         for (request.Limit = 1; ; request.Limit = PageSize)
         {
             RangeResponse page = await client.Kv.GetAsync(request.Clone(), cancellation).ConfigureAwait(false);
-            KeyValue? waiter = page.Kvs.FirstOrDefault(pair => IsWaiter(pair, prefix.Length));
+            KeyValue? waiter = await FirstContenderAsync(client, prefix, page, cancellation).ConfigureAwait(false);
             if (waiter is not null || page.Kvs.Count < request.Limit)
             {
                 page.Kvs.Clear();
@@ -60,14 +67,40 @@ internal static class WaiterKeys
         }
     }
 
-    private static bool IsWaiter(KeyValue pair, int prefixLength)
+    private static async Task<KeyValue?> FirstContenderAsync(
+        EtcdClient client, EtcdBytes prefix, RangeResponse page, CancellationToken cancellation)
+    {
+        // A full page is application data such as orders/42, and a lookup for each key would be slow. Every recipe
+        // creates its key attached, so a detached key that was never rewritten cannot be a holder's.
+        bool isBulk = page.Kvs.Count == PageSize;
+        IEnumerable<(KeyValue Pair, long Lease)> candidates = page.Kvs
+            .TakeWhile(pair => !IsAttached(pair, prefix))
+            .SelectMany(pair => LeasesInName(pair, prefix), static (pair, lease) => (Pair: pair, Lease: lease))
+            .Where(named => !isBulk || named.Pair.Version > 1 || named.Lease > uint.MaxValue);
+        foreach ((KeyValue Pair, long Lease)[] batch in candidates.Chunk(LookupsAtOnce))
+        {
+            bool[] alive = await Task.WhenAll(batch.Select(one => client.Leases.ExistsAsync(one.Lease, cancellation)))
+                .ConfigureAwait(false);
+            if (Array.IndexOf(alive, true) is >= 0 and int first)
+            {
+                return batch[first].Pair;
+            }
+        }
+
+        return page.Kvs.FirstOrDefault(pair => IsAttached(pair, prefix));
+    }
+
+    /// <summary>Parses a key's last part. etcd writes it in hexadecimal, and Node's etcd3 in decimal.</summary>
+    private static IEnumerable<long> LeasesInName(KeyValue pair, EtcdBytes prefix)
     {
         // Go prints a negative ID with a sign, and .NET prints its two's complement.
-        ReadOnlySpan<byte> suffix = pair.Key.Span[prefixLength..];
+        ReadOnlySpan<byte> suffix = pair.Key.Span[prefix.Length..];
         bool hasSign = suffix is [(byte)'-', ..];
         ReadOnlySpan<byte> digits = hasSign ? suffix[1..] : suffix;
-        return pair.Lease != 0
-            && long.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long id)
-            && pair.Lease == (hasSign ? -id : id);
+        long[] ids = [Parse(digits, NumberStyles.AllowHexSpecifier), Parse(digits, NumberStyles.None)];
+        return ids.Where(static id => id != 0).Distinct().Select(id => hasSign ? -id : id);
+
+        static long Parse(ReadOnlySpan<byte> text, NumberStyles style) =>
+            long.TryParse(text, style, CultureInfo.InvariantCulture, out long id) ? id : 0;
     }
 }

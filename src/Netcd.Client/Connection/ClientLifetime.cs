@@ -12,6 +12,9 @@ internal sealed class ClientLifetime(TimeProvider clock)
     /// <summary>Canceled when the client is disposed.</summary>
     public CancellationToken Ended => _ended.Token;
 
+    /// <summary>Whether the disposal of the client has begun.</summary>
+    public bool IsEnding => Volatile.Read(ref _isReleasing) || _ended.IsCancellationRequested;
+
     /// <summary>Cancels <see cref="Ended"/>, without running application code on the caller's thread.</summary>
     public void End() => _ = _ended.CancelAsync();
 

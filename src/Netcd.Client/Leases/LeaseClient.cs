@@ -20,6 +20,9 @@ public sealed class LeaseClient
     /// <summary>Canceled when the client is disposed.</summary>
     internal CancellationToken Closed => _calls.Lifetime.Ended;
 
+    /// <inheritdoc cref="ClientLifetime.IsEnding"/>
+    internal bool IsClosing => _calls.Lifetime.IsEnding;
+
     /// <summary>Creates a lease without renewing it.</summary>
     /// <param name="ttl">The time to live in seconds. The server may grant more.</param>
     /// <param name="id">The lease's ID, or 0 to let the server choose.</param>
@@ -66,6 +69,47 @@ public sealed class LeaseClient
     /// <exception cref="RpcException">It failed, or the lease does not exist.</exception>
     internal Task EndAsync(long id) =>
         _calls.CallAsync("/etcdserverpb.Lease/LeaseRevoke", new LeaseRevokeRequest { ID = id }, LeaseRevokeResponse.Parser, Repeat.IfLate, CancellationToken.None);
+
+    /// <summary>Returns whether a lease exists.</summary>
+    internal async Task<bool> ExistsAsync(long id, CancellationToken cancellation) =>
+        await TimeToLiveAsync(id, keys: false, cancellation).ConfigureAwait(false) is { TTL: >= 0 }
+            or { GrantedTTL: > 0 };
+
+    /// <summary>
+    /// Runs a cleanup that is safe to repeat. The task completes after the first attempt, and never fails. During an
+    /// outage, further attempts follow in the background until the client is disposed.
+    /// </summary>
+    internal async Task CleanUpAsync(Func<Task> cleanup)
+    {
+        if (!await TryAsync().ConfigureAwait(false))
+        {
+            _ = RetryAsync();
+        }
+
+        async Task RetryAsync()
+        {
+            var pause = new Backoff(_calls.Clock);
+            do
+            {
+                await pause.WaitAsync(Closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            while (!Closed.IsCancellationRequested && !await TryAsync().ConfigureAwait(false));
+        }
+
+        async Task<bool> TryAsync()
+        {
+            try
+            {
+                await cleanup().ConfigureAwait(false);
+                return true;
+            }
+            catch (Exception e) when (
+                e is RpcException or OperationCanceledException or ObjectDisposedException or IOException)
+            {
+                return e is not RpcException failure || _calls.IsFinal(failure);
+            }
+        }
+    }
 
     /// <summary>Revokes a lease if it has no keys in any namespace. After a failure, it is left to expire.</summary>
     internal async Task RevokeIfUnusedAsync(long id, CancellationToken cancellation)

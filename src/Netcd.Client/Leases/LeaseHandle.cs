@@ -15,6 +15,7 @@ public sealed class LeaseHandle : IAsyncDisposable
     private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _renewals;
+    private volatile bool _isGone;
     private int _disposed;
     private long _renewed;
     private long _granted;
@@ -40,6 +41,9 @@ public sealed class LeaseHandle : IAsyncDisposable
     /// <summary>Queues that this lease stands in.</summary>
     internal QueueKeyUsage Places { get; } = new();
 
+    /// <summary>Whether the lease was given up without word from the cluster, which may be unreachable.</summary>
+    internal bool IsAbandoned => _lost.IsCancellationRequested && !_isGone;
+
     /// <summary>The lease's ID, for attaching keys.</summary>
     public long Id { get; }
 
@@ -56,8 +60,8 @@ public sealed class LeaseHandle : IAsyncDisposable
     public TimeSpan TimeLeft => _lost.IsCancellationRequested ? TimeSpan.Zero : Left(TimeSpan.FromTicks(Interlocked.Read(ref _granted)), Interlocked.Read(ref _renewed));
 
     /// <summary>
-    /// Stops renewing and revokes the lease, which deletes its keys. If no member is reachable, the lease expires
-    /// later.
+    /// Stops renewing and revokes the lease, which deletes its keys. If no member is reachable, the revocation is
+    /// retried in the background until the client is disposed.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -66,22 +70,55 @@ public sealed class LeaseHandle : IAsyncDisposable
             return;
         }
 
-        bool wasLost = _lost.IsCancellationRequested;
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _renewals.ConfigureAwait(false);
-        if (wasLost)
-        {
-            return;
-        }
+        bool wasAbandoned = IsAbandoned;
+        await StopRenewingAsync().ConfigureAwait(false);
 
+        // A cluster extends all leases after an outage, so even a lost lease can keep blocking its locks.
+        Task revocation = _leases.CleanUpAsync(RevokeAsync);
+        await (wasAbandoned ? Task.CompletedTask : revocation).ConfigureAwait(false);
+    }
+
+    /// <summary>Cancels <see cref="Lost"/> now, because the cluster has said that the lease does not exist.</summary>
+    internal Task MarkGoneAsync()
+    {
+        _isGone = true;
+        return StopRenewingAsync();
+    }
+
+    /// <summary>Checks whether the lease was revoked, without waiting for the next renewal.</summary>
+    internal async Task VerifyAsync(CancellationToken cancellation)
+    {
         try
         {
-            await _leases.EndAsync(Id).ConfigureAwait(false);
+            if (!Lost.IsCancellationRequested && !await _leases.ExistsAsync(Id, cancellation).ConfigureAwait(false))
+            {
+                await MarkGoneAsync().ConfigureAwait(false);
+            }
         }
-        catch (Exception e) when (e is RpcException or ObjectDisposedException)
+        catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
         {
-            // It has ended already, or is not renewed any more: it expires by itself, at the latest after its time to live.
+            // The next renewal finds out.
         }
+    }
+
+    private async Task StopRenewingAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _renewals.ConfigureAwait(false);
+    }
+
+    private async Task RevokeAsync()
+    {
+        try
+        {
+            await Places.DeleteDetachedAsync().ConfigureAwait(false);
+        }
+        catch (RpcException e) when (CallReport.IsRefusal(e))
+        {
+            // A refusal, for example by a rate limit, must not keep the lease alive.
+        }
+
+        await (_isGone ? Task.CompletedTask : _leases.EndAsync(Id)).ConfigureAwait(false);
     }
 
     private async Task RenewAsync(long asked)
@@ -107,13 +144,15 @@ public sealed class LeaseHandle : IAsyncDisposable
                     await Task.Delay(Timeouts.Clamp(granted) / 3, _clock, ended.Token).ConfigureAwait(false);
                 }
             }
+
+            _isGone = true;
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
         {
             // However the renewals ended, the lease cannot be relied on any more; that is what Lost says.
         }
 
-        ClientMetrics.SessionEnded(isLost: !_stop.IsCancellationRequested);
+        ClientMetrics.SessionEnded(isLost: _isGone || !_stop.IsCancellationRequested);
         await _lost.CancelAsync().ConfigureAwait(false);
     }
 

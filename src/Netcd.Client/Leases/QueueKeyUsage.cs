@@ -8,6 +8,7 @@ internal sealed class QueueKeyUsage
 {
     private readonly Dictionary<EtcdBytes, int> _users = [];
     private readonly HashSet<EtcdBytes> _guarded = [];
+    private readonly Dictionary<EtcdBytes, Func<Task>> _deletions = [];
 
     /// <summary>Only one at a time creates a key.</summary>
     public LocalQueues Creation { get; } = new();
@@ -46,6 +47,7 @@ internal sealed class QueueKeyUsage
                 return false;
             }
 
+            _deletions.Remove(key);
             return _users.Remove(key);
         }
     }
@@ -57,5 +59,26 @@ internal sealed class QueueKeyUsage
         {
             return _users.ContainsKey(key);
         }
+    }
+
+    /// <summary>Records how to delete a key in use if a put has detached it from the lease.</summary>
+    public void Track(EtcdBytes key, Func<Task> deleteIfDetached)
+    {
+        lock (_users)
+        {
+            _deletions[key] = deleteIfDetached;
+        }
+    }
+
+    /// <summary>Deletes the keys in use that revoking the lease would leave behind.</summary>
+    public Task DeleteDetachedAsync()
+    {
+        Func<Task>[] deletions;
+        lock (_users)
+        {
+            deletions = [.. _deletions.Values];
+        }
+
+        return Task.WhenAll(deletions.Select(static delete => delete()));
     }
 }

@@ -9,7 +9,8 @@ namespace Netcd.Server.Grpc;
 
 /// <summary>
 /// Refuses calls that this member cannot serve at present: most of them while it is a learner, and those whose metadata
-/// <c>hasleader</c> asks for a leader while there is none. Such streams end when there has been none for three election time-outs.
+/// <c>hasleader</c> asks for a leader while there is none. Such streams, locks and campaigns end when there has been
+/// no leader for three election timeouts.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemberGuard : RpcInterceptor, IDisposable
@@ -62,7 +63,7 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
         {
             _errors.Fail(call, EtcdError.NoLeader);
         }
-        else if (call.Method.Kind != RpcMethodKind.Unary)
+        else if (MayWaitForever(call.Method))
         {
             lock (_gate)
             {
@@ -74,7 +75,7 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     /// <inheritdoc/>
     public override void OnCompleted(RpcCall call)
     {
-        if (call.Method.Kind != RpcMethodKind.Unary)
+        if (MayWaitForever(call.Method))
         {
             lock (_gate)
             {
@@ -93,6 +94,9 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     /// <summary>Of the ranges only the serializable ones are; who serves them looks at that.</summary>
     private static bool IsServedByLearner(RpcMethod method) => method.Path is Range or "/etcdserverpb.Maintenance/Status" or "/etcdserverpb.Maintenance/Snapshot"
         || method.Service == "netcd.Sharing";
+
+    private static bool MayWaitForever(RpcMethod method) => method.Kind != RpcMethodKind.Unary
+        || method.Path is "/v3lockpb.Lock/Lock" or "/v3electionpb.Election/Campaign";
 
     private static bool IsServedWithoutDirectory(RpcMethod method) => IsServedByLearner(method)
         || method.Path is "/etcdserverpb.Auth/Authenticate" or "/etcdserverpb.Cluster/MemberList";

@@ -24,7 +24,8 @@ internal static class LockCommands
             """
             The command receives the lock's key and revision in the environment variables ETCD_LOCK_KEY and
             ETCD_LOCK_REV. etcdctl exits with the command's exit status. It passes SIGTERM, SIGINT, SIGHUP and SIGQUIT
-            to the command and its child processes, and holds the lock until they have exited.
+            to the command and its child processes, and holds the lock until they have exited. A signal that has already
+            reached them is not repeated. On Linux, they are killed if etcdctl is killed.
 
             If the lock cannot be renewed, they get SIGTERM in the last third of --ttl, and SIGKILL before it runs out.
             If it is taken away, they get SIGTERM, and SIGKILL 5 seconds later. etcdctl then exits with status 1.
@@ -104,7 +105,7 @@ internal static class LockCommands
     {
         try
         {
-            return (await session.Client.Kv.GetAsync(held.Key)).Kvs.Count == 0;
+            return (await session.Client.Kv.GetAsync(held.Key)).Kvs.FirstOrDefault()?.CreateRevision != held.Revision;
         }
         catch (RpcException)
         {

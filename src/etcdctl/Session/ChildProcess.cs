@@ -11,6 +11,8 @@ internal static class ChildProcess
     private const int FirstSignal = 128;
     private const int LastSignal = FirstSignal + 64;
     private const int BrokenPipe = 13;
+    private const int LinuxUser1 = 10;
+    private const int LinuxUser2 = 12;
 
     /// <summary>Runs a command to its end.</summary>
     /// <param name="command">The program and its arguments.</param>
@@ -32,7 +34,8 @@ internal static class ChildProcess
             return null;
         }
 
-        StopIgnoringBrokenPipes();
+        // .NET ignores SIGPIPE, and a child would inherit that, so a pipeline in it would never end.
+        IgnoreOnlyHere(BrokenPipe);
         var start = new ProcessStartInfo(program, command.Skip(1)) { RedirectStandardInput = true, UseShellExecute = false };
         foreach ((string name, string value) in variables)
         {
@@ -60,16 +63,26 @@ internal static class ChildProcess
         _ => new ChildResult(code, $"exit status {code}"),
     };
 
+    /// <summary>Lets this process survive SIGUSR1 and SIGUSR2 on Linux, as etcd's tools do.</summary>
+    public static void IgnoreUserSignals()
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            IgnoreOnlyHere(LinuxUser1);
+            IgnoreOnlyHere(LinuxUser2);
+        }
+    }
+
     /// <summary>
-    /// .NET ignores SIGPIPE, and a child inherits that, so a pipeline in it would never end. A handler is not
-    /// inherited. Any harmless C function therefore gives children the default, and keeps this process alive.
+    /// A handler is not inherited. Any harmless C function therefore gives children the signal's default action, and
+    /// keeps this process alive.
     /// </summary>
-    private static void StopIgnoringBrokenPipes()
+    private static void IgnoreOnlyHere(int signal)
     {
         if (!OperatingSystem.IsWindows()
             && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "getpid", out nint harmless))
         {
-            _ = SetHandler(BrokenPipe, harmless);
+            _ = SetHandler(signal, harmless);
         }
     }
 

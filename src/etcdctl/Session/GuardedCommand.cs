@@ -10,6 +10,7 @@ internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
 {
     private const int Interrupt = 2;
     private const int Quit = 3;
+    private const string JobVariable = "NETCD_JOB";
 
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
@@ -23,6 +24,9 @@ internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
     ];
 
     private readonly Channel<int> _signals = Channel.CreateBounded<int>(16);
+    private readonly HashSet<int> _delivered = [];
+    private Sentinel? _inGroup;
+    private Sentinel? _outsideGroup;
 
     /// <summary>Whether the command was stopped while the lock was still held, because renewals had failed.</summary>
     public bool WasStoppedEarly { get; private set; }
@@ -43,15 +47,21 @@ internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
         try
         {
             interrupted.ThrowIfCancellationRequested();
-            using var keyboard = new KeyboardSignals();
+            variables = new(variables) { [JobVariable] = Guid.NewGuid().ToString("N") };
+            _inGroup = Sentinel.Start($"{JobVariable}={variables[JobVariable]}", leavesGroup: false);
+            _outsideGroup = Sentinel.Start($"{JobVariable}={variables[JobVariable]}", leavesGroup: true);
+            await RefreshSentinelsAsync();
+            interrupted.ThrowIfCancellationRequested();
             using Process? process = ChildProcess.Start(command, variables, out string problem);
             if (process is null)
             {
                 return new ChildResult(null, problem);
             }
 
+            Guard(process.Id);
+            using IDisposable? fallback = _inGroup is null ? DeathSignal.Arm(process.Id) : null;
             var tree = new ProcessTree(process, variables);
-            if (!await WaitAsync(process, tree, keyboard, lost))
+            if (!await WaitAsync(process, tree, lost))
             {
                 WasStoppedEarly = !lost.IsCancellationRequested;
                 await StopAsync(tree);
@@ -62,6 +72,8 @@ internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
         }
         finally
         {
+            _inGroup?.Dispose();
+            _outsideGroup?.Dispose();
             Array.ForEach(handlers, static handler => handler.Dispose());
         }
     }
@@ -76,12 +88,10 @@ internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
         });
 
     /// <summary>Returns false if the lock is lost, or is about to be, before the processes have exited.</summary>
-    private async Task<bool> WaitAsync(
-        Process process, ProcessTree tree, KeyboardSignals keyboard, CancellationToken lost)
+    private async Task<bool> WaitAsync(Process process, ProcessTree tree, CancellationToken lost)
     {
         Task exit = process.WaitForExitAsync(lost);
         Task signal = Task.CompletedTask;
-        bool isSignaled = false;
         while (!exit.IsCompleted)
         {
             if (SafeTime is not { Ticks: > 0 } rest)
@@ -91,20 +101,21 @@ internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
 
             signal = signal.IsCompleted ? _signals.Reader.WaitToReadAsync(CancellationToken.None).AsTask() : signal;
             await Task.WhenAny(exit, signal, Task.Delay(Min(rest, LongestWait), context.Clock, lost));
-            isSignaled |= Forward(tree, keyboard);
+            await ForwardAsync(tree);
         }
 
-        if (!isSignaled && !lost.IsCancellationRequested && tree.IsRunning)
+        Guard(process.HasExited ? null : process.Id);
+        if (_delivered.Count == 0 && !lost.IsCancellationRequested && tree.IsRunning)
         {
             // Ctrl-C can end the command before this process has seen the signal.
             await Task.Delay(SignalDelay, context.Clock, CancellationToken.None);
-            isSignaled = Forward(tree, keyboard);
+            await ForwardAsync(tree);
         }
 
-        if (isSignaled && !lost.IsCancellationRequested && tree.IsRunning)
+        if (_delivered.Count > 0 && !lost.IsCancellationRequested && tree.IsRunning)
         {
-            // A shell starts its background jobs with SIGINT ignored.
-            tree.Signal(ProcessTree.Terminate);
+            // A shell starts its background jobs with SIGINT ignored. The other processes are already stopping.
+            tree.Signal(ProcessTree.Terminate, id => _delivered.All(number => ProcessTree.Ignores(id, number)));
             while (tree.IsRunning)
             {
                 if (lost.IsCancellationRequested || SafeTime <= TimeSpan.Zero)
@@ -113,23 +124,46 @@ internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
                 }
 
                 await Task.Delay(PollInterval, context.Clock, CancellationToken.None);
-                Forward(tree, keyboard);
+                await ForwardAsync(tree);
             }
         }
 
         return !lost.IsCancellationRequested;
     }
 
-    private bool Forward(ProcessTree tree, KeyboardSignals keyboard)
+    /// <summary>Passes signals to the processes that lack them, because many programs abort at a second one.</summary>
+    private async Task ForwardAsync(ProcessTree tree)
     {
-        bool any = false;
-        for (; _signals.Reader.TryRead(out int number); any = true)
+        if (!_signals.Reader.TryPeek(out _))
         {
-            // The terminal has already sent its signals to the command, and many programs abort at a second Ctrl-C.
-            tree.Signal(number is Interrupt or Quit && keyboard.HasReachedChildren() ? 0 : number);
+            return;
         }
 
-        return any;
+        // A supervisor such as systemd signals this process first, and then each of the others.
+        await Task.Delay(tree.IsRunning ? SignalDelay : TimeSpan.Zero, context.Clock);
+        HashSet<int> received = [];
+        while (_signals.Reader.TryRead(out int number))
+        {
+            received.Add(number);
+        }
+
+        await RefreshSentinelsAsync();
+        foreach (int number in received)
+        {
+            bool reachedGroup = _inGroup?.Take(number) ?? (number is Interrupt or Quit && ProcessTree.IsInForeground);
+            bool reachedOthers = _outsideGroup?.Take(number) ?? false;
+            tree.Signal(number, id => !(ProcessTree.IsInOwnGroup(id) ? reachedGroup : reachedOthers));
+            _delivered.Add(number);
+        }
+    }
+
+    private Task RefreshSentinelsAsync() => Task.WhenAll(
+        _inGroup?.RefreshAsync() ?? Task.CompletedTask, _outsideGroup?.RefreshAsync() ?? Task.CompletedTask);
+
+    private void Guard(int? process)
+    {
+        _inGroup?.Guard(process);
+        _outsideGroup?.Guard(process);
     }
 
     private async Task StopAsync(ProcessTree tree)

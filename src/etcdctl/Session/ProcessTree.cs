@@ -29,20 +29,28 @@ internal sealed class ProcessTree(Process root, IReadOnlyDictionary<string, stri
 
     /// <summary>Whether the terminal sends its signals, such as Ctrl-C, to this process and its children.</summary>
     public static bool IsInForeground => OperatingSystem.IsLinux()
-        ? Read(Environment.ProcessId) is { IsInForeground: true }
+        ? Read(Environment.ProcessId) is { } own && own.Group == own.ForegroundGroup
         : !Console.IsInputRedirected;
 
     /// <summary>Whether the child or a descendant is still running.</summary>
     public bool IsRunning => Find().Count > 0;
 
-    /// <summary>Sends a signal to all processes. Signal 0 only finds them. On Windows, any other kills them.</summary>
-    public void Signal(int number)
+    /// <summary>Returns whether a process is in the process group of this one.</summary>
+    public static bool IsInOwnGroup(int id) => Read(id)?.Group == Read(Environment.ProcessId)?.Group;
+
+    /// <summary>Returns whether a process ignores a signal.</summary>
+    public static bool Ignores(int id, int signal) =>
+        ulong.TryParse(Read(id)?.IgnoredSignals, out ulong mask) && (mask & (1UL << (signal - 1))) != 0;
+
+    /// <summary>Sends a signal to all processes, or to the selected ones. On Windows, it kills them.</summary>
+    public void Signal(int number, Predicate<int>? selects = null)
     {
+        List<int> targets = Find().FindAll(id => selects?.Invoke(id) ?? true);
         if (!OperatingSystem.IsWindows())
         {
-            Find().ForEach(id => _ = SendSignal(id, number));
+            targets.ForEach(id => _ = SendSignal(id, number));
         }
-        else if (number != 0)
+        else if (selects is null || targets.Count > 0)
         {
             root.Kill(entireProcessTree: true);
         }
@@ -56,7 +64,7 @@ internal sealed class ProcessTree(Process root, IReadOnlyDictionary<string, stri
             string text = File.ReadAllText($"/proc/{id}/stat");
             string[] fields = text[(text.LastIndexOf(')') + 1)..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
             return fields is [not ("Z" or "X"), var parent, var group, _, _, var foreground, ..]
-                ? new Status(id, int.Parse(parent, CultureInfo.InvariantCulture), fields[19], group == foreground)
+                ? new(id, int.Parse(parent, CultureInfo.InvariantCulture), fields[19], group, foreground, fields[30])
                 : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -108,5 +116,6 @@ internal sealed class ProcessTree(Process root, IReadOnlyDictionary<string, stri
         }
     }
 
-    private sealed record Status(int Id, int Parent, string Started, bool IsInForeground);
+    private sealed record Status(
+        int Id, int Parent, string Started, string Group, string ForegroundGroup, string IgnoredSignals);
 }

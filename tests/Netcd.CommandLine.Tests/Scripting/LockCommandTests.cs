@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.Etcdctl.Session;
 using Netcd.Processes;
 using Netcd.TestSupport;
 
@@ -111,6 +112,54 @@ public sealed class LockCommandTests(SharedServer server)
     [InlineData("exit 255", "exit status 255")]
     public async Task The_end_of_a_command_is_reported(string script, string report) =>
         Assert.Contains(report, (await RunAsync("lock", "end", "--", "sh", "-c", script)).Error);
+
+    [LinuxFact]
+    public async Task Killing_etcdctl_kills_the_command_with_its_children_and_orphans()
+    {
+        const string Tree = "(sleep 300 &); env -i sleep 300 & echo started; wait";
+        using Process holder = StartInOwnGroup("killed", Tree);
+        await Soon.Async(holder.StandardOutput.ReadLineAsync());
+
+        holder.Kill();
+
+        // The output ends when the last process that has inherited it is gone.
+        await Soon.Async(holder.StandardOutput.ReadToEndAsync());
+    }
+
+    [LinuxFact]
+    public async Task Without_a_shell_the_kernel_kills_the_command()
+    {
+        using Process child = Process.Start("sleep", "300");
+
+        DeathSignal.Arm(child.Id)!.Dispose();
+
+        await Soon.Async(child.WaitForExitAsync());
+        Assert.Equal(137, child.ExitCode);
+    }
+
+    [ExtendedTheory]
+    [InlineData("kill -TERM -$1", "")]
+    [InlineData("kill -TERM -$1", "setsid")]
+    [InlineData("kill -USR1 $1; kill -USR2 $1; kill -TERM $1", "")]
+    public async Task A_job_gets_a_stop_signal_once(string signals, string launcher)
+    {
+        // The job cleans up for a second, during which it would report another signal.
+        const string Counter =
+            "trap \"echo signal; left=10\" TERM; left=600; echo; while [ $((left -= 1)) -gt 0 ]; do sleep 0.1; done";
+        using Process holder = StartInOwnGroup("once", $"{launcher} sh -c '{Counter}' 2>/dev/null; true");
+        await Soon.Async(holder.StandardOutput.ReadLineAsync());
+
+        using Process kill = Process.Start("sh", ["-c", signals, "sh", $"{holder.Id}"]);
+
+        Assert.Equal("signal\n", await Soon.Async(holder.StandardOutput.ReadToEndAsync()));
+    }
+
+    private Process StartInOwnGroup(string name, string script) => Process.Start(
+        new ProcessStartInfo(
+            "setsid", [NetcdServer.Tools.Etcdctl, .. server.Flags, "lock", name, "--", "sh", "-c", script])
+        {
+            RedirectStandardOutput = true,
+        })!;
 
     private async Task RevokeAsync(TempFolder directory)
     {

@@ -30,6 +30,21 @@ BUGS = [
     ("conf-change-not-durable", "a membership change takes effect before its commit is durable", "alone,members", [
         (CORE + "Consensus/WalLoop.cs", "            wal.Flush(sync: true);\n            then();", "            if (!$BUG)\n            {\n                wal.Flush(sync: true);\n            }\n\n            then();")]),
 
+    # Locks and elections
+    ("contender-without-key", "a candidate wins although its lease has ended (#19597)", "locks", [
+        (CORE + "Coordination/Contender.cs", "        if (current.Kvs is not [var own]",
+         "        if ($BUG && value is not null && current.Kvs.Count == 0) current.Kvs.Add(new KeyValue"
+         " { CreateRevision = CreateRevision, ModRevision = _claim, Lease = lease });\n"
+         "        if (current.Kvs is not [var own]")]),
+    ("contender-queued-again", "a key that was deleted and queued again wins", "locks", [
+        (CORE + "Coordination/Contender.cs", "own.CreateRevision != CreateRevision)",
+         "(own.CreateRevision != CreateRevision && !$BUG))"),
+        (CORE + "Coordination/Contender.cs", "bool isClaimed = ",
+         "bool isClaimed = ($BUG && own.CreateRevision != CreateRevision) || ")]),
+    ("contender-withdraws-retry", "an abandoned call deletes the key with which its retry has won", "locks", [
+        (CORE + "Coordination/Contender.cs", "KeyCompare.IsUnchangedSince(Key, _claim)",
+         "$BUG ? KeyCompare.IsFrom(Key, CreateRevision) : KeyCompare.IsUnchangedSince(Key, _claim)")]),
+
     # Applied position and determinism
     ("index-ahead-of-data", "the stored applied index is ahead of the data (#13766)", "single,crash-disk", [
         (CORE + "Backend/BufferedState.cs", "(index, term) = (_index, _term);", "(index, term) = (_index + ($BUG ? 1UL : 0), _term);")]),

@@ -52,6 +52,9 @@ internal sealed class Cast(Profile profile, Stage stage)
         Add(profile.ReleaseOperators, _ => new ReleaseWorkload(simulated, simulated.NewSimClient("release")).RunAsync());
         Add(Math.Sign(profile.GreedyConnections), _ =>
             new GreedyWorkload(simulated, stage.NewClient("pacer", pinned: false), profile.GreedyConnections).RunAsync());
+        var contenders = new ContenderWorkload(simulated);
+        Add(profile.Contenders, _ => contenders.ContendAsync(simulated.NewSimClient("contender")));
+        Add(Math.Sign(profile.Contenders), _ => contenders.InterfereAsync(simulated.NewSimClient("operator")));
         int v2Clients = simulated.Cluster.Settings.Releases.ServesV2 ? profile.V2Clients : 0;
         Add(v2Clients, _ => new V2WaitWorkload(simulated, simulated.NewSimClient("wait")).RunAsync());
         Add(v2Clients, i => new V2Workload(simulated, simulated.NewSimClient("v2"), i).RunAsync());

@@ -34,6 +34,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Clients that fight for a lock.</summary>
     public int LockClients { get; init; }
 
+    /// <summary>The number of clients of the Lock and Election services.</summary>
+    public int Contenders { get; init; }
+
     /// <summary>Clients that behave like a Kubernetes API server.</summary>
     public int KubernetesClients { get; init; }
 

@@ -48,6 +48,20 @@ public static class Profiles
         new("clock", "calendars jump, clocks drift, processes stand still", Three, [ClockJump, ClockRate, Pause, Overload, SlowLoop, Kill]) { LeaseClients = 3 },
         new("lease", "many short leases and locks, with leader changes", Many, [Isolate, Kill, Pause, StuckSync, SlowLoop]) { LeaseClients = 5, LockClients = 3, KvClients = 1 },
         new(
+            "locks",
+            "clients of the Lock and Election services lose leases and keys, and retry around frozen members",
+            Many,
+            [Pause, Pause, Isolate, Kill, SlowLoop, PowerLossOfAll])
+        {
+            Contenders = 5,
+            FaultRate = 0.4,
+            Length = TimeSpan.FromSeconds(30),
+            KvClients = 0,
+            RegisterClients = 0,
+            LeaseClients = 0,
+            WatchClients = 0,
+        },
+        new(
             "uneven",
             "members have different election timeouts, and leaders fail while short leases are granted and renewed",
             Many,

@@ -9,6 +9,9 @@ namespace Netcd.Simulation.Verification;
 /// <summary>Everything that happened was asked for, once: values are unique to their requests, so each may show up in one revision only.</summary>
 internal sealed class OriginCheck(Truth truth, IReadOnlyList<Operation> record, Violations violations)
 {
+    /// <summary>The Lock and Election services write these keys, and <see cref="LockCheck"/> covers them.</summary>
+    public const string QueuePrefix = "queue/";
+
     private readonly Dictionary<ByteString, Operation> _askedFor = [];
     private readonly Dictionary<ByteString, long> _happenedAt = [];
     private readonly Dictionary<string, long> _leases = [];
@@ -52,6 +55,11 @@ internal sealed class OriginCheck(Truth truth, IReadOnlyList<Operation> record, 
 
     private void Check(TruthRevision revision, TruthChange change)
     {
+        if (change.Key.StartsWith(QueuePrefix, StringComparison.Ordinal))
+        {
+            return;
+        }
+
         if (change.IsDelete)
         {
             CheckDelete(revision, change);

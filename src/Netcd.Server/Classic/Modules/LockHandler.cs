@@ -43,6 +43,12 @@ internal sealed class LockHandler(V2Api v2, V2Access access, ILog log) : IPathHa
 
         RequestForm form = await RequestForm.ReadAsync(exchange, query);
         var queue = new LockQueue(v2, name);
+        if (await queue.CatchUpAsync() is { Failed: true, Error.Code: V2ErrorCode.RaftInternal } withoutQuorum)
+        {
+            await Done(exchange, withoutQuorum);
+            return;
+        }
+
         await (exchange.Method switch
         {
             "POST" when !isLeader => AcquireAsync(exchange, queue, form, form.First("value"), "Acquire"),

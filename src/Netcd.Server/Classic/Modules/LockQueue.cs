@@ -48,20 +48,25 @@ internal sealed class LockQueue(V2Api requests, string name)
             index = created.Event.Node.CreatedIndex;
         }
 
-        bool isMine = await WaitAsync(index, ttl, patience, cancellation);
-        if (isMine)
+        (bool isFirst, ulong written) = await WaitAsync(index, ttl, patience, cancellation);
+        if (isFirst)
         {
-            await RenewAsync(index, ttl);
-            return index;
+            // This member's copy may be stale. Only a committed renewal shows that the entry still exists.
+            return !(await RenewAsync(index, ttl)).Failed && Holder?.Index == index ? index : null;
         }
 
         if (shared is null)
         {
-            await ReleaseAsync(index);
+            // A retry with the same value renews the entry when it wins, and must then keep it.
+            await requests.ProposeAsync(
+                new V2Request { Method = V2Request.Delete, Path = PathOf(index), PrevIndex = written });
         }
 
         return null;
     }
+
+    /// <summary>Waits until this member has every committed change. Fails without a quorum.</summary>
+    public ValueTask<V2Result> CatchUpAsync() => requests.GetLinearizableAsync(_path, recursive: false);
 
     /// <summary>Gives an entry a new TTL.</summary>
     public ValueTask<V2Result> RenewAsync(ulong index, TimeSpan ttl) =>
@@ -85,8 +90,11 @@ internal sealed class LockQueue(V2Api requests, string name)
         return null;
     }
 
-    private async ValueTask<bool> WaitAsync(ulong index, TimeSpan ttl, TimeSpan? patience, CancellationToken cancellation)
+    /// <summary>Returns whether the entry has become the first, and the index of this call's last write.</summary>
+    private async ValueTask<(bool IsFirst, ulong Written)> WaitAsync(
+        ulong index, TimeSpan ttl, TimeSpan? patience, CancellationToken cancellation)
     {
+        ulong written = index;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         if (patience is { } time && time > TimeSpan.Zero)
         {
@@ -104,7 +112,7 @@ internal sealed class LockQueue(V2Api requests, string name)
                 bool isFirst = entries.Count > 0 && entries[0].Index == index;
                 if (isFirst || patience == TimeSpan.Zero || !entries.Exists(e => e.Index == index) || limit.IsCancellationRequested)
                 {
-                    return isFirst;
+                    return (isFirst, written);
                 }
 
                 await NextChangeAsync(wakeUps.Reader, ttl / 2, limit.Token);
@@ -116,7 +124,8 @@ internal sealed class LockQueue(V2Api requests, string name)
 
             if (!limit.IsCancellationRequested)
             {
-                await RenewAsync(index, ttl);
+                V2Result renewed = await RenewAsync(index, ttl);
+                written = renewed.Failed ? written : renewed.Event.Node.ModifiedIndex;
             }
         }
     }

@@ -1,4 +1,4 @@
-using Google.Protobuf;
+using Netcd.Core.Coordination;
 using Netcd.Protocol.Election;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
@@ -19,80 +19,70 @@ internal sealed class ElectionService(CoordinationApis apis)
         table.Unary("/v3electionpb.Election/Resign", ResignRequest.Parser, Resign);
     }
 
-    private async ValueTask<CampaignResponse?> Campaign(RpcCall call, CampaignRequest request)
-    {
-        var kv = new CoordinationClient(apis, call);
-        var queue = new ContenderQueue(request.Name);
-        long lease = await kv.LeaseAsync(request.Lease);
-        ByteString key = queue.KeyOf(lease);
-        TxnResponse entered = await kv.TxnAsync(new TxnRequest
+    private ValueTask<CampaignResponse?> Campaign(RpcCall call, CampaignRequest request) =>
+        apis.ServeAsync(call, async kv =>
         {
-            Compare = { KeyCompare.IsAbsent(key) },
-            Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = request.Value, Lease = lease } } },
-            Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
-        });
-        KeyValue? known = entered.Succeeded ? null : entered.Responses[0].ResponseRange.Kvs[0];
-        var leader = new LeaderKey { Name = request.Name, Key = key, Rev = known?.CreateRevision ?? entered.Header.Revision, Lease = lease };
-        try
-        {
-            if (known is not null && known.Value != request.Value)
+            long lease = await kv.LeaseAsync(request.Lease);
+            Contender own = apis.ContenderFor(kv, request.Name, lease, request.Value);
+            if (!await own.WinAsync(call.Cancellation))
             {
-                await ProclaimAsync(kv, leader, lease, request.Value);
+                throw new RpcException(RpcStatusCode.Unknown, "election: session is expired");
             }
 
-            await queue.WaitForEarlierAsync(kv, leader.Rev - 1);
-        }
-        catch (Exception e) when (e is OperationCanceledException || (e is RpcException && call.IsOver))
+            var leader = new LeaderKey { Name = request.Name, Key = own.Key, Rev = own.CreateRevision, Lease = lease };
+            return new CampaignResponse { Header = apis.Responses.Header(own.QueuedAt), Leader = leader };
+        });
+
+    private ValueTask<ProclaimResponse?> Proclaim(RpcCall call, ProclaimRequest request) =>
+        apis.ServeAsync(call, async kv =>
         {
-            await ResignAsync(new CoordinationClient(apis, call) { IsCleanup = true }, leader);
-            throw;
-        }
+            LeaderKey leader = Given(request.Leader);
+            long lease = await kv.LeaseAsync(leader.Lease);
+            var put = new PutRequest { Key = leader.Key, Value = request.Value, Lease = lease };
+            TxnResponse written = await kv.TxnAsync(new TxnRequest
+            {
+                Compare = { KeyCompare.IsFrom(leader.Key, leader.Rev) },
+                Success = { new RequestOp { RequestPut = put } },
+            });
+            return written.Succeeded
+                ? new ProclaimResponse { Header = apis.Responses.Header(written.Header.Revision) }
+                : throw new RpcException(RpcStatusCode.Unknown, "election: not leader");
+        });
 
-        return new CampaignResponse { Header = entered.Header, Leader = leader };
-    }
+    private ValueTask<LeaderResponse?> Leader(RpcCall call, LeaderRequest request) => apis.ServeAsync(call, async kv =>
+        LeaderIn(await kv.RangeAsync(new ContenderQueue(request.Name).First()))
+            ?? throw new RpcException(RpcStatusCode.Unknown, "election: no leader"));
 
-    private async ValueTask<ProclaimResponse?> Proclaim(RpcCall call, ProclaimRequest request)
+    private ValueTask<ResignResponse?> Resign(RpcCall call, ResignRequest request) => apis.ServeAsync(call, async kv =>
     {
-        var kv = new CoordinationClient(apis, call);
-        LeaderKey leader = Given(request.Leader);
-        return new() { Header = await ProclaimAsync(kv, leader, await kv.LeaseAsync(leader.Lease), request.Value) };
-    }
-
-    private async ValueTask<LeaderResponse?> Leader(RpcCall call, LeaderRequest request)
-    {
-        RangeResponse first = await new CoordinationClient(apis, call).RangeAsync(new ContenderQueue(request.Name).First());
-        return first.Kvs.Count > 0
-            ? new LeaderResponse { Header = first.Header, Kv = first.Kvs[0] }
-            : throw new RpcException(RpcStatusCode.Unknown, "election: no leader");
-    }
-
-    private async ValueTask<ResignResponse?> Resign(RpcCall call, ResignRequest request)
-    {
-        var kv = new CoordinationClient(apis, call);
         LeaderKey leader = Given(request.Leader);
         await kv.LeaseAsync(leader.Lease);
-        return new() { Header = await ResignAsync(kv, leader) };
-    }
+        long revision = await kv.DeleteIfAsync(KeyCompare.IsFrom(leader.Key, leader.Rev));
+        return new ResignResponse { Header = apis.Responses.Header(revision) };
+    });
 
-    private async ValueTask Observe(RpcCall call, LeaderRequest request, RpcStreamWriter<LeaderResponse> output)
-    {
-        var kv = new CoordinationClient(apis, call);
-        var queue = new ContenderQueue(request.Name);
-        while (true)
+    private async ValueTask Observe(RpcCall call, LeaderRequest request, RpcStreamWriter<LeaderResponse> output) =>
+        await apis.ServeAsync<LeaderResponse>(call, async kv =>
         {
-            RangeResponse first = await kv.RangeAsync(queue.First());
-            LeaderResponse leader = first.Kvs.Count > 0
-                ? new LeaderResponse { Header = first.Header, Kv = first.Kvs[0] }
-                : await WaitForOneAsync(kv, queue, first.Header.Revision);
-            await output.WriteAsync(leader);
-            await FollowAsync(kv, leader, output);
-        }
-    }
+            var queue = new ContenderQueue(request.Name);
+            while (true)
+            {
+                RangeResponse first = await kv.RangeAsync(queue.First());
+                LeaderResponse leader = LeaderIn(first)
+                    ?? await WaitForOneAsync(kv, queue.WatchAll(first.Header.Revision), call.Cancellation);
+                await output.WriteAsync(leader);
+                await FollowAsync(kv, leader, output, call.Cancellation);
+            }
+        });
 
-    /// <summary>The first who enters an empty queue.</summary>
-    private static async ValueTask<LeaderResponse> WaitForOneAsync(CoordinationClient kv, ContenderQueue queue, long fromRevision)
+    private LeaderResponse? LeaderIn(RangeResponse first) =>
+        first.Kvs is [var leader] ? new() { Header = apis.Responses.Header(first.Header.Revision), Kv = leader } : null;
+
+    /// <summary>Waits for the first candidate in an empty queue.</summary>
+    private static async ValueTask<LeaderResponse> WaitForOneAsync(
+        CoordinationClient kv, WatchCreateRequest queue, CancellationToken cancellation)
     {
-        using KeyWatch watch = kv.Watch(queue.WatchAll(fromRevision));
+        using KeyWatch watch = await kv.WatchAsync([queue], cancellation);
         while (await watch.NextAsync() is { } response)
         {
             foreach (Event change in response.Events)
@@ -110,9 +100,12 @@ internal sealed class ElectionService(CoordinationApis apis)
     }
 
     /// <summary>Sends each value that a leader proclaims until its key is gone.</summary>
-    private static async ValueTask FollowAsync(CoordinationClient kv, LeaderResponse leader, RpcStreamWriter<LeaderResponse> output)
+    private static async ValueTask FollowAsync(
+        CoordinationClient kv, LeaderResponse leader, RpcStreamWriter<LeaderResponse> output,
+        CancellationToken cancellation)
     {
-        using KeyWatch watch = kv.Watch(new WatchCreateRequest { Key = leader.Kv.Key, StartRevision = leader.Header.Revision + 1 });
+        using KeyWatch watch = await kv.WatchAsync(
+            [new() { Key = leader.Kv.Key, StartRevision = leader.Header.Revision + 1 }], cancellation);
         while (await watch.NextAsync() is { } response)
         {
             foreach (Event change in response.Events)
@@ -127,26 +120,6 @@ internal sealed class ElectionService(CoordinationApis apis)
         }
 
         throw ClosedEarly();
-    }
-
-    private static async ValueTask<ResponseHeader> ProclaimAsync(CoordinationClient kv, LeaderKey leader, long lease, ByteString value)
-    {
-        TxnResponse written = await kv.TxnAsync(new TxnRequest
-        {
-            Compare = { KeyCompare.IsFrom(leader.Key, leader.Rev) },
-            Success = { new RequestOp { RequestPut = new PutRequest { Key = leader.Key, Value = value, Lease = lease } } },
-        });
-        return written.Succeeded ? written.Header : throw new RpcException(RpcStatusCode.Unknown, "election: not leader");
-    }
-
-    private static async ValueTask<ResponseHeader> ResignAsync(CoordinationClient kv, LeaderKey leader)
-    {
-        TxnResponse written = await kv.TxnAsync(new TxnRequest
-        {
-            Compare = { KeyCompare.IsFrom(leader.Key, leader.Rev) },
-            Success = { new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = leader.Key } } },
-        });
-        return written.Header;
     }
 
     private static LeaderKey Given(LeaderKey? leader) =>

@@ -3,45 +3,42 @@ using Netcd.Core.Watch;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
-using Netcd.Rpc;
 
-namespace Netcd.Server.Grpc.Coordination;
+namespace Netcd.Core.Coordination;
 
 /// <summary>One watch inside of the server. One reader at a time; dispose it to end it.</summary>
 internal sealed class KeyWatch : IDisposable
 {
     private readonly WatchApi _watches;
     private readonly WatchStream _stream;
-    private readonly IDisposable? _tokenHold;
     private readonly CancellationToken _cancellation;
     private readonly CancellationTokenRegistration _registration;
     private readonly PooledBuffer _buffer = new(256);
 
     /// <summary>Takes a watch over.</summary>
     /// <param name="watches">Closes the stream.</param>
-    /// <param name="stream">A stream with this watch alone; closed with it.</param>
-    /// <param name="tokenHold">Keeps the caller's token valid. It is disposed with the watch.</param>
+    /// <param name="stream">The stream, which is closed with the watch.</param>
     /// <param name="cancellation">Ends the watch.</param>
-    public KeyWatch(WatchApi watches, WatchStream stream, IDisposable? tokenHold, CancellationToken cancellation)
+    public KeyWatch(WatchApi watches, WatchStream stream, CancellationToken cancellation)
     {
         _watches = watches;
         _stream = stream;
-        _tokenHold = tokenHold;
         _cancellation = cancellation;
         _registration = cancellation.UnsafeRegister(static s => ((WatchStream)s!).Dispose(), stream);
     }
 
     /// <summary>The next events.</summary>
     /// <returns>Null when the server stops.</returns>
-    /// <exception cref="RpcException">The watch was refused, or its revision is compacted.</exception>
+    /// <exception cref="CoordinationException">The watch was refused, or its revision is compacted.</exception>
     /// <exception cref="OperationCanceledException">The call is over.</exception>
     public async ValueTask<WatchResponse?> NextAsync()
     {
         while (await _stream.WaitToReadAsync())
         {
-            if (_stream.TryRead(out WatchMessage message) && Decode(message) is { } response && (response.Canceled || response.Events.Count > 0))
+            if (_stream.TryRead(out WatchMessage message) && Decode(message) is { } response
+                && (response.Canceled || response.Events.Count > 0))
             {
-                return response.Canceled ? throw new RpcException(RpcStatusCode.Unknown, ReasonOf(response)) : response;
+                return response.Canceled ? throw FailureOf(response) : response;
             }
         }
 
@@ -54,12 +51,11 @@ internal sealed class KeyWatch : IDisposable
     {
         _registration.Dispose();
         _watches.Close(_stream);
-        _tokenHold?.Dispose();
         _buffer.Dispose();
     }
 
-    private static string ReasonOf(WatchResponse response) =>
-        response.CompactRevision != 0 ? EtcdError.Compacted.Message() : response.CancelReason;
+    private static CoordinationException FailureOf(WatchResponse response) =>
+        response.CompactRevision != 0 ? new(EtcdError.Compacted) : new(response.CancelReason);
 
     private WatchResponse Decode(in WatchMessage message)
     {

@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Server.Grpc.Coordination;
+namespace Netcd.Core.Coordination;
 
-/// <summary>Compares of transactions on one key's create revision.</summary>
+/// <summary>Compares of transactions on one key's revisions.</summary>
 internal static class KeyCompare
 {
     /// <summary>The key does not exist.</summary>
@@ -16,5 +16,14 @@ internal static class KeyCompare
         Target = Compare.Types.CompareTarget.Create,
         Result = Compare.Types.CompareResult.Equal,
         CreateRevision = revision,
+    };
+
+    /// <summary>The key was last written at a revision.</summary>
+    public static Compare IsUnchangedSince(ByteString key, long revision) => new()
+    {
+        Key = key,
+        Target = Compare.Types.CompareTarget.Mod,
+        Result = Compare.Types.CompareResult.Equal,
+        ModRevision = revision,
     };
 }
