@@ -115,7 +115,9 @@ internal sealed class GuardedCommand(CtlContext context, LeaseHandle lease)
         if (_delivered.Count > 0 && !lost.IsCancellationRequested && tree.IsRunning)
         {
             // A shell starts its background jobs with SIGINT ignored. The other processes are already stopping.
-            tree.Signal(ProcessTree.Terminate, id => _delivered.All(number => ProcessTree.Ignores(id, number)));
+            tree.Signal(
+                ProcessTree.Terminate,
+                id => tree.HasEscaped(id) || _delivered.All(number => ProcessTree.Ignores(id, number)));
             while (tree.IsRunning)
             {
                 if (lost.IsCancellationRequested || SafeTime <= TimeSpan.Zero)

@@ -26,6 +26,7 @@ internal sealed class ProcessTree(Process root, IReadOnlyDictionary<string, stri
     // The start time tells a process from a later one that has the same ID.
     private readonly HashSet<(int Id, string Started)> _descendants = [];
     private readonly HashSet<(int Id, string Started)> _examined = [];
+    private List<int> _atLastSignal = [];
 
     /// <summary>Whether the terminal sends its signals, such as Ctrl-C, to this process and its children.</summary>
     public static bool IsInForeground => OperatingSystem.IsLinux()
@@ -42,10 +43,15 @@ internal sealed class ProcessTree(Process root, IReadOnlyDictionary<string, stri
     public static bool Ignores(int id, int signal) =>
         ulong.TryParse(Read(id)?.IgnoredSignals, out ulong mask) && (mask & (1UL << (signal - 1))) != 0;
 
+    /// <summary>Returns whether a process was started too late for the last signal, and has lost its parent.</summary>
+    public bool HasEscaped(int id) => !_atLastSignal.Contains(id) && Read(id) is { } it && !Find().Contains(it.Parent);
+
     /// <summary>Sends a signal to all processes, or to the selected ones. On Windows, it kills them.</summary>
     public void Signal(int number, Predicate<int>? selects = null)
     {
-        List<int> targets = Find().FindAll(id => selects?.Invoke(id) ?? true);
+        List<int> running = Find();
+        List<int> targets = running.FindAll(id => selects?.Invoke(id) ?? true);
+        _atLastSignal = running;
         if (!OperatingSystem.IsWindows())
         {
             targets.ForEach(id => _ = SendSignal(id, number));
