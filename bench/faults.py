@@ -3,15 +3,22 @@
 
     sudo bench/faults.py --netcd artifacts/netcd/etcd --etcd ~/.cache/netcd/etcd/3.5.30/etcd
     sudo bench/faults.py --netcd artifacts/netcd/etcd --runs 3 --fault kill --flag=--emulated-version=3.5
+    bench/faults.py --netcd artifacts/netcd/etcd --etcd ~/.cache/netcd/etcd/3.5.30/etcd --runs 3 --way all
 
 Each run starts a new cluster with default flags on a loopback address of its own. A client starts a put every 10 ms at
 a healthy member and every 100 ms at the faulty one, and renews a lease of 5 s at the healthy one. The report is a
 Markdown table. The disk faults need root, loop devices, mkfs.ext4, fsfreeze and strace.
+
+With --way, the puts go through each server's own etcdctl, client library, gateway or gRPC proxy, which has the faulty
+member first among its endpoints. The libraries start a put every 20 ms, also through the gRPC proxy. A new etcdctl
+starts every 200 ms, also through the gateway. "Failing writes" lasts from the fault until the start of the last put
+that failed, and 8 s means that it did not end. The libraries need the .NET SDK and Debian's golang-etcd-server-dev.
 """
 
 import argparse
 import asyncio
 import contextlib
+import functools
 import itertools
 import json
 import math
@@ -30,13 +37,17 @@ from typing import Any
 FAULTS = {
     "kill": "leader killed",
     "stop": "leader stopped (SIGSTOP)",
+    "follower-stop": "follower stopped (SIGSTOP)",
     "leader-hang": "leader's disk hangs",
     "follower-hang": "follower's disk hangs",
     "leader-slow": "leader's sync takes 300 ms",
 }
+SIGNALS = {"kill": signal.SIGKILL, "stop": signal.SIGSTOP, "follower-stop": signal.SIGSTOP}
+WAYS = ["etcdctl", "client", "gateway", "grpc-proxy"]
+ROOT = pathlib.Path(__file__).resolve().parent.parent
 FAULT_SECONDS = 8
 CALL_LIMIT_SECONDS = 8
-CLIENT_PORT, PEER_PORT = 23790, 23800
+CLIENT_PORT, PEER_PORT, PROXY_PORT = 23790, 23800, 23810
 KEY, LOCK = "aw==", "bG9jaw=="
 
 
@@ -164,7 +175,7 @@ async def measure(command: list[str], fault: str, host: str) -> dict[str, float]
 
         start = time.monotonic() + 0.5
         end = start + FAULT_SECONDS
-        is_alive = fault not in ("kill", "stop")
+        is_alive = fault not in SIGNALS
         load = asyncio.gather(
             healthy.repeat("kv/put", {"key": KEY}, 0.01, end),
             members[victim].repeat("kv/put", {"key": KEY}, 0.1, end if is_alive else 0),
@@ -172,7 +183,7 @@ async def measure(command: list[str], fault: str, host: str) -> dict[str, float]
         )
         await asyncio.sleep(0.5)
         if not is_alive:
-            os.kill(pids[victim], signal.SIGKILL if fault == "kill" else signal.SIGSTOP)
+            os.kill(pids[victim], SIGNALS[fault])
         elif fault.endswith("hang"):
             freeze = commands(["fsfreeze", "-f", str(disks[victim])], ["fsfreeze", "-u", str(disks[victim])])
             await asyncio.to_thread(stack.enter_context, freeze)
@@ -184,6 +195,83 @@ async def measure(command: list[str], fault: str, host: str) -> dict[str, float]
         for _, writer in itertools.chain(*(member.idle for member in members)):
             writer.close()
     return summarize(good, bad, start, end) | {"lease lost (runs)": 0 if is_kept else 1}
+
+
+@functools.cache
+def build_writer(server: str) -> list[str]:
+    """Builds the program that writes with a server's own client library, and returns its command."""
+    if server == "etcd":
+        build = "source scripts/test-tools.sh && debian_go build -o artifacts/writer ./bench/writer"
+        subprocess.run(["bash", "-c", build], cwd=ROOT, check=True)
+        return [str(ROOT / "artifacts/writer")]
+    project = ROOT / "bench/Netcd.Client.Bench"
+    subprocess.run(["dotnet", "build", "-c", "Release", "-v", "quiet", project], check=True, stdout=sys.stderr)
+    return ["dotnet", str(project / "bin/Release/net10.0/Netcd.Client.Bench.dll"), "write"]
+
+
+async def write_with_library(command: list[str], calls: list[Call]) -> None:
+    writer = await asyncio.create_subprocess_exec(*command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+    try:
+        while writer.stdout and (line := await writer.stdout.readline()):
+            milliseconds, succeeded = line.split()
+            calls.append(Call(time.monotonic() - int(milliseconds) / 1000, time.monotonic(), succeeded == b"true"))
+        raise RuntimeError(f"{command[0]} has exited")
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            writer.kill()
+        await writer.wait()
+
+
+async def write_with_etcdctl(command: list[str], calls: list[Call]) -> None:
+    async def put() -> None:
+        start = time.monotonic()
+        with process(*command, "put", "k", "v") as tool:
+            while tool.poll() is None and time.monotonic() < start + CALL_LIMIT_SECONDS:
+                await asyncio.sleep(0.005)
+            calls.append(Call(start, time.monotonic(), tool.returncode == 0))
+
+    async with asyncio.TaskGroup() as puts:
+        while True:
+            puts.create_task(put())
+            await asyncio.sleep(0.2)
+
+
+async def measure_way(server: str, command: list[str], fault: str, way: str, host: str) -> dict[str, float]:
+    """Runs one fault under writes that take one way into the cluster."""
+    writer = build_writer(server) if way in ("client", "grpc-proxy") else None
+    with contextlib.ExitStack() as stack:
+        work = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        pids = [start_member(stack, command, host, number, work / str(number)) for number in range(3)]
+        members = [Member(host, number) for number in range(3)]
+        victim = (await find_leader(members) + fault.startswith("follower")) % 3
+        for _, connection in itertools.chain(*(member.idle for member in members)):
+            connection.close()
+        endpoints = ",".join(f"{host}:{CLIENT_PORT + (victim + n) % 3}" for n in range(3))
+        if way in ("gateway", "grpc-proxy"):
+            front = f"{host}:{PROXY_PORT}"
+            flags = [f"--data-dir={work}/proxy", f"--advertise-client-url={front}"] if way == "grpc-proxy" else []
+            flags += [f"--endpoints={endpoints}", f"--listen-addr={front}"]
+            stack.enter_context(process(command[0], way, "start", *flags))
+            endpoints = front
+        etcdctl = [str(pathlib.Path(command[0]).with_name("etcdctl")), f"--endpoints={endpoints}"]
+        calls: list[Call] = []
+        async with asyncio.timeout(120), asyncio.TaskGroup() as group:
+            load = group.create_task(
+                write_with_library([*writer, endpoints], calls) if writer else write_with_etcdctl(etcdctl, calls)
+            )
+            while not any(call.succeeded for call in calls):
+                await asyncio.sleep(0.1)
+            await asyncio.sleep(1)
+            start = time.monotonic()
+            os.kill(pids[victim], SIGNALS[fault])
+            await asyncio.sleep(FAULT_SECONDS + CALL_LIMIT_SECONDS)
+            load.cancel()
+    end = start + FAULT_SECONDS
+    failed = [call.start - start for call in calls if not call.succeeded and start < call.start < end]
+    return {
+        f"{way}: time without writes": summarize(calls, [], start, end)["time without writes"],
+        f"{way}: failing writes": 1000 * max(failed, default=0),
+    }
 
 
 async def renew(member: Member, until: float) -> bool:
@@ -224,7 +312,12 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=20, help="runs for each fault and server (default: 20)")
     parser.add_argument("--fault", action="append", choices=FAULTS, help="fault to measure (default: all)")
     parser.add_argument("--flag", action="append", default=[], help="extra flag for netcd")
+    parser.add_argument("--way", action="append", default=[], choices=[*WAYS, "all"], help="way into the cluster")
     options = parser.parse_args()
+    ways = WAYS if "all" in options.way else options.way
+    faults = options.fault or list(SIGNALS if ways else FAULTS)
+    if ways and not SIGNALS.keys() >= set(faults):
+        parser.error(f"--way works with these faults: {', '.join(SIGNALS)}")
     if options.runs < 1:
         parser.error("--runs must be at least 1")
     servers = ({"etcd": [options.etcd]} if options.etcd else {}) | {"netcd": [options.netcd, *options.flag]}
@@ -233,10 +326,12 @@ def main() -> None:
 
     print("| fault | measurement | " + " | ".join(f"{name}: median (p99), ms" for name in servers) + " |")
     print("|---" * (2 + len(servers)) + "|")
-    for fault in options.fault or FAULTS:
+    for fault, way in itertools.product(faults, ways or [""]):
         results: dict[str, list[dict[str, float]]] = {name: [] for name in servers}
         for run, name in itertools.product(range(options.runs), servers):
-            results[name].append(asyncio.run(measure(servers[name], fault, host)))
+            command = servers[name]
+            trial = measure_way(name, command, fault, way, host) if way else measure(command, fault, host)
+            results[name].append(asyncio.run(trial))
             rounded = {key: round(value) for key, value in results[name][-1].items()}
             print(f"{fault}, run {run + 1} of {options.runs}, {name}: {rounded}", file=sys.stderr)
         for measurement in results["netcd"][0]:

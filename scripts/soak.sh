@@ -13,6 +13,7 @@
 #   workloads  runs fresh generated workloads beside etcd (needs what scripts/test-extended.sh needs)
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
 #   locks      lets the services, the .NET client and etcd's Go client contend for a lock, with 30 fresh seeds
+#   failover   combines etcdctl, the .NET client and both proxies with each fault of one member (needs root)
 #   drills     causes mishaps in real clusters, and recovers by following the advice that netcd prints
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
@@ -97,6 +98,13 @@ soak_locks() {
   prepare_interop_tests && run_extended_tests tests/Netcd.Interop.Tests --filter LockContestTests
 }
 
+# An MSBuild process that stayed behind in the namespace would have no network.
+soak_failover() {
+  prepare_interop_tests && locked install_debian_packages nftables &&
+    NETCD_MEMBER_FAULTS=all MSBUILDDISABLENODEREUSE=1 unshare --net sh -c 'ip link set lo up && exec "$@"' sh \
+      tests/run-extended.sh tests/Netcd.Interop.Tests --filter Failover.MemberFaultTests
+}
+
 soak_drills() {
   local -x NETCD_DRILLS=all
   prepare_interop_tests && run_extended_tests tests/Netcd.Interop.Tests --filter DrillTests
@@ -147,7 +155,7 @@ size_of() {
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
       ;;
     workloads) sed -nE 's/^Workloads: ([0-9]+)/\1 workloads/p' ;;
-    clusters | locks | drills | tenants)
+    clusters | locks | failover | drills | tenants)
       awk '/^(Passed|Failed|Skipped)! / { failed += $4; passed += $6; skipped += $8 }
         END { if (passed + failed) printf "%d tests passed, %d failed, %d skipped\n", passed, failed, skipped }'
       ;;
@@ -158,7 +166,7 @@ size_of() {
 
 stages=("$@")
 (($# > 0)) ||
-  stages=(seeds planted threads processes workloads clusters locks drills upgrade chart space undo tenants)
+  stages=(seeds planted threads processes workloads clusters locks failover drills upgrade chart space undo tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2

@@ -8,6 +8,12 @@ using Netcd.Client.Bench;
 const int Rounds = 3;
 var ours = new Dictionary<string, Func<string, IContestant>> { ["netcd"] = static url => new Ours(url), ["dotnet-etcd"] = static url => new DotnetEtcd(url) };
 
+if (args is ["write", var endpoints])
+{
+    await SteadyWriter.RunAsync(endpoints.Split(','));
+    return 0;
+}
+
 if (args is [var measurement, var server, var contestant] && Measurements.All.TryGetValue(measurement, out var measure))
 {
     foreach ((string row, double figure) in await measure(() => ours[contestant](server)))

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 
 namespace Netcd.Client;
@@ -31,8 +32,12 @@ internal sealed record CallReport(IReadOnlyList<FailedAttempt> Attempts, bool Ma
         or RpcStatusCode.Unimplemented or RpcStatusCode.Unauthenticated || NeedsAnotherMember(e);
 
     /// <summary>Returns whether a member rejected a call unread, for a reason that applies only to itself.</summary>
-    public static bool NeedsAnotherMember(RpcException e) => e.Message
-        is "etcdserver: rpc not supported for learner"
-        or "etcdserver: the member is repairing its database"
-        or "etcdserver: the member's data directory was deleted or replaced; see the member's log";
+    public static bool NeedsAnotherMember(RpcException e) =>
+        e.Message is MemberRefusals.Repairing or MemberRefusals.DirectoryGone
+        || e.Message == EtcdError.NotSupportedForLearner.Message();
+
+    /// <summary>Returns whether a failure may be due to the member or the way to it, and not to the request.</summary>
+    public static bool BlamesMember(RpcException e) =>
+        e.Code is RpcStatusCode.Unavailable or RpcStatusCode.DeadlineExceeded or RpcStatusCode.Canceled
+        || NeedsAnotherMember(e) || e.Message == EtcdError.ProposalDropped.Message();
 }

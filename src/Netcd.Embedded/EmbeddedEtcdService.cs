@@ -11,7 +11,8 @@ internal sealed class EmbeddedEtcdService(EarlyStart early, IHostApplicationLife
     private readonly TaskCompletionSource<EmbeddedEtcd> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>A client, whose calls wait until the member has started.</summary>
-    public EtcdClient CreateClient() => EmbeddedEtcd.ClientOf(null, () => _started.Task);
+    public EtcdClient CreateClient(EtcdClientOptions? options = null) =>
+        EmbeddedEtcd.ClientOf(options, () => _started.Task);
 
     /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellationToken)

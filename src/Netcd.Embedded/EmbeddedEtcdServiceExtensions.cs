@@ -32,6 +32,10 @@ public static class EmbeddedEtcdServiceExtensions
         services.AddSingleton<IHostedService>(static provider => provider.GetRequiredService<EmbeddedEtcdService>());
         services.TryAddSingleton(static provider => provider.GetRequiredService<EmbeddedEtcdService>().CreateClient());
         services.TryAddSingleton<IEtcdClient>(static provider => provider.GetRequiredService<EtcdClient>());
+
+        // Netcd.Extensions does not reference this package, and finds the member through this function.
+        services.AddSingleton<Func<EtcdClientOptions, EtcdClient>>(
+            static provider => provider.GetRequiredService<EmbeddedEtcdService>().CreateClient);
         return services;
     }
 }

@@ -9,6 +9,8 @@ namespace Netcd.Extensions.DistributedLock;
 /// </summary>
 public sealed class EtcdDistributedLockProvider : IDistributedLockProvider, IAsyncDisposable, IDisposable
 {
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
+
     private readonly IEtcdClient _etcd;
     private readonly TimeSpan _timeToLive;
     private readonly SemaphoreSlim _opening = new(1);
@@ -34,14 +36,15 @@ public sealed class EtcdDistributedLockProvider : IDistributedLockProvider, IAsy
         return new EtcdDistributedLock(name, this);
     }
 
-    /// <summary>Releases all locks.</summary>
+    /// <summary>Releases all locks. It waits for the cluster for at most two seconds.</summary>
     public async ValueTask DisposeAsync()
     {
         await _opening.WaitAsync().ConfigureAwait(false);
         try
         {
             _isDisposed = true;
-            await (_session?.DisposeAsync() ?? default).ConfigureAwait(false);
+            await (_session?.DisposeAsync() ?? default).AsTask().WaitAsync(ReleaseTimeout)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         finally
         {

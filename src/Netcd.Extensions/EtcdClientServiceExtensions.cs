@@ -1,8 +1,11 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Netcd.Client;
+using Netcd.Extensions;
 using Netcd.Extensions.Clients;
 using Netcd.Extensions.Configuration;
 
@@ -45,6 +48,14 @@ public static class EtcdClientServiceExtensions
         this IServiceCollection services, string connectionName, Func<EtcdClientOptions, EtcdClientOptions>? configure = null) =>
         services.Add(new ClientRegistration(connectionName, Key: connectionName), configure);
 
+    /// <summary>Sets the timeout and tags of the health checks of the registered clients.</summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="configure">Changes the options.</param>
+    /// <param name="connectionName">The name of one client's connection, or null for all clients.</param>
+    public static IServiceCollection ConfigureEtcdHealthCheck(
+        this IServiceCollection services, Action<EtcdHealthCheckOptions> configure, string? connectionName = null) =>
+        services.Configure(connectionName, configure);
+
     private static IServiceCollection Add(this IServiceCollection services, ClientRegistration added, Func<EtcdClientOptions, EtcdClientOptions>? configure)
     {
         ArgumentException.ThrowIfNullOrEmpty(added.Name);
@@ -64,13 +75,17 @@ public static class EtcdClientServiceExtensions
         services.AddKeyedSingleton<IEtcdClient>(added.Key, (provider, _) => provider.GetRequiredKeyedService<EtcdClient>(added.Key));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ClientStartCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ConfigurationLog>());
-        services.AddKeyedSingleton(
-            added.Name, (provider, _) => new EtcdHealthCheck(provider.GetRequiredKeyedService<IEtcdClient>(added.Key)));
-        services.AddHealthChecks().Add(new(
-            added.Name,
-            provider => provider.GetRequiredKeyedService<EtcdHealthCheck>(added.Name),
-            failureStatus: null,
-            tags: ["etcd"]));
+        services.AddKeyedSingleton(added.Name, (provider, _) => new EtcdHealthCheck(
+            provider.GetRequiredKeyedService<IEtcdClient>(added.Key),
+            new ConnectionSources(provider.GetService<IConfiguration>(), added.Name).FindFailure));
+        services.AddHealthChecks();
+        services.AddOptions<HealthCheckServiceOptions>().Configure<IOptionsMonitor<EtcdHealthCheckOptions>>(
+            (checks, options) => checks.Registrations.Add(new(
+                added.Name,
+                provider => provider.GetRequiredKeyedService<EtcdHealthCheck>(added.Name),
+                failureStatus: null,
+                options.Get(added.Name).Tags,
+                options.Get(added.Name).Timeout)));
         return services;
     }
 
@@ -95,6 +110,10 @@ public static class EtcdClientServiceExtensions
             OnFailure = log.OnFailure,
             OnBackgroundError = log.OnBackgroundError,
         };
-        return ClientSettings.CreateClient(configure is null ? options : configure(options), name);
+        options = configure is null ? options : configure(options);
+        EtcdClient client =
+            EmbeddedMember.CreateClient(services, options, name) ?? ClientSettings.CreateClient(options, name);
+        new ConnectionSources(services.GetService<IConfiguration>(), name).ShareCredentials(options);
+        return client;
     }
 }

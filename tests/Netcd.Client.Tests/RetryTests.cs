@@ -12,20 +12,24 @@ public sealed class RetryTests
 {
     private int _dials;
 
+    // Released clients and members use these sentences, so the test must not follow a change of their definition.
     [Theory]
-    [InlineData(RpcStatusCode.Unavailable)]
-    [InlineData(RpcStatusCode.FailedPrecondition)]
-    public async Task A_write_that_a_learner_rejects_goes_to_the_next_endpoint(RpcStatusCode code)
+    [InlineData(RpcStatusCode.Unavailable, "rpc not supported for learner")]
+    [InlineData(RpcStatusCode.FailedPrecondition, "rpc not supported for learner")]
+    [InlineData(RpcStatusCode.Unavailable, "the member is repairing its database")]
+    [InlineData(RpcStatusCode.Unavailable, "the member's data directory was deleted or replaced; see the member's log")]
+    public async Task A_write_that_a_member_rejects_unread_goes_to_the_next_endpoint(RpcStatusCode code, string reason)
     {
         await using FakeMember learner = await FakeMember.StartAsync(t => t.Unary<PutRequest, PutResponse>(
             FakeMember.Put,
             PutRequest.Parser,
-            (_, _) => throw new RpcException(code, "etcdserver: rpc not supported for learner")));
+            (_, _) => throw new RpcException(code, $"etcdserver: {reason}")));
         await using FakeMember voter = await FakeMember.StartAsync(static t => t.Unary(
             FakeMember.Put,
             PutRequest.Parser,
             static (_, _) => ValueTask.FromResult<PutResponse?>(new PutResponse { Header = FakeMember.Header(2) })));
-        await using var both = new EtcdClient(new EtcdClientOptions { Endpoints = [learner.Endpoint, voter.Endpoint] });
+        await using var both = new EtcdClient(
+            new EtcdClientOptions { Endpoints = [learner.Endpoint, voter.Endpoint], Clock = new ManualTimeProvider() });
         await using var alone = new EtcdClient(new EtcdClientOptions { Endpoints = [learner.Endpoint] });
 
         Assert.Equal(2, (await both.Kv.PutAsync("a", "b")).Header.Revision);
@@ -40,12 +44,10 @@ public sealed class RetryTests
             .Unary(FakeMember.Range, RangeRequest.Parser, static (_, _) => ValueTask.FromResult<RangeResponse?>(new RangeResponse { Count = 7 })));
         using var dead = new DeadPort();
         var attempts = new List<FailedAttempt>();
-        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = [dead.Endpoint, member.Endpoint], OnRetry = attempts.Add });
+        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = [dead.Endpoint, member.Endpoint], OnRetry = attempts.Add, Clock = new ManualTimeProvider() });
         Assert.Equal(2, (await client.Kv.PutAsync("a", "b")).Header.Revision);
         Assert.Equal(7, (await client.Kv.GetAsync("a")).Count);
         Assert.Equal(FakeMember.Put, attempts[0].Method);
-
-        // On a slow machine the dead endpoint may be due for another try before the read.
         Assert.All(attempts, attempt => Assert.Equal((dead.Endpoint, RpcStatusCode.Unavailable), (attempt.Endpoint, attempt.Status.Code)));
     }
 

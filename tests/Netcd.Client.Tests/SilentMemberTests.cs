@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Netcd.Protocol.Rpc;
+using Netcd.Rpc;
 using Netcd.TestSupport;
 
 namespace Netcd.Client.Tests;
@@ -7,72 +8,104 @@ namespace Netcd.Client.Tests;
 /// <summary>A member that is connected and does not answer, as a frozen process, costs no call that could go elsewhere.</summary>
 public sealed class SilentMemberTests
 {
-    private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _probed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentQueue<string> _atFrozen = [];
+    private volatile bool _isFrozen = true;
 
     [Fact]
     public async Task Reads_are_answered_by_others()
     {
-        await using FakeMember silent = await StartAsync(_resumed.Task, []);
-        await using FakeMember other = await StartAsync(Task.CompletedTask, []);
-        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = [silent.Endpoint, other.Endpoint], RequestTimeout = null });
+        await using FakeMember silent = await StartAsync(freezes: true);
+        await using FakeMember other = await StartAsync(freezes: false);
+        await using EtcdClient client = ClientOf(silent, other);
         Assert.Equal(1, (await client.Kv.GetAsync("a")).Count);
         Assert.Equal(1, (await client.Kv.GetAsync("a")).Count);
         _resumed.SetResult();
     }
 
-    [Fact]
-    public async Task Writes_go_to_others_until_it_answers_again()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Writes_go_to_others_until_it_answers_a_probe(bool hasServed)
     {
-        var clock = new ManualTimeProvider();
-        ConcurrentQueue<string> silently = [], answered = [];
-        await using FakeMember silent = await StartAsync(_resumed.Task, silently);
-        await using FakeMember other = await StartAsync(Task.CompletedTask, answered);
-        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = [silent.Endpoint, other.Endpoint], RequestTimeout = null, Clock = clock });
-        Task<PutResponse> first = client.Kv.PutAsync("first", "");
-        clock.Advance(TimeSpan.FromSeconds(2));
-        for (int i = 0; i < 4; i++)
+        await using FakeMember silent = await StartAsync(freezes: true);
+        await using FakeMember other = await StartAsync(freezes: false);
+        await using EtcdClient client = ClientOf(silent, other);
+        if (hasServed)
         {
-            await client.Kv.PutAsync($"{i}", "");
+            _isFrozen = false;
+            using var stop = new CancellationTokenSource();
+            Task lost = PutUntilAsync(client, "freeze", stop.Token);
+            await Soon.TrueAsync(() => _isFrozen);
+            await stop.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => lost);
         }
 
-        Assert.Equal(["0", "1", "2", "3"], answered);
+        for (int i = 0; i < 4; i++)
+        {
+            await Soon.Async(client.Kv.PutAsync("meanwhile", ""));
+        }
+
         _resumed.SetResult();
-        await first;
-        await client.Kv.PutAsync("4", "");
-        await client.Kv.PutAsync("5", "");
-        Assert.Equal(2, silently.Count);
+        await Soon.Async(PutUntilAsync(client, "back", default));
+        Assert.Equal(hasServed ? ["freeze", "back"] : ["back"], _atFrozen);
     }
 
     [Fact]
     public async Task Writes_wait_while_nobody_answers()
     {
-        var clock = new ManualTimeProvider();
-        ConcurrentQueue<string> received = [];
-        await using FakeMember one = await StartAsync(_resumed.Task, received);
-        await using FakeMember other = await StartAsync(_resumed.Task, received);
-        await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = [one.Endpoint, other.Endpoint], RequestTimeout = null, Clock = clock });
-        Task[] sent = [client.Kv.PutAsync("sent", ""), client.Kv.PutAsync("sent", "")];
-        clock.Advance(TimeSpan.FromSeconds(2));
+        await using FakeMember one = await StartAsync(freezes: true);
+        await using FakeMember other = await StartAsync(freezes: true);
+        await using EtcdClient client = ClientOf(one, other);
         Task late = client.Kv.PutAsync("late", "");
-        await _asked.Task;
-        Assert.DoesNotContain("late", received);
+        await Soon.Async(_probed.Task);
+
+        EtcdException failure = await Assert.ThrowsAsync<EtcdException>(
+            () => client.WithTimeout(TimeSpan.FromMilliseconds(100)).PutAsync("impatient", ""));
+
+        Assert.Equal((RpcStatusCode.DeadlineExceeded, false), (failure.Code, failure.MayHaveHappened));
+        Assert.Empty(_atFrozen);
         _resumed.SetResult();
-        await Task.WhenAll([.. sent, late]);
-        Assert.Single(received, "late");
+        await late;
+        Assert.Equal(["late"], _atFrozen);
     }
 
-    private Task<FakeMember> StartAsync(Task mayAnswer, ConcurrentQueue<string> puts) => FakeMember.StartAsync(t => t
-        .Unary(FakeMember.Put, PutRequest.Parser, async ValueTask<PutResponse?> (_, request) =>
+    private static EtcdClient ClientOf(FakeMember first, FakeMember second) =>
+        new(new EtcdClientOptions { Endpoints = [first.Endpoint, second.Endpoint], RequestTimeout = null });
+
+    private async Task PutUntilAsync(EtcdClient client, string key, CancellationToken cancellation)
+    {
+        while (!_atFrozen.Contains(key))
         {
-            puts.Enqueue(request.Key.ToStringUtf8());
-            await mayAnswer;
-            return new PutResponse();
-        })
-        .Unary(FakeMember.Range, RangeRequest.Parser, async ValueTask<RangeResponse?> (_, _) =>
+            await client.Kv.PutAsync(key, "", cancellation: cancellation);
+        }
+    }
+
+    private Task<FakeMember> StartAsync(bool freezes)
+    {
+        return FakeMember.StartAsync(table => table
+            .Unary(FakeMember.Range, RangeRequest.Parser, (_, _) => RespondAsync(new RangeResponse { Count = 1 }))
+            .Unary("/etcdserverpb.Cluster/MemberList", MemberListRequest.Parser, (_, _) =>
+            {
+                _probed.TrySetResult();
+                return RespondAsync(new MemberListResponse());
+            })
+            .Unary(FakeMember.Put, PutRequest.Parser, (_, request) =>
+            {
+                if (freezes)
+                {
+                    _atFrozen.Enqueue(request.Key.ToStringUtf8());
+                    _isFrozen = true;
+                }
+
+                return RespondAsync(new PutResponse());
+            }));
+
+        async ValueTask<T?> RespondAsync<T>(T response)
         {
-            _asked.TrySetResult();
-            await mayAnswer;
-            return new RangeResponse { Count = 1 };
-        }));
+            await (freezes && _isFrozen ? _resumed.Task : Task.CompletedTask);
+            return response;
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using Netcd.Client.Connection;
 using Netcd.Protocol.Rpc;
+using Netcd.Rpc;
 
 namespace Netcd.Client.Cluster;
 
@@ -9,6 +10,9 @@ namespace Netcd.Client.Cluster;
 /// </summary>
 public sealed class ClusterClient
 {
+    /// <summary>The method with which netcd's gRPC proxy lists the members behind it.</summary>
+    internal const string ProxiedList = "/netcd.Proxy/MemberList";
+
     private readonly CallRunner _calls;
 
     internal ClusterClient(CallRunner calls) => _calls = calls;
@@ -37,4 +41,20 @@ public sealed class ClusterClient
     /// <summary>Promotes a learner that has caught up to a voting member.</summary>
     public Task<MemberPromoteResponse> PromoteAsync(ulong id, CancellationToken cancellation = default) =>
         _calls.CallAsync("/etcdserverpb.Cluster/MemberPromote", new MemberPromoteRequest { ID = id }, MemberPromoteResponse.Parser, Repeat.IfUnsent, cancellation);
+
+    /// <summary>Lists the members without a quorum, also through a gRPC proxy, which normally lists itself.</summary>
+    internal async Task<MemberListResponse> ListBehindProxyAsync(CancellationToken cancellation)
+    {
+        MemberListResponse list = await ListAsync(linearizable: false, cancellation).ConfigureAwait(false);
+        try
+        {
+            return list.Members is not [{ ID: 0 }, ..] ? list : await _calls.CallAsync(
+                ProxiedList, new MemberListRequest(), MemberListResponse.Parser, Repeat.IfUnavailable, cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (RpcException e) when (e.Code == RpcStatusCode.Unimplemented)
+        {
+            return list;
+        }
+    }
 }

@@ -96,7 +96,15 @@ internal sealed class EtcdSession(EtcdClient client, LeaseHandle lease) : IEtcdS
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lease.Lost);
         try
         {
-            return await _queues.EnterAsync(name, wait, stop.Token).ConfigureAwait(false);
+            IDisposable? turn = await _queues.EnterAsync(name, wait, stop.Token).ConfigureAwait(false);
+            if (lease.Lost.IsCancellationRequested)
+            {
+                // The loss that ended the previous turn ends this one too.
+                turn?.Dispose();
+                lease.Lost.ThrowIfCancellationRequested();
+            }
+
+            return turn;
         }
         catch (OperationCanceledException)
         {

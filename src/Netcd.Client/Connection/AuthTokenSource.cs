@@ -115,7 +115,7 @@ internal sealed class AuthTokenSource(Func<Task<string>> authenticate, bool canR
     /// <summary>Asks for a token through <paramref name="calls"/>.</summary>
     private static async Task<string> AuthenticateAsync(CallRunner calls, string user, string password)
     {
-        const string path = "/etcdserverpb.Auth/Authenticate";
+        const string path = MethodTraits.Login;
         try
         {
             AuthenticateResponse response = await calls.WithoutTokenAsync(

@@ -11,8 +11,18 @@ internal sealed class CallAttempts(string path)
 
     private Member? _current;
 
-    /// <summary>Whether the member that is asked now answers nobody.</summary>
-    public bool MeetsSilence(TimeProvider clock) => _current?.IsSilent(clock) == true;
+    /// <summary>The gRPC method's path.</summary>
+    public string Path => path;
+
+    /// <summary>Whether the member of the current attempt responds to no call at all.</summary>
+    public bool MeetsSilence => _current?.IsSilent == true;
+
+    /// <summary>Records why the request was not sent to a member.</summary>
+    public FailedAttempt Skipped(Member member, RpcException reason)
+    {
+        (_failed ??= []).Add(new FailedAttempt(member.Name, path, reason.Status));
+        return _failed[^1];
+    }
 
     /// <summary>The next attempt begins.</summary>
     public void Begin(Member member) => _current = member;

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
 
@@ -22,13 +21,11 @@ internal sealed class CallRunner : IDisposable
     private readonly MemberSet _members;
     private readonly AuthTokenSource? _tokens;
     private readonly TimeSpan? _timeout;
-    private readonly ResponseGate _responseGate;
 
     public CallRunner(EtcdClientOptions options)
     {
         _options = options;
         _timeout = options.RequestTimeout;
-        _responseGate = new ResponseGate(AskAnythingAsync);
         options.Tls?.Validate();
         _members = new MemberSet(
             options.EndpointsOrDefault, endpoint => ChannelSettings.For(options, endpoint), options.Clock);
@@ -36,8 +33,7 @@ internal sealed class CallRunner : IDisposable
     }
 
     private CallRunner(CallRunner original, AuthTokenSource? tokens, TimeSpan? timeout) =>
-        (_options, _members, _responseGate, _tokens, _timeout) =
-            (original._options, original._members, original._responseGate, tokens, timeout);
+        (_options, _members, _tokens, _timeout) = (original._options, original._members, tokens, timeout);
 
     /// <summary>Time for waits and timers of the streams.</summary>
     public TimeProvider Clock => _options.Clock;
@@ -53,6 +49,11 @@ internal sealed class CallRunner : IDisposable
 
     /// <summary>Whether any member responds.</summary>
     public EtcdConnectionState State => _members.State;
+
+    private bool NeedsLeader { get; init; }
+
+    /// <summary>Returns a view whose unary calls fail at a member that has no leader.</summary>
+    public CallRunner RequiringLeader() => new(this, _tokens, _timeout) { NeedsLeader = true };
 
     /// <summary>The same connections with another limit per call.</summary>
     public CallRunner WithTimeout(TimeSpan? timeout) => new(this, _tokens, timeout);
@@ -111,7 +112,7 @@ internal sealed class CallRunner : IDisposable
     public async Task<RawStream> OpenAsync(string path, bool needsLeader, CancellationToken cancellation)
     {
         (Member member, string token, RpcCallOptions options) = await NextAsync(needsLeader, cancellation).ConfigureAwait(false);
-        return new RawStream(member.Channel.OpenStream(path, options), failure => Failed(member, path, token, failure));
+        return new(member.Channel.OpenStream(path, options), member, failure => Failed(member, path, token, failure));
     }
 
     /// <summary>
@@ -122,11 +123,11 @@ internal sealed class CallRunner : IDisposable
     {
         try
         {
-            await AskAsync(
-                member,
+            await member.CallAsync(
                 static (channel, options) =>
                     channel.UnaryAsync("/etcdserverpb.Maintenance/Status", ReadOnlyMemory<byte>.Empty, options),
-                new RpcCallOptions { Timeout = ProbeTimeout }).ConfigureAwait(false);
+                new RpcCallOptions { Timeout = ProbeTimeout },
+                needsQuorum: false).ConfigureAwait(false);
             return true;
         }
         catch (RpcException e)
@@ -164,7 +165,11 @@ internal sealed class CallRunner : IDisposable
         }
         else if (failure.IsUnsent || failure.IsRefused || CanTryAnother(failure))
         {
-            member.Failed(_options.Clock, failure.IsLasting);
+            member.Failed(failure.IsLasting);
+        }
+        else if (CallReport.BlamesMember(failure))
+        {
+            member.Evidence.Suspect();
         }
 
         ReportRetry(new FailedAttempt(member.Name, path, failure.Status));
@@ -208,25 +213,31 @@ internal sealed class CallRunner : IDisposable
         RpcException? last = null;
         int refusals = 0;
         int overloads = 0;
+        bool needsQuorum = MethodTraits.NeedsQuorum(attempts.Path, repeat);
         while (true)
         {
-            (Member member, TimeSpan wait) = _members.Next();
-            if (wait > TimeSpan.Zero)
-            {
-                // The member may be back: no call spends its whole limit on a backoff that earlier calls have earned.
-                await PauseAsync(_timeout / 4 is { } share && share < wait ? share : wait, started, last, cancellation).ConfigureAwait(false);
-            }
-
-            if (repeat == Repeat.IfUnsent && member.IsSilent(_options.Clock))
-            {
-                await PauseAsync(_responseGate.AwaitAsync(), started, last, cancellation).ConfigureAwait(false);
-                continue;
-            }
-
             string token = tokens is null ? "" : await tokens.GetAsync().WaitAsync(cancellation).ConfigureAwait(false);
+            string? probeToken = attempts.Path == MethodTraits.Login ? null : token;
+            Member member;
+            if (needsQuorum && (HasChoice || (repeat == Repeat.IfUnsent && _members.IsSoleMemberSilent)))
+            {
+                member = _members.NextConfirmed(probeToken)
+                    ?? await FindMemberAsync(attempts, probeToken, started, last, cancellation).ConfigureAwait(false);
+            }
+            else
+            {
+                (member, TimeSpan wait) = _members.Next(probeToken);
+                if (wait > TimeSpan.Zero)
+                {
+                    // The member may be back, so no call spends its whole timeout on the backoff of earlier calls.
+                    wait = _timeout / 4 is { } share && share < wait ? share : wait;
+                    await PauseAsync(wait, started, last, cancellation).ConfigureAwait(false);
+                }
+            }
+
             var options = new RpcCallOptions
             {
-                Metadata = CallMetadata.For(token, needsLeader: false),
+                Metadata = CallMetadata.For(token, NeedsLeader),
                 Timeout = Remaining(started, last),
                 Cancellation = cancellation,
             };
@@ -234,7 +245,7 @@ internal sealed class CallRunner : IDisposable
             attempts.Begin(member);
             try
             {
-                return await AskAsync(member, attempt, options).ConfigureAwait(false);
+                return await member.CallAsync(attempt, options, needsQuorum).ConfigureAwait(false);
             }
             catch (RpcException e) when (e.Code == RpcStatusCode.DeadlineExceeded && last is not null)
             {
@@ -244,7 +255,7 @@ internal sealed class CallRunner : IDisposable
             }
             catch (RpcException e) when (e.IsUnsent || e.IsRefused)
             {
-                member.Failed(_options.Clock, e.IsLasting);
+                member.Failed(e.IsLasting);
                 last = e;
                 pause = TimeSpan.Zero;
                 bool mayRepeat = e.IsUnsent || repeat != Repeat.IfUnsent;
@@ -255,7 +266,7 @@ internal sealed class CallRunner : IDisposable
             }
             catch (RpcException e) when (CanTryAnother(e))
             {
-                member.Failed(_options.Clock);
+                member.Failed();
                 (last, pause) = (e, TimeSpan.Zero);
             }
             catch (RpcException e) when (AuthTokenSource.CanRetry(tokens, e) && refusals < MostRefusals)
@@ -304,53 +315,34 @@ internal sealed class CallRunner : IDisposable
         _options.OnRetry?.Invoke(attempt);
     }
 
-    private async Task AskAnythingAsync()
+    private async Task<Member> FindMemberAsync(
+        CallAttempts attempts, string? token, long started, RpcException? last, CancellationToken cancellation)
     {
+        TimeSpan limit = Remaining(started, last) is { } left ? Timeouts.Clamp(left) : Timeout.InfiniteTimeSpan;
+        using var timer = new CancellationTokenSource(limit, Clock);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token, Lifetime.Ended);
         try
         {
-            await CallAsync("/etcdserverpb.KV/Range", new RangeRequest { Key = ByteString.CopyFrom(0), Limit = 1 }, RangeResponse.Parser, Repeat.IfUnavailable, CancellationToken.None).ConfigureAwait(false);
+            return await _members.WaitForConfirmedAsync(
+                token, (member, why) => ReportRetry(attempts.Skipped(member, last = why)), stop.Token)
+                .ConfigureAwait(false);
         }
-        catch (Exception e) when (e is RpcException or ObjectDisposedException)
+        catch (OperationCanceledException)
         {
-            // A refusal is an answer too; without one, those who wait have limits of their own.
-        }
-    }
-
-    private async ValueTask<TResponse> AskAsync<TResponse>(Member member, Func<RpcChannel, RpcCallOptions, ValueTask<TResponse>> attempt, RpcCallOptions options)
-    {
-        bool hasAnswered = false;
-        member.Asked(_options.Clock.GetTimestamp());
-        try
-        {
-            TResponse response = await attempt(member.Channel, options).ConfigureAwait(false);
-            hasAnswered = true;
-            member.Succeeded();
-            return response;
-        }
-        catch (RpcException e)
-        {
-            hasAnswered = e.Code != RpcStatusCode.DeadlineExceeded;
-            throw;
-        }
-        finally
-        {
-            member.Answered(_options.Clock, hasAnswered);
-            if (hasAnswered)
-            {
-                _responseGate.Seen();
-            }
+            cancellation.ThrowIfCancellationRequested();
+            throw TimedOut(last);
         }
     }
 
     private async Task<(Member Member, string Token, RpcCallOptions Options)> NextAsync(bool needsLeader, CancellationToken cancellation)
     {
-        (Member member, TimeSpan wait) = _members.Next();
+        string token = _tokens is null ? "" : await _tokens.GetAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        (Member member, TimeSpan wait) = _members.Next(token);
         if (wait > TimeSpan.Zero)
         {
             await Lifetime.DelayAsync(wait, cancellation).ConfigureAwait(false);
         }
 
-        string token = _tokens is null ? "" : await _tokens.GetAsync().WaitAsync(cancellation).ConfigureAwait(false);
         List<KeyValuePair<string, string>>? metadata = CallMetadata.For(token, needsLeader);
         return (member, token, new RpcCallOptions { Metadata = metadata, Cancellation = cancellation });
     }
@@ -362,17 +354,8 @@ internal sealed class CallRunner : IDisposable
         Remaining(started, last);
     }
 
-    private async Task PauseAsync(Task end, long started, RpcException? last, CancellationToken cancellation)
-    {
-        try
-        {
-            await end.WaitAsync(Remaining(started, last) ?? Timeout.InfiniteTimeSpan, _options.Clock, cancellation).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            Remaining(started, last);
-        }
-    }
+    private static RpcException TimedOut(RpcException? last) =>
+        new(new RpcStatus(RpcStatusCode.DeadlineExceeded, "context deadline exceeded"), last);
 
     private TimeSpan? Remaining(long started, RpcException? last)
     {
@@ -382,8 +365,6 @@ internal sealed class CallRunner : IDisposable
         }
 
         TimeSpan remaining = limit - _options.Clock.GetElapsedTime(started);
-        return remaining > TimeSpan.Zero
-            ? remaining
-            : throw new RpcException(new RpcStatus(RpcStatusCode.DeadlineExceeded, "context deadline exceeded"), last);
+        return remaining > TimeSpan.Zero ? remaining : throw TimedOut(last);
     }
 }

@@ -32,7 +32,7 @@ internal static class HedgedCalls
             // The answer may have come at the same moment.
             return await (first.IsCompleted
                 ? first
-                : AskOthersAsync(first, stop => call(prepare(), stop), () => isSmall || attempts.MeetsSilence(clock), clock, cancellation)).ConfigureAwait(false);
+                : AskOthersAsync(first, stop => call(prepare(), stop), () => isSmall || attempts.MeetsSilence, clock, cancellation)).ConfigureAwait(false);
         }
     }
 

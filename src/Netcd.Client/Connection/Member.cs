@@ -1,3 +1,4 @@
+using Netcd.Rpc;
 using Netcd.Rpc.Client;
 
 namespace Netcd.Client.Connection;
@@ -5,7 +6,9 @@ namespace Netcd.Client.Connection;
 /// <summary>An endpoint with its connection and what is known of its health.</summary>
 /// <param name="endpoint">Where it is.</param>
 /// <param name="options">Settings of the connection.</param>
-internal sealed class Member(ClientEndpoint endpoint, Func<ClientEndpoint, RpcChannelOptions> options) : IDisposable
+/// <param name="clock">The client's clock.</param>
+internal sealed class Member(
+    ClientEndpoint endpoint, Func<ClientEndpoint, RpcChannelOptions> options, TimeProvider clock) : IDisposable
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(3);
@@ -28,6 +31,18 @@ internal sealed class Member(ClientEndpoint endpoint, Func<ClientEndpoint, RpcCh
     /// <summary>Timestamp of the client's clock before which it is passed over; 0: usable.</summary>
     public long RetryAt { get; private set; }
 
+    /// <summary>What writes and probes have shown.</summary>
+    public QuorumEvidence Evidence { get; } = new(clock);
+
+    /// <summary>Finds out whether it serves.</summary>
+    public QuorumProbe Probe => field ?? Interlocked.CompareExchange(ref field, new(this, clock), null) ?? field;
+
+    /// <summary>Whether calls should go elsewhere until a probe has succeeded.</summary>
+    public bool IsSuspect => IsSilent || Evidence.IsSuspect;
+
+    /// <summary>Whether it has shown on its present connection that it can serve a write.</summary>
+    public bool IsConfirmed => !IsSilent && _channel is { } channel && Evidence.Confirms(channel.Generation);
+
     /// <summary>Whether it has ever answered.</summary>
     public bool WasReached { get; private set; }
 
@@ -38,8 +53,8 @@ internal sealed class Member(ClientEndpoint endpoint, Func<ClientEndpoint, RpcCh
     /// Whether it has calls and has answered none of them for a while: a frozen process, or a connection into nowhere. Others are asked as long as
     /// there are any. Long before the connection is given up this keeps all but the first calls away from it.
     /// </summary>
-    /// <param name="clock">The client's clock.</param>
-    public bool IsSilent(TimeProvider clock) => Volatile.Read(ref _unanswered) > 0 && clock.GetElapsedTime(Volatile.Read(ref _lastSign)) > Patience;
+    public bool IsSilent =>
+        Volatile.Read(ref _unanswered) > 0 && clock.GetElapsedTime(Volatile.Read(ref _lastSign)) > Patience;
 
     /// <summary>The connection, which is made by its first call.</summary>
     /// <exception cref="ObjectDisposedException">The client is disposed.</exception>
@@ -56,48 +71,66 @@ internal sealed class Member(ClientEndpoint endpoint, Func<ClientEndpoint, RpcCh
         }
     }
 
-    /// <summary>A call that is no stream is sent to it.</summary>
-    /// <param name="now">Timestamp of the client's clock.</param>
-    public void Asked(long now)
+    /// <summary>Makes one attempt at a unary call, and records what it shows about the member.</summary>
+    public async ValueTask<TResponse> CallAsync<TResponse>(
+        Func<RpcChannel, RpcCallOptions, ValueTask<TResponse>> attempt, RpcCallOptions call, bool needsQuorum)
     {
-        // While it is mute, one call at a time finds out whether it still is.
+        RpcChannel channel = Channel;
+        QuorumEvidence? evidence = needsQuorum ? Evidence : null;
+        bool hasAnswered = false;
+        evidence?.Begin();
+
+        // A member that has let a call time out stays silent until it responds.
         if (Interlocked.Increment(ref _unanswered) == 1 && !_isMute)
         {
-            Volatile.Write(ref _lastSign, now);
-        }
-    }
-
-    /// <summary>Such a call has ended.</summary>
-    /// <param name="clock">The client's clock.</param>
-    /// <param name="hasAnswered">Whether the member ended it, and not the caller's patience.</param>
-    public void Answered(TimeProvider clock, bool hasAnswered)
-    {
-        if (hasAnswered)
-        {
-            _isMute = false;
             Volatile.Write(ref _lastSign, clock.GetTimestamp());
         }
-        else
-        {
-            _isMute |= IsSilent(clock);
-        }
 
-        Interlocked.Decrement(ref _unanswered);
+        try
+        {
+            TResponse response = await attempt(channel, call).ConfigureAwait(false);
+            hasAnswered = true;
+            Succeeded();
+            evidence?.Confirm(channel.Generation);
+            return response;
+        }
+        catch (Exception e)
+        {
+            // A cancellation is suspect too, because the caller's deadline arrives in that form.
+            hasAnswered = e is RpcException { Code: not RpcStatusCode.DeadlineExceeded };
+            if (e is not RpcException failure || CallReport.BlamesMember(failure))
+            {
+                Evidence.Suspect();
+            }
+
+            throw;
+        }
+        finally
+        {
+            _isMute = !hasAnswered && (_isMute || IsSilent);
+            if (hasAnswered)
+            {
+                Volatile.Write(ref _lastSign, clock.GetTimestamp());
+            }
+
+            Interlocked.Decrement(ref _unanswered);
+            evidence?.End();
+        }
     }
 
     /// <summary>Returns what the most recent calls and streams showed about the member.</summary>
-    public EtcdConnectionState StateOf(TimeProvider clock)
+    public EtcdConnectionState StateOf()
     {
         // A slow call is no sign of a lost connection while a stream still delivers messages.
         long last = Volatile.Read(ref _lastMessage);
         bool isStreaming = last != 0 && clock.GetElapsedTime(last) < 2 * Patience;
-        return _failures > 0 || (!isStreaming && (_isMute || IsSilent(clock))) ? EtcdConnectionState.Disconnected
+        return _failures > 0 || (!isStreaming && (_isMute || IsSilent)) ? EtcdConnectionState.Disconnected
             : WasReached ? EtcdConnectionState.Connected
             : EtcdConnectionState.Idle;
     }
 
     /// <summary>Records that a stream delivered a message.</summary>
-    public void Received(TimeProvider clock)
+    public void Received()
     {
         Volatile.Write(ref _lastMessage, clock.GetTimestamp());
         Succeeded();
@@ -116,16 +149,16 @@ internal sealed class Member(ClientEndpoint endpoint, Func<ClientEndpoint, RpcCh
     }
 
     /// <summary>It could not be reached: it is passed over for a while that grows with each failure.</summary>
-    /// <param name="clock">The client's clock.</param>
     /// <param name="isLasting">Whether the next attempt will end in the same way.</param>
-    public void Failed(TimeProvider clock, bool isLasting = false)
+    public void Failed(bool isLasting = false)
     {
+        Evidence.Suspect();
         lock (_gate)
         {
             IsHopeless = isLasting;
             double factor = Math.Pow(1.6, Math.Min(_failures++, 16)) * (0.8 + (0.4 * Random.Shared.NextDouble()));
             TimeSpan delay = FirstDelay * factor;
-            RetryAt = clock.GetTimestamp() + ToTicks(clock, delay < LongestDelay ? delay : LongestDelay);
+            RetryAt = clock.GetTimestamp() + ToTicks(delay < LongestDelay ? delay : LongestDelay);
         }
     }
 
@@ -139,5 +172,5 @@ internal sealed class Member(ClientEndpoint endpoint, Func<ClientEndpoint, RpcCh
         }
     }
 
-    private static long ToTicks(TimeProvider clock, TimeSpan time) => (long)(time.TotalSeconds * clock.TimestampFrequency);
+    private long ToTicks(TimeSpan time) => (long)(time.TotalSeconds * clock.TimestampFrequency);
 }

@@ -20,7 +20,7 @@ internal sealed class MemberStream<TRequest, TResponse>(
     public async ValueTask<TResponse?> ReadAsync()
     {
         TResponse? message = await stream.ReadAsync().ConfigureAwait(false);
-        member.Received(calls.Clock);
+        member.Received();
         return message;
     }
 
@@ -32,7 +32,7 @@ internal sealed class MemberStream<TRequest, TResponse>(
     }
 
     /// <summary>The member does not answer: calls go to others for a while.</summary>
-    public void PassOver() => member.Failed(calls.Clock);
+    public void PassOver() => member.Failed();
 
     /// <summary>Returns whether the member responds to a separate call on the same connection.</summary>
     public Task<bool> ProbeAsync() => calls.ProbeAsync(member);

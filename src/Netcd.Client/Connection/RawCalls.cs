@@ -13,14 +13,22 @@ public sealed class RawCalls
     internal RawCalls(CallRunner calls) => _calls = calls;
 
     /// <summary>
-    /// Makes a unary call and returns the encoded response. It is retried only if it is certain to have had no effect.
+    /// Makes a unary call and returns the encoded response. A write is retried only if it is certain to have had no
+    /// effect.
     /// </summary>
     /// <param name="path">The gRPC method's path, for example <c>/etcdserverpb.Maintenance/Status</c>.</param>
     /// <param name="request">The encoded request, which must not change until the call has completed.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="RpcException">The call failed.</exception>
     public Task<byte[]> CallAsync(string path, ReadOnlyMemory<byte> request, CancellationToken cancellation = default) =>
-        _calls.CallAsync(path, request, Repeat.IfUnsent, cancellation);
+        _calls.CallAsync(
+            path,
+            request,
+            _calls.HasChoice && MethodTraits.IsRepeatable(path) ? Repeat.IfUnavailable : Repeat.IfUnsent,
+            cancellation);
+
+    /// <inheritdoc cref="CallRunner.RequiringLeader"/>
+    internal RawCalls RequiringLeader() => new(_calls.RequiringLeader());
 
     /// <summary>
     /// Opens a stream to the next usable member. If that member is unreachable, the first read or write fails.

@@ -9,9 +9,11 @@ namespace Netcd.Client.Connection;
 public sealed class RawStream : IAsyncDisposable
 {
     private readonly RpcClientStream _stream;
+    private readonly Member _member;
     private readonly Action<RpcException> _failed;
 
-    internal RawStream(RpcClientStream stream, Action<RpcException> failed) => (_stream, _failed) = (stream, failed);
+    internal RawStream(RpcClientStream stream, Member member, Action<RpcException> failed) =>
+        (_stream, _member, _failed) = (stream, member, failed);
 
     /// <summary>Sends a message.</summary>
     /// <exception cref="RpcException">The stream has ended with this status.</exception>
@@ -57,6 +59,10 @@ public sealed class RawStream : IAsyncDisposable
         if (failure.IsUnsent || failure.IsRefused)
         {
             _failed(failure);
+        }
+        else if (CallReport.BlamesMember(failure))
+        {
+            _member.Evidence.Suspect();
         }
     }
 }

@@ -8,9 +8,12 @@ namespace Netcd.Client.Leases;
 internal sealed class RenewalStream(CallRunner calls)
     : SharedStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(calls, "/etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveResponse.Parser)
 {
+    private static readonly TimeSpan FirstSilence = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<long, TaskCompletionSource<LeaseKeepAliveResponse>> _waiting = [];
     private int _users;
     private int _openings;
+    private volatile int _responses;
 
     /// <inheritdoc/>
     protected override bool IsUsed => _users > 0;
@@ -34,18 +37,21 @@ internal sealed class RenewalStream(CallRunner calls)
     /// <exception cref="RpcException">No new stream would help.</exception>
     public async Task<LeaseKeepAliveResponse> RenewAsync(long id, TimeSpan patience, CancellationToken cancellation)
     {
-        while (true)
+        // The caller may not know the lease's TTL, so a stream that delivers nothing at all is left early.
+        for (TimeSpan limit = HasChoice ? FirstSilence : patience; ; limit *= 2)
         {
+            limit = limit < patience ? limit : patience;
+            int responses = _responses;
             (Task<LeaseKeepAliveResponse> answer, int opening) = Ask(id);
             try
             {
-                return await answer.WaitAsync(patience, Clock, cancellation).ConfigureAwait(false);
+                return await answer.WaitAsync(limit, Clock, cancellation).ConfigureAwait(false);
             }
             catch (TimeoutException)
             {
                 lock (Gate)
                 {
-                    if (opening == _openings)
+                    if (opening == _openings && (limit == patience || responses == _responses))
                     {
                         Reopen();
                     }
@@ -67,6 +73,7 @@ internal sealed class RenewalStream(CallRunner calls)
     /// <inheritdoc/>
     protected override RpcException? OnReceived(LeaseKeepAliveResponse response)
     {
+        _responses++;
         if (_waiting.Remove(response.ID, out TaskCompletionSource<LeaseKeepAliveResponse>? answer))
         {
             answer.SetResult(response);
@@ -98,7 +105,8 @@ internal sealed class RenewalStream(CallRunner calls)
                 Send(new LeaseKeepAliveRequest { ID = id });
             }
 
-            return (answer.Task, _openings);
+            // The request goes out on the next stream if none is open yet.
+            return (answer.Task, IsOpen ? _openings : _openings + 1);
         }
     }
 

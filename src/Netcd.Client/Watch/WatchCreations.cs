@@ -5,7 +5,7 @@ namespace Netcd.Client.Watch;
 /// <summary>Issues the create requests of a watch stream and matches their responses. Used inside its gate.</summary>
 /// <remarks>
 /// Responses may arrive in any order, so only an ID that the client chose identifies the request. Members accept such
-/// IDs, but gRPC proxies assign their own. Requests are therefore sent one at a time until a chosen ID has come back,
+/// IDs, but etcd's proxy assigns its own. Requests are therefore sent one at a time until a chosen ID has come back,
 /// and are pipelined from then on. A refusal has no ID. If one arrives while several requests are pending, those that
 /// end up without a response of their own are sent again one at a time, so that each watch gets its own reason.
 /// </remarks>

@@ -5,7 +5,7 @@ namespace Netcd.Client.Watch;
 /// </summary>
 /// <remarks>
 /// A progress request without a response does not prove that the member is frozen: members ignore the request while a
-/// watch catches up, and gRPC proxies do not support it. After a silent interval the stream therefore probes the member
+/// watch catches up, and etcd's proxy always ignores it. After a silent interval the stream therefore probes the member
 /// with a separate call, and moves only if the probe gets no response either.
 /// </remarks>
 internal sealed class WatchHeartbeat

@@ -14,6 +14,11 @@ internal sealed class WatchStream(CallRunner calls) : SharedStream<WatchRequest,
     private readonly WatchCreations _creations = new();
     private readonly WatchHeartbeat _heartbeat = new();
 
+    /// <summary>The watches that wait for the next progress request. An earlier one may be outdated.</summary>
+    private readonly HashSet<WatchSubscription> _asking = [];
+
+    private bool _awaitsProgress;
+
     /// <summary>The number of progress requests sent so far.</summary>
     private long _round;
 
@@ -76,9 +81,8 @@ internal sealed class WatchStream(CallRunner calls) : SharedStream<WatchRequest,
     {
         lock (Gate)
         {
-            if (IsOpen)
+            if (IsOpen && _asking.Add(watch) && !_awaitsProgress)
             {
-                watch.AskForProgress();
                 RequestProgress();
             }
         }
@@ -88,6 +92,8 @@ internal sealed class WatchStream(CallRunner calls) : SharedStream<WatchRequest,
     protected override void OnOpened()
     {
         _heartbeat.Opened();
+        _awaitsProgress = false;
+        _asking.Clear();
         _creations.Reset();
         _byId.Clear();
         foreach (WatchSubscription watch in _all.Where(static watch => !watch.IsPaused))
@@ -135,6 +141,12 @@ internal sealed class WatchStream(CallRunner calls) : SharedStream<WatchRequest,
             {
                 watch.LastContact = now;
                 watch.ReceiveProgress(response, _round);
+            }
+
+            _awaitsProgress = false;
+            if (_asking.Count > 0)
+            {
+                RequestProgress();
             }
         }
         else if (_byId.TryGetValue(response.WatchId, out WatchSubscription? watch))
@@ -196,7 +208,7 @@ internal sealed class WatchStream(CallRunner calls) : SharedStream<WatchRequest,
             }
 
             // etcd's gRPC proxy logs an error for each progress request, and before 3.4.19 it crashes.
-            if (_byId.Count > 0 && _creations.AcceptsIds)
+            if (_asking.Count > 0 || (_byId.Count > 0 && _creations.AcceptsIds))
             {
                 RequestProgress();
             }
@@ -207,6 +219,13 @@ internal sealed class WatchStream(CallRunner calls) : SharedStream<WatchRequest,
 
     private void RequestProgress()
     {
+        foreach (WatchSubscription watch in _asking)
+        {
+            watch.AskForProgress();
+        }
+
+        _asking.Clear();
+        _awaitsProgress = true;
         _round++;
         Send(new WatchRequest { ProgressRequest = new WatchProgressRequest() });
     }

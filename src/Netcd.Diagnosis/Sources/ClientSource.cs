@@ -25,7 +25,7 @@ public sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberIns
     public async Task<IReadOnlyList<Member>> ListAsync(CancellationToken cancellation)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task<MemberListResponse> list = client.Cluster.ListAsync(linearizable: false, ended.Token);
+        Task<MemberListResponse> list = client.Cluster.ListBehindProxyAsync(ended.Token);
         try
         {
             // Without a leader, nobody can log in, and a member that has restarted holds all calls.

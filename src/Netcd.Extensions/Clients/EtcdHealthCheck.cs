@@ -7,9 +7,9 @@ namespace Netcd.Extensions.Clients;
 
 /// <summary>
 /// Checks that the cluster has a leader, responds to this client and has no alarm. A full database is only degraded,
-/// because reads still work and restarting the application would not help.
+/// because reads still work and restarting the application would not help. So are settings that are not updated.
 /// </summary>
-internal sealed class EtcdHealthCheck(IEtcdClient etcd) : IHealthCheck
+internal sealed class EtcdHealthCheck(IEtcdClient etcd, Func<string?> findSettingsFailure) : IHealthCheck
 {
     private static readonly AsyncLocal<bool> IsProbing = new();
 
@@ -21,6 +21,15 @@ internal sealed class EtcdHealthCheck(IEtcdClient etcd) : IHealthCheck
     public static bool Expects(RpcStatus failure) => IsProbing.Value && IsDenial(failure.Message);
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        HealthCheckResult cluster = await CheckClusterAsync(context, cancellationToken).ConfigureAwait(false);
+        return cluster.Status == HealthStatus.Healthy && findSettingsFailure() is { } failure
+            ? HealthCheckResult.Degraded(failure)
+            : cluster;
+    }
+
+    private async Task<HealthCheckResult> CheckClusterAsync(
+        HealthCheckContext context, CancellationToken cancellationToken)
     {
         IsProbing.Value = true;
         try

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Netcd.Client;
 
 namespace Netcd.Extensions.Configuration;
@@ -15,6 +16,12 @@ internal static class EmbeddedMember
         .Select(static source => source.GetService(typeof(Func<EtcdClientOptions, TimeSpan, IEtcdClient?>)))
         .OfType<Func<EtcdClientOptions, TimeSpan, IEtcdClient?>>()
         .FirstOrDefault();
+
+    /// <summary>Returns an in-process client if the default connection has no endpoints, and otherwise null.</summary>
+    public static EtcdClient? CreateClient(IServiceProvider services, EtcdClientOptions options, string name) =>
+        options.Endpoints.Count == 0 && name.Equals("etcd", StringComparison.OrdinalIgnoreCase)
+            ? services.GetService<Func<EtcdClientOptions, EtcdClient>>()?.Invoke(options)
+            : null;
 
     /// <summary>Returns advice for an application that may add its member too late, or else an empty string.</summary>
     public static string Advice(IConfigurationBuilder builder) =>

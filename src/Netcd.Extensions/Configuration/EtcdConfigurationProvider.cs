@@ -30,6 +30,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
     /// <summary>Runs while the settings from startup wait for <see cref="Confirm"/>.</summary>
     private Timer? _trial;
 
+    private Func<EtcdClientOptions, EtcdClientOptions> _credentials = static options => options;
     private bool _isDisposed;
     private volatile string _lastFailure = "";
 
@@ -44,6 +45,12 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
     /// <summary>The problems that did not stop the application.</summary>
     public ProblemReports Problems { get; }
 
+    /// <summary>The reason why the settings do not follow the cluster, or null.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>The source that this provider reads.</summary>
+    public EtcdConfigurationSource Source => _source;
+
     private string Subject => $"The configuration \"{_source.Key}\"";
 
     /// <summary>Reads the current settings, or their fallback, before it returns.</summary>
@@ -52,7 +59,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
     {
         try
         {
-            Restart().WaitAsync(_options.StartTimeout).GetAwaiter().GetResult();
+            Restart(isAwaited: true).WaitAsync(_options.StartTimeout).GetAwaiter().GetResult();
         }
         catch (TimeoutException e)
         {
@@ -61,6 +68,21 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         catch (Exception e)
         {
             FallBack(e.Message, e);
+        }
+    }
+
+    /// <summary>Replaces the client with one that has other credentials, without waiting for the cluster.</summary>
+    public void Reconnect(Func<EtcdClientOptions, EtcdClientOptions> credentials)
+    {
+        lock (_gate)
+        {
+            (IEtcdClient? previous, _etcd, _credentials) = (_etcd, null, credentials);
+            if (_following is { IsCancellationRequested: false })
+            {
+                Restart(isAwaited: false);
+            }
+
+            _ = previous is null ? null : CloseAsync(previous);
         }
     }
 
@@ -113,7 +135,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
     }
 
     /// <summary>Starts a new mirror and returns a task that completes when its first state is applied.</summary>
-    private Task Restart()
+    private Task Restart(bool isAwaited)
     {
         lock (_gate)
         {
@@ -122,11 +144,13 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
                 return Task.CompletedTask;
             }
 
-            IEtcdClient etcd = _etcd ??=
-                _source.Connect(failed => _lastFailure = $" ({failed.Endpoint}: {failed.Status.Message})");
+            IEtcdClient etcd = _etcd ??= _source.Connect(options => _credentials(options) with
+            {
+                OnRetry = failed => _lastFailure = $" ({failed.Endpoint}: {failed.Status.Message})",
+            });
             _ = _following?.CancelAsync();
             CancellationTokenSource stop = _following = new CancellationTokenSource();
-            TaskCompletionSource loaded = _loaded = _loaded is { Task.IsCompleted: false }
+            TaskCompletionSource loaded = _loaded = _loaded is not null && !(isAwaited && _loaded.Task.IsCompleted)
                 ? _loaded
                 : new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             _ = Task.Run(() => FollowAsync(etcd, loaded, stop));
@@ -198,6 +222,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         void TakeOver(EtcdMirror<string> mirror)
         {
             IReadOnlyDictionary<string, string> entries = mirror.Current;
+            Failure = null;
             try
             {
                 if (!ReferenceEquals(entries, seen) && Apply(entries, isFirst: seen is null, stop.Token))
@@ -219,9 +244,20 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
 
         void Fail(Exception e)
         {
-            if (!stop.IsCancellationRequested && !loaded.TrySetException(e))
+            if (stop.IsCancellationRequested)
             {
-                Problems.Add($"{Subject} is not being updated: {e.Message}");
+                return;
+            }
+
+            string failure = Failure = $"{Subject} is not being updated: {e.Message}";
+            if (e is EtcdException { IsTransient: true } && !loaded.Task.IsCompleted)
+            {
+                // Load waits for StartTimeout, which may span several requests.
+                _lastFailure = _lastFailure.Length > 0 ? _lastFailure : $" ({e.Message})";
+            }
+            else if (!loaded.TrySetException(e))
+            {
+                Problems.Add(failure);
             }
         }
     }

@@ -8,8 +8,10 @@ namespace Netcd.Extensions.Configuration;
 /// <param name="Key">The prefix, or the key of the file.</param>
 /// <param name="IsFile">Whether it is one key with a JSON file.</param>
 /// <param name="Options">How it is read.</param>
-/// <param name="Connect">Makes the client, which tells its failed attempts.</param>
-internal sealed record EtcdConfigurationSource(string Key, bool IsFile, EtcdConfigurationOptions Options, Func<Action<FailedAttempt>, IEtcdClient> Connect) : IConfigurationSource
+/// <param name="Connect">Creates the client. Its argument changes the options that were read.</param>
+internal sealed record EtcdConfigurationSource(
+    string Key, bool IsFile, EtcdConfigurationOptions Options,
+    Func<Func<EtcdClientOptions, EtcdClientOptions>, IEtcdClient> Connect) : IConfigurationSource
 {
     /// <summary>Whether the builder is of the kind that hosts use, whose services check the settings later.</summary>
     public bool IsOfHost { get; private init; }
@@ -37,7 +39,7 @@ internal sealed record EtcdConfigurationSource(string Key, bool IsFile, EtcdConf
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => new EtcdConfigurationProvider(this);
 
-    private static Func<Action<FailedAttempt>, IEtcdClient> ConnectTo(
+    private static Func<Func<EtcdClientOptions, EtcdClientOptions>, IEtcdClient> ConnectTo(
         IConfigurationBuilder builder, EtcdConfigurationOptions given)
     {
         string name = given.ConnectionName;
@@ -65,8 +67,8 @@ internal sealed record EtcdConfigurationSource(string Key, bool IsFile, EtcdConf
         // A connection with another name and no endpoint is a mistake, and does not mean the embedded member.
         bool mayBeEmbedded = options.Endpoints.Count > 0 || name.Equals("etcd", StringComparison.OrdinalIgnoreCase);
         var embedded = mayBeEmbedded ? EmbeddedMember.Find(builder) : null;
-        return onRetry => embedded?.Invoke(options with { OnRetry = onRetry }, given.StartTimeout)
-            ?? ClientSettings.CreateClient(options with { OnRetry = onRetry }, name);
+        return change => embedded?.Invoke(change(options), given.StartTimeout)
+            ?? ClientSettings.CreateClient(change(options), name);
     }
 
     /// <summary>Reads the client's settings from sources that the application's own build will load again.</summary>

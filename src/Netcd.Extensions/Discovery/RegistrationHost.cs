@@ -12,7 +12,9 @@ internal sealed partial class RegistrationHost(
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
     private readonly IEtcdClient _etcd = ClientRegistration.Find(services, options.ClientName);
-    private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _stop =
+        CancellationTokenSource.CreateLinkedTokenSource(HostShutdown.TokenOf(services));
+
     private Task _registered = Task.CompletedTask;
 
     /// <summary>Begins to register: now the web server has its ports.</summary>
@@ -28,7 +30,7 @@ internal sealed partial class RegistrationHost(
             LogNoPort(serviceName);
         }
 
-        _registered = Task.WhenAll(instances.Select(KeepRegisteredAsync));
+        _registered = HostShutdown.WaitAsync(Task.WhenAll(instances.Select(KeepRegisteredAsync)), _stop.Token);
         return Task.CompletedTask;
     }
 

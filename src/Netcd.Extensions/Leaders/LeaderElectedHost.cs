@@ -21,6 +21,8 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, HostShutdown.TokenOf(services));
+        stoppingToken = stop.Token;
         while (!stoppingToken.IsCancellationRequested)
         {
             TimeSpan pause;
@@ -51,7 +53,10 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
         IEtcdSession session = await _etcd.OpenSessionAsync(options.TimeToLive, stopping).ConfigureAwait(false);
         try
         {
-            Leadership leadership = await session.CampaignAsync(name, options.Identity, stopping).ConfigureAwait(false);
+            // A canceled campaign first tries to delete its key, which ending the session does too.
+            Task<Leadership> campaign = session.CampaignAsync(name, options.Identity, stopping);
+            _ = HostShutdown.ObserveAsync(campaign);
+            Leadership leadership = await campaign.WaitAsync(stopping).ConfigureAwait(false);
             LogElected(name);
             using var end = CancellationTokenSource.CreateLinkedTokenSource(stopping);
             TimeProvider clock = (_etcd as EtcdClient)?.Options.Clock ?? TimeProvider.System;
@@ -75,7 +80,7 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
         }
         finally
         {
-            await session.DisposeAsync().ConfigureAwait(false);
+            await HostShutdown.WaitAsync(session.DisposeAsync().AsTask(), stopping).ConfigureAwait(false);
         }
     }
 

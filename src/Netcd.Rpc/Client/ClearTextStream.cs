@@ -12,6 +12,12 @@ internal sealed class ClearTextStream(Socket socket, Connector owner) : NetworkS
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _hasAnswer ? base.ReadAsync(buffer, cancellationToken) : FirstAsync(buffer, cancellationToken);
 
+    protected override void Dispose(bool disposing)
+    {
+        owner.Closed();
+        base.Dispose(disposing);
+    }
+
     private async ValueTask<int> FirstAsync(Memory<byte> buffer, CancellationToken cancellation)
     {
         int count;

@@ -13,6 +13,10 @@ internal sealed class Connector(EndPoint endPoint, RpcChannelOptions options, st
 {
     private volatile HandshakeException? _refusal;
     private int _hangUps;
+    private int _closed;
+
+    /// <inheritdoc cref="RpcChannel.Generation"/>
+    public int Generation => Volatile.Read(ref _closed);
 
     /// <summary>Why the server closed the latest connection before it had sent anything; null: it did not.</summary>
     public HandshakeException? Refusal => _refusal;
@@ -53,6 +57,9 @@ internal sealed class Connector(EndPoint endPoint, RpcChannelOptions options, st
 
     /// <summary>Resets the diagnosis: the server has answered on a new connection, or cannot be reached.</summary>
     public void Forget() => (_refusal, _hangUps) = (null, 0);
+
+    /// <summary>Records that a connection was closed.</summary>
+    public void Closed() => Interlocked.Increment(ref _closed);
 
     /// <summary>The server refused a new connection.</summary>
     public void Refused(HandshakeException why) => _refusal = new(why.Message, why.IsLasting, why, wasOpen: true);

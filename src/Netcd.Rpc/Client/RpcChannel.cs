@@ -61,6 +61,12 @@ public sealed class RpcChannel : IDisposable
     /// <summary>Where this channel connects to.</summary>
     public EndPoint EndPoint => _endPoint;
 
+    /// <summary>
+    /// A number that changes when a connection is closed, so that the next call may use a new one. It does not cover
+    /// connections from <see cref="RpcChannelOptions.Dial"/> without TLS.
+    /// </summary>
+    public int Generation => _connector.Generation;
+
     internal RpcChannelOptions Options => _options;
 
     /// <summary>Canceled when the channel is disposed.</summary>

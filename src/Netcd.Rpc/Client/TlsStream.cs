@@ -37,6 +37,12 @@ internal sealed class TlsStream(Stream below, Connector owner, X509Certificate? 
             : new(reason, isLasting: e is AuthenticationException && e.GetBaseException() is not IOException, e);
     }
 
+    protected override void Dispose(bool disposing)
+    {
+        owner.Closed();
+        base.Dispose(disposing);
+    }
+
     private async ValueTask<int> FirstAsync(Memory<byte> buffer, CancellationToken cancellation)
     {
         int count;

@@ -42,9 +42,7 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     {
         if (_cluster.IsWithdrawn && !IsServedWithoutDirectory(call.Method))
         {
-            call.Fail(
-                RpcStatusCode.Unavailable,
-                "etcdserver: the member's data directory was deleted or replaced; see the member's log");
+            call.Fail(RpcStatusCode.Unavailable, MemberRefusals.DirectoryGone);
             return;
         }
 

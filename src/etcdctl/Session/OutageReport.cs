@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.CommandLine.Output;
 using Netcd.Protocol.Errors;
+using Netcd.Rpc;
 
 namespace Netcd.Etcdctl.Session;
 
@@ -19,9 +20,15 @@ internal sealed class OutageReport(CtlContext context)
     private static readonly TimeSpan LeaderlessFor = TimeSpan.FromSeconds(2);
 
     private volatile Failure? _last;
+    private volatile Failure? _leaderless;
 
     /// <summary>Records a failed attempt. Thread-safe.</summary>
-    public void Note(FailedAttempt attempt) => _last = new Failure(attempt, context.Clock.GetTimestamp());
+    public void Note(FailedAttempt attempt)
+    {
+        var failure = new Failure(attempt, context.Clock.GetTimestamp());
+        _last = failure;
+        _leaderless = attempt.Status.Message == EtcdError.NoLeader.Message() ? failure : _leaderless;
+    }
 
     /// <summary>Waits for the work, and meanwhile reports outages of the clients that it uses.</summary>
     public async Task DuringAsync(Task work, params EtcdClient[] clients)
@@ -47,7 +54,7 @@ internal sealed class OutageReport(CtlContext context)
 
             string cause = CauseOfOutage(client) ?? "no response";
             Warn($"Warning: the cluster at {endpoints} is unavailable ({cause}); retrying.");
-            while (CauseOfOutage(client) is not null)
+            while (CauseOfOutage(client) is not null || !await HasQuorumAsync(client, ended))
             {
                 await Task.Delay(Interval, context.Clock, ended);
             }
@@ -56,14 +63,31 @@ internal sealed class OutageReport(CtlContext context)
         }
     }
 
+    /// <summary>A member without a quorum still accepts connections, so only a linearizable read can tell.</summary>
+    private static async Task<bool> HasQuorumAsync(EtcdClient client, CancellationToken ended)
+    {
+        // A client of its own keeps the failures of this read out of the log.
+        await using var quiet = new EtcdClient(client.Options with { OnRetry = null, OnFailure = null });
+        try
+        {
+            await quiet.Kv.GetAsync("health", cancellation: ended);
+            return true;
+        }
+        catch (RpcException e)
+        {
+            // A member checks permissions only after the quorum has confirmed the read.
+            return e.Code == RpcStatusCode.PermissionDenied || e.Message == EtcdError.UserEmpty.Message();
+        }
+    }
+
     private string? CauseOfOutage(EtcdClient client)
     {
         Failure? last = _last is { } any && client.Options.Endpoints.Contains(any.Attempt.Endpoint) ? any : null;
-        string? message = last?.Attempt.Status.Message;
-        bool isLeaderless = message == EtcdError.NoLeader.Message()
-            && context.Clock.GetElapsedTime(last!.Timestamp) < LeaderlessFor;
-        return isLeaderless || client.ConnectionState == EtcdConnectionState.Disconnected
-            ? ErrorText.CauseOf(message ?? "no response")
+        return _leaderless is { } refusal && client.Options.Endpoints.Contains(refusal.Attempt.Endpoint)
+            && context.Clock.GetElapsedTime(refusal.Timestamp) < LeaderlessFor
+            ? ErrorText.CauseOf(refusal.Attempt.Status.Message)
+            : client.ConnectionState == EtcdConnectionState.Disconnected
+            ? ErrorText.CauseOf(last?.Attempt.Status.Message ?? "no response")
             : null;
     }
 

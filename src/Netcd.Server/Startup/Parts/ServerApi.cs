@@ -1,5 +1,6 @@
 using Netcd.Core.LocalMember;
 using Netcd.Network.Http;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
@@ -153,7 +154,7 @@ internal sealed class ServerApi : IAsyncDisposable
 
     private static ValueTask RefuseDuringRepair(RpcCall call)
     {
-        call.Fail(RpcStatusCode.Unavailable, "etcdserver: the member is repairing its database");
+        call.Fail(RpcStatusCode.Unavailable, MemberRefusals.Repairing);
         return default;
     }
 }

@@ -35,6 +35,16 @@ internal sealed class TcpEndpointSet(IReadOnlyList<TcpEndpoint> endpoints, Rando
         }
     }
 
+    /// <summary>
+    /// Returns all endpoints in the order in which a connection tries them. Inactive ones come last, but are included
+    /// because they may be back.
+    /// </summary>
+    public IEnumerable<TcpEndpoint> Candidates()
+    {
+        TcpEndpoint? picked = Pick();
+        return endpoints.OrderBy(endpoint => (endpoint != picked, !endpoint.IsActive, endpoint.Priority));
+    }
+
     private TcpEndpoint ByWeight(TcpEndpoint[] weighted)
     {
         int choice = random.Next(weighted.Sum(static e => e.Weight));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Primitives;
@@ -8,12 +9,13 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Etcd.Proxies.Gateway;
 
 /// <summary>
-/// Accepts connections and copies their bytes to and from an endpoint. An endpoint that cannot be reached is left out until a try
-/// in the background reaches it again. Start it once, dispose it once.
+/// Accepts connections and copies their bytes to and from an endpoint. An endpoint that could not be reached is used
+/// only as a last resort until it has been reached again. Start it once, and dispose it once.
 /// </summary>
 internal sealed class TcpProxy : IAsyncDisposable
 {
     private static readonly TimeSpan DialTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan DefaultRetryDelay = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan LongestRetryDelay = TimeSpan.FromDays(30);
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
@@ -24,6 +26,7 @@ internal sealed class TcpProxy : IAsyncDisposable
     private readonly TimeProvider _clock;
     private readonly ILog _log;
     private readonly CancellationTokenSource _stop = new();
+    private readonly ConcurrentDictionary<TcpEndpoint, bool> _rechecking = new();
 
     /// <summary>Binds the listener.</summary>
     /// <param name="address">Where to listen; port 0: the system chooses.</param>
@@ -99,41 +102,85 @@ internal sealed class TcpProxy : IAsyncDisposable
             }
 
             client.NoDelay = true;
+            TcpKeepAlive.ForClient(client);
+            TcpKeepAlive.ForMember(endpoint);
             using CancellationTokenRegistration cut = _stop.Token.Register(() => Cut(client, endpoint));
             await Task.WhenAll(CopyAsync(client, endpoint), CopyAsync(endpoint, client));
         }
     }
 
+    /// <summary>Returns the first connection. An endpoint that drops packets delays the next only briefly.</summary>
     private async Task<Socket?> ConnectAsync()
     {
-        while (!_stop.IsCancellationRequested && _endpoints.Pick() is { } endpoint)
+        using var decided = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        var untried = new Queue<TcpEndpoint>(_endpoints.Candidates());
+        List<Task<Socket?>> dials = [];
+        Socket? winner = null;
+        while (winner is null && untried.Count + dials.Count > 0 && !_stop.IsCancellationRequested)
         {
-            if (await TryConnectAsync(endpoint) is { } connection)
+            if (untried.TryDequeue(out TcpEndpoint? next))
             {
-                return connection;
+                dials.Add(TryConnectAsync(next, decided.Token));
+            }
+
+            if (await Task.WhenAny([.. dials, Task.Delay(HeadStart, _clock, decided.Token)]) is Task<Socket?> ended)
+            {
+                dials.Remove(ended);
+                winner = await ended;
             }
         }
 
-        return null;
+        await decided.CancelAsync();
+        Array.ForEach(await Task.WhenAll(dials), static late => late?.Dispose());
+
+        // The last active endpoint may be frozen, and a client that reconnects must then get another one.
+        if (_endpoints.All.Count(static endpoint => endpoint.IsActive) == 1)
+        {
+            _ = Task.WhenAll(untried.Where(static e => !e.IsActive).Select(RecheckAsync)).Observe(_log, "recheck");
+        }
+
+        return winner;
     }
 
-    private async Task<Socket?> TryConnectAsync(TcpEndpoint endpoint)
+    private async Task RecheckAsync(TcpEndpoint endpoint)
+    {
+        if (_rechecking.TryAdd(endpoint, true))
+        {
+            (await TryConnectAsync(endpoint, _stop.Token))?.Dispose();
+            _rechecking.TryRemove(endpoint, out _);
+        }
+    }
+
+    private async Task<Socket?> TryConnectAsync(TcpEndpoint endpoint, CancellationToken cancellation)
     {
         try
         {
-            return await DialAsync(endpoint);
+            Socket connection = await DialAsync(endpoint, cancellation);
+            if (!endpoint.IsActive)
+            {
+                endpoint.IsActive = true;
+                _log.Info("activated", [("address", endpoint.ToString())]);
+            }
+
+            return connection;
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
-            endpoint.IsActive = false;
-            _log.Warn("deactivated endpoint", [("address", endpoint.ToString()), ("interval", _retryDelay), ("error", e.Message)]);
+            if (endpoint.IsActive && !cancellation.IsCancellationRequested)
+            {
+                endpoint.IsActive = false;
+                _log.Warn(
+                    "deactivated endpoint",
+                    [("address", endpoint.ToString()), ("interval", _retryDelay), ("error", e.Message)]);
+            }
+
             return null;
         }
     }
 
-    private async Task<Socket> DialAsync(TcpEndpoint endpoint)
+    private static async Task<Socket> DialAsync(TcpEndpoint endpoint, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(DialTime);
         return await endpoint.ConnectAsync(limit.Token);
     }
@@ -180,7 +227,7 @@ internal sealed class TcpProxy : IAsyncDisposable
     {
         try
         {
-            (await DialAsync(endpoint)).Dispose();
+            (await DialAsync(endpoint, _stop.Token)).Dispose();
             endpoint.IsActive = true;
             _log.Info("activated", [("address", endpoint.ToString())]);
         }

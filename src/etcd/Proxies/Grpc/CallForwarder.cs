@@ -6,7 +6,8 @@ namespace Netcd.Etcd.Proxies.Grpc;
 
 /// <summary>Passes calls on to the cluster as bytes, with the caller's token, and their answers back.</summary>
 /// <param name="views">The cluster.</param>
-internal sealed class CallForwarder(CallerViews views)
+/// <param name="leader">Ends the calls that require a leader while the cluster has none.</param>
+internal sealed class CallForwarder(CallerViews views, LeaderMonitor leader)
 {
     /// <summary>Registers methods with one request and one response.</summary>
     public void Unary(RpcServiceTable table, string service, params ReadOnlySpan<string> methods)
@@ -25,12 +26,19 @@ internal sealed class CallForwarder(CallerViews views)
         table.ServerStream(path, (call, request) => ForwardStreamAsync(call, path, request.ToArray()));
     }
 
-    private async ValueTask ForwardAsync(RpcCall call, string path, byte[] request) =>
-        call.Write(await views.For(call).Raw.CallAsync(path, request, call.Cancellation));
+    /// <summary>Forwards a unary call to a method of the cluster.</summary>
+    public async ValueTask ForwardAsync(RpcCall call, string path, byte[] request)
+    {
+        using IDisposable? guard = leader.Guard(call);
+        RawCalls cluster = views.For(call).Raw;
+        cluster = LeaderMonitor.IsRequiredBy(call) ? cluster.RequiringLeader() : cluster;
+        call.Write(await cluster.CallAsync(path, request, call.Cancellation));
+    }
 
     private async ValueTask ForwardStreamAsync(RpcCall call, string path, byte[] request)
     {
-        await using RawStream stream = await views.For(call).Raw.OpenAsync(path, needsLeader: false, call.Cancellation);
+        await using RawStream stream =
+            await views.For(call).Raw.OpenAsync(path, LeaderMonitor.IsRequiredBy(call), call.Cancellation);
         await stream.WriteAsync(request);
         stream.CompleteWrites();
         while (await stream.ReadAsync() is { IsEnd: false } message)

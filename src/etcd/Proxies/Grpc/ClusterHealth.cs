@@ -13,7 +13,11 @@ internal static class ClusterHealth
     private static readonly TimeSpan ReadTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WatchTime = TimeSpan.FromSeconds(3);
 
-    /// <summary>Reads a key. That nobody without a login may read it is no failure.</summary>
+    /// <summary>Returns whether a read was denied, which happens only after a quorum has confirmed it.</summary>
+    public static bool IsDenial(RpcException e) =>
+        e.Message == EtcdError.PermissionDenied.Message() || e.Message == EtcdError.UserEmpty.Message();
+
+    /// <summary>Reads a key. The proxy has no user, so a denial counts as success.</summary>
     /// <returns>What is wrong; empty: nothing.</returns>
     public static async Task<string> ReadAsync(EtcdClient cluster)
     {
@@ -24,7 +28,7 @@ internal static class ClusterHealth
         }
         catch (RpcException e)
         {
-            return e.Message == EtcdError.PermissionDenied.Message() ? "" : "GET ERROR:" + e.Message;
+            return IsDenial(e) ? "" : "GET ERROR:" + e.Message;
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Buffers;
+using Netcd.Client.Cluster;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
 
@@ -14,6 +16,8 @@ internal sealed class ClusterProxy(CallForwarder forwarder, string advertiseUrl,
     public void Register(RpcServiceTable table)
     {
         forwarder.Unary(table, "etcdserverpb.Cluster", "MemberAdd", "MemberRemove", "MemberUpdate", "MemberPromote");
+        table.Unary(
+            ClusterClient.ProxiedList, (call, request) => forwarder.ForwardAsync(call, MemberList, request.ToArray()));
         if (advertiseUrl.Length == 0)
         {
             forwarder.Unary(table, "etcdserverpb.Cluster", "MemberList");

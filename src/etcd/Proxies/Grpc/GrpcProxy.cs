@@ -173,10 +173,11 @@ internal sealed class GrpcProxy : IAsyncDisposable
     {
         var table = new RpcServiceTable();
         var views = new CallerViews(_cluster);
-        var forwarder = new CallForwarder(views);
+        var forwarder = new CallForwarder(views, _leader);
         RevisionOrder? order = _options.OrdersSerializableReads ? new RevisionOrder(_options.Cluster.Endpoints.Count) : null;
-        new KvProxy(views, new RangeCache(), order, metrics).Register(table);
-        new WatchProxy(views, new SharedWatches(views, metrics, _stop.Token), _leader).Register(table);
+        var written = new WrittenRevision();
+        new KvProxy(views, new RangeCache(), order, metrics, written).Register(table);
+        new WatchProxy(views, new SharedWatches(views, metrics, _stop.Token), _leader, written).Register(table);
         new LeaseProxy(views, _leader, _stop.Token).Register(table);
         new ClusterProxy(forwarder, _options.AdvertiseUrl, _roster).Register(table);
         forwarder.Unary(table, "etcdserverpb.Maintenance", "Alarm", "Status", "Defragment", "Hash", "HashKV", "MoveLeader", "Downgrade");
@@ -187,6 +188,7 @@ internal sealed class GrpcProxy : IAsyncDisposable
         forwarder.Unary(table, "v3electionpb.Election", "Campaign", "Proclaim", "Leader", "Resign");
         forwarder.ServerStream(table, "v3electionpb.Election", "Observe");
         forwarder.Unary(table, "v3lockpb.Lock", "Lock", "Unlock");
+        forwarder.Unary(table, "netcd.Sharing", "Inspect");
         return table;
     }
 
@@ -207,6 +209,10 @@ internal sealed class GrpcProxy : IAsyncDisposable
             try
             {
                 await _cluster.Kv.GetAsync("_", cancellation: cancellation);
+                return;
+            }
+            catch (RpcException e) when (ClusterHealth.IsDenial(e))
+            {
                 return;
             }
             catch (RpcException e)

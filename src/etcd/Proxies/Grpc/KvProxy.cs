@@ -11,7 +11,9 @@ namespace Netcd.Etcd.Proxies.Grpc;
 /// <param name="cache">Answers of before.</param>
 /// <param name="order">Keeps reads in the order of their revisions; null: nobody does.</param>
 /// <param name="metrics">Figures of the cache.</param>
-internal sealed class KvProxy(CallerViews views, RangeCache cache, RevisionOrder? order, ProxyMetrics metrics)
+/// <param name="written">Receives the revisions of writes.</param>
+internal sealed class KvProxy(
+    CallerViews views, RangeCache cache, RevisionOrder? order, ProxyMetrics metrics, WrittenRevision written)
 {
     public void Register(RpcServiceTable table)
     {
@@ -100,7 +102,11 @@ internal sealed class KvProxy(CallerViews views, RangeCache cache, RevisionOrder
         Invalidate(touched);
         try
         {
-            return await write();
+            T response = await write();
+            ResponseHeader? header = (response as PutResponse)?.Header ?? (response as DeleteRangeResponse)?.Header
+                ?? (response as TxnResponse)?.Header;
+            written.Raise(header?.Revision ?? 0);
+            return response;
         }
         finally
         {

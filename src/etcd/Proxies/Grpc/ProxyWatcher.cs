@@ -1,4 +1,5 @@
 using Google.Protobuf.Collections;
+using Netcd.Client.Connection;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 
@@ -11,6 +12,11 @@ namespace Netcd.Etcd.Proxies.Grpc;
 /// <param name="target">Keys and token.</param>
 internal sealed class ProxyWatcher(ProxyWatchStream stream, long id, WatchCreateRequest request, WatchTarget target)
 {
+    private bool _isCreated;
+
+    /// <summary>A revision up to which the client has all events, or 0. Guarded by the stream's gate.</summary>
+    public long SyncedTo { get; private set; }
+
     /// <summary>Keys and token.</summary>
     public WatchTarget Target => target;
 
@@ -35,8 +41,12 @@ internal sealed class ProxyWatcher(ProxyWatchStream stream, long id, WatchCreate
     /// <summary>Passes on what concerns the client of a response of the cluster.</summary>
     public void Take(WatchResponse response)
     {
+        using Lock.Scope scope = stream.Gate.EnterScope();
         bool isNote = response.Events.Count == 0 && !response.Created && !response.Canceled;
-        if (isNote && (!request.ProgressNotify || response.Header.Revision + 1 < NextRevision))
+        long reached = isNote ? response.Header.Revision : response.Events is [.., var last] ? last.Kv.ModRevision : 0;
+        SyncedTo = Math.Max(SyncedTo, reached);
+        bool wantsNote = request.ProgressNotify && !SharedWatch.IsRequestedProgress(response);
+        if (isNote && (!wantsNote || response.Header.Revision + 1 < NextRevision))
         {
             return;
         }
@@ -50,7 +60,9 @@ internal sealed class ProxyWatcher(ProxyWatchStream stream, long id, WatchCreate
         {
             Header = response.Header,
             WatchId = id,
-            Created = response.Created,
+
+            // The cluster may refuse to resume a watch, and clients ignore a second response to one creation.
+            Created = !_isCreated && (response.Created || response.Canceled),
             Canceled = response.Canceled,
             CancelReason = response.CancelReason,
             CompactRevision = response.CompactRevision,
@@ -65,8 +77,21 @@ internal sealed class ProxyWatcher(ProxyWatchStream stream, long id, WatchCreate
     /// <summary>Tells the client that the watch has ended at its wish.</summary>
     public void Canceled() => Send(new WatchResponse { Header = LastHeader, WatchId = id, Canceled = true });
 
-    /// <summary>The client's stream has no such watcher any more.</summary>
-    public void Forget() => stream.Forget(id);
+    /// <summary>Passes on that the cluster has ended the watch.</summary>
+    public void End(WatchResponse last)
+    {
+        using Lock.Scope scope = stream.Gate.EnterScope();
+        stream.Forget(id);
+        if (_isCreated && AuthTokenSource.FromReason(last.CancelReason, static () => false) is not null)
+        {
+            // Only the client can log in again, and it resumes its watches on a new stream.
+            stream.Disconnect("the cluster no longer accepts the token of this stream");
+        }
+        else
+        {
+            Take(last);
+        }
+    }
 
     private void AddEvents(RepeatedField<Event> mine, RepeatedField<Event> all)
     {
@@ -93,7 +118,7 @@ internal sealed class ProxyWatcher(ProxyWatchStream stream, long id, WatchCreate
 
     private void Send(WatchResponse response)
     {
-        LastHeader = response.Header;
+        (LastHeader, _isCreated) = (response.Header, true);
         stream.Send(response);
     }
 }

@@ -9,6 +9,8 @@ internal sealed class SharedWatch
 {
     private readonly WatchGroup _group;
     private readonly CancellationTokenSource _stop;
+    private readonly WatchProgress _progress = new();
+    private TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>A watch that starts where <paramref name="first"/> wants it to.</summary>
     /// <param name="group">Its owner.</param>
@@ -34,6 +36,17 @@ internal sealed class SharedWatch
     /// <summary>Who is fed.</summary>
     public HashSet<ProxyWatcher> Receivers { get; } = [];
 
+    /// <summary>Returns whether a response answers a progress request.</summary>
+    public static bool IsRequestedProgress(WatchResponse response) => response is { WatchId: -1, Canceled: false };
+
+    /// <summary>Asks the cluster for progress, and completes when the watchers may have advanced. Any thread.</summary>
+    public Task SyncAsync()
+    {
+        Task synced = Volatile.Read(ref _synced).Task;
+        _ = HasStarted ? _progress.RequestAsync() : null;
+        return synced;
+    }
+
     /// <summary>Whether a watcher would miss nothing here.</summary>
     public bool CanFeed(ProxyWatcher watcher) =>
         NextRevision <= watcher.NextRevision && (NextRevision != 0 || watcher.NextRevision == 0);
@@ -51,6 +64,11 @@ internal sealed class SharedWatch
         {
             receiver.Take(response);
         }
+
+        if (IsRequestedProgress(response) || response.Created)
+        {
+            Interlocked.Exchange(ref _synced, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
+        }
     }
 
     /// <summary>Watches until it is stopped or the cluster ends it.</summary>
@@ -60,7 +78,8 @@ internal sealed class SharedWatch
         WatchResponse end;
         try
         {
-            await foreach (WatchResponse response in cluster.Watch.WatchAsync(request, null, withCreated: true, _stop.Token))
+            await foreach (WatchResponse response in cluster.Watch.WatchAsync(
+                request, _progress, withCreated: true, _stop.Token))
             {
                 _group.Deliver(this, response);
             }
@@ -85,5 +104,9 @@ internal sealed class SharedWatch
     }
 
     /// <summary>Nobody needs it any more.</summary>
-    public void Stop() => _stop.Cancel();
+    public void Stop()
+    {
+        _synced.TrySetResult();
+        _stop.Cancel();
+    }
 }

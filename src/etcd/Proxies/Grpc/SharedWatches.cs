@@ -32,6 +32,10 @@ internal sealed class SharedWatches(CallerViews views, ProxyMetrics metrics, Can
         }
     }
 
+    /// <inheritdoc cref="SharedWatch.SyncAsync"/>
+    public Task SyncAsync(ProxyWatcher watcher) =>
+        _groups.TryGetValue(watcher.Target, out WatchGroup? group) ? group.SyncAsync(watcher) : Task.CompletedTask;
+
     /// <summary>The cluster with the rights of a target's watchers.</summary>
     public EtcdClient ClusterFor(WatchTarget target) => views.For(target.Token);
 

@@ -73,13 +73,25 @@ internal sealed class WatchGroup(WatchTarget target, SharedWatches owner)
         }
     }
 
+    /// <inheritdoc cref="SharedWatch.SyncAsync"/>
+    public Task SyncAsync(ProxyWatcher watcher)
+    {
+        SharedWatch? source;
+        lock (_gate)
+        {
+            source = watcher.Source;
+        }
+
+        return source?.SyncAsync() ?? Task.CompletedTask;
+    }
+
     /// <summary>A response of the cluster has come.</summary>
     public void Deliver(SharedWatch watch, WatchResponse response)
     {
         lock (_gate)
         {
             watch.Deliver(response);
-            owner.CountShared(watch.Receivers.Count);
+            owner.CountShared(SharedWatch.IsRequestedProgress(response) ? 0 : watch.Receivers.Count);
             Merge(watch);
         }
     }
@@ -92,12 +104,12 @@ internal sealed class WatchGroup(WatchTarget target, SharedWatches owner)
             foreach (ProxyWatcher receiver in watch.Receivers)
             {
                 receiver.Source = null;
-                receiver.Take(last);
-                receiver.Forget();
+                receiver.End(last);
             }
 
             Count(watch, watch.Receivers.Clear);
             _watches.Remove(watch);
+            watch.Stop();
             CloseWhenEmpty();
         }
     }

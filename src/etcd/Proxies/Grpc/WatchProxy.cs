@@ -6,13 +6,15 @@ namespace Netcd.Etcd.Proxies.Grpc;
 /// <param name="views">The cluster.</param>
 /// <param name="watches">The watches at the cluster.</param>
 /// <param name="leader">Ends streams without a leader.</param>
-internal sealed class WatchProxy(CallerViews views, SharedWatches watches, LeaderMonitor leader)
+/// <param name="written">The revision that progress notifications should cover.</param>
+internal sealed class WatchProxy(
+    CallerViews views, SharedWatches watches, LeaderMonitor leader, WrittenRevision written)
 {
     public void Register(RpcServiceTable table) => table.BidiStream("/etcdserverpb.Watch/Watch", WatchAsync);
 
     private async ValueTask WatchAsync(RpcCall call)
     {
         using IDisposable? guard = leader.Guard(call);
-        await new ProxyWatchStream(call, watches, views).RunAsync();
+        await new ProxyWatchStream(call, watches, views, written).RunAsync();
     }
 }

@@ -1,0 +1,17 @@
+namespace Netcd.Client.Connection;
+
+/// <summary>What failover needs to know about gRPC methods.</summary>
+internal static class MethodTraits
+{
+    public const string Login = "/etcdserverpb.Auth/Authenticate";
+
+    /// <summary>Returns whether a call is a write or a login. Maintenance must also work without a quorum.</summary>
+    public static bool NeedsQuorum(string path, Repeat repeat) => path == Login
+        || (repeat != Repeat.IfUnavailable
+            && !path.StartsWith("/etcdserverpb.Maintenance/", StringComparison.Ordinal)
+            && !path.StartsWith("/netcd.", StringComparison.Ordinal));
+
+    /// <summary>Returns whether a method is known to be safe to repeat, whatever its request says.</summary>
+    public static bool IsRepeatable(string path) => path is Login or "/etcdserverpb.KV/Range"
+        or "/etcdserverpb.Cluster/MemberList" or "/etcdserverpb.Maintenance/Status" or "/v3electionpb.Election/Leader";
+}
