@@ -46,6 +46,9 @@ internal sealed class HistoryHasher
     /// <summary>The hash of an empty history.</summary>
     public static uint OfNothing => Crc32C.Append(0, BucketNames.Of(BucketId.Key));
 
+    /// <summary>The oldest revision at which the index is read.</summary>
+    public long OldestRead => _skipsUnkept || _compacted <= 0 ? _revision : _compacted;
+
     /// <summary>The hash that etcd computes.</summary>
     public uint Value => _withEmptyRecord ?? _hash;
 
@@ -73,7 +76,9 @@ internal sealed class HistoryHasher
         }
 
         bool counts = revision.Main > _compacted || (isKept ?? IsKept(revision, isTombstone, pair));
-        if (counts || !_skipsUnkept)
+
+        // Without any key, etcd hashes every record. Those that a running compaction has yet to remove must not count.
+        if (counts || (!_skipsUnkept && (_keepsTombstones || (!isTombstone && IsLiveAt(_compacted, revision, pair)))))
         {
             _hash = Crc32C.Append(Crc32C.Append(_hash, key), pair);
         }
@@ -91,9 +96,14 @@ internal sealed class HistoryHasher
             return _keepsTombstones && revision.Main == _revision;
         }
 
+        return IsLiveAt(_revision, revision, pair);
+    }
+
+    private bool IsLiveAt(long moment, Revision revision, ReadOnlySpan<byte> pair)
+    {
         bool valid = KeyValueView.TryParse(pair, out var view);
         Invariant.That(valid, "a stored key-value pair is malformed");
-        var key = _index.Find(view.Key, _revision);
+        var key = _index.Find(view.Key, moment);
         return key.Exists && key.Revision == revision;
     }
 }

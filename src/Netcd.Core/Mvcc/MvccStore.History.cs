@@ -101,7 +101,7 @@ public sealed partial class MvccStore
                     hasher.Append(change, isTombstone, pair);
                     return true;
                 });
-                if (view.State.Index.IsReliable(at))
+                if (view.State.Index.IsReliable(hasher.OldestRead))
                 {
                     _metrics.HashRevision.Observe(_world.Clock.GetElapsedTime(start).TotalSeconds);
                     return hasher.Result(view.Revision);

@@ -29,6 +29,7 @@ public sealed class KnownSeedsTests
     [InlineData("lost-files", 1011587768, "the simulator took the databases of a majority and expected a repair")]
     [InlineData("lost-files", 440372650, "a young member whose database was lost took itself for one of etcd 2 and began an empty one")]
     [InlineData("wiped", 37, "a member that was wiped twice stopped as removed instead of rejoining")]
+    [InlineData("locks", 193236062, "without any key, the hash depended on the progress of a compaction")]
     [InlineData("calm", 498, "a slow compaction was taken for a difference")]
     [InlineData("calm", 1908455446, "a checker compared members at different applied indexes")]
     [InlineData("disk-errors", 1002, "the simulator reported a false failure")]
