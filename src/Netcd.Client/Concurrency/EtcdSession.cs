@@ -93,15 +93,24 @@ internal sealed class EtcdSession(EtcdClient client, LeaseHandle lease) : IEtcdS
 
     private async Task<IDisposable?> EnterAsync(EtcdBytes name, TimeSpan wait, CancellationToken cancellation)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, client.Leases.Closed);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lease.Lost);
         try
         {
-            return await _queues.EnterAsync(name, wait, stop.Token).ConfigureAwait(false);
+            IDisposable? turn = await _queues.EnterAsync(name, wait, stop.Token).ConfigureAwait(false);
+            if (lease.Lost.IsCancellationRequested)
+            {
+                // The loss that ended the previous turn ends this one too.
+                turn?.Dispose();
+                lease.Lost.ThrowIfCancellationRequested();
+            }
+
+            return turn;
         }
         catch (OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            throw new ObjectDisposedException(typeof(EtcdClient).FullName);
+            ObjectDisposedException.ThrowIf(client.Leases.IsClosing, typeof(EtcdClient));
+            throw new LeaseLostException();
         }
     }
 
