@@ -1,10 +1,9 @@
 using Google.Protobuf;
 using Netcd.Protocol.Mvcc;
-using Netcd.Protocol.Rpc;
 
 namespace Netcd.Restoring;
 
-/// <summary>Collects deletions and restores their keys, for the console and <c>etcdctl undelete</c>.</summary>
+/// <summary>Collects deletions and decides which of their keys can be restored.</summary>
 internal sealed class Undeletion(BulkKv kv)
 {
     private readonly Dictionary<ByteString, Tombstone> _deleted = [];
@@ -18,7 +17,10 @@ internal sealed class Undeletion(BulkKv kv)
         change.Kv.ModRevision,
         change.PrevKv?.Value.Length ?? 0,
         change.PrevKv?.Lease ?? 0,
-        change.PrevKv is null ? TombstoneState.Compacted : TombstoneState.Restorable);
+        change.PrevKv is null ? TombstoneState.Compacted : TombstoneState.Restorable)
+    {
+        IsTerminating = change.PrevKv is { } last && KubernetesDeletion.IsPending(last),
+    };
 
     /// <summary>Forgets a key.</summary>
     public void Remove(ByteString key) => _deleted.Remove(key);
@@ -46,20 +48,6 @@ internal sealed class Undeletion(BulkKv kv)
 
             (long lease, bool isExpired) = await leases.ResolveAsync(gone.Key, gone.Lease);
             return gone with { Lease = lease, State = isExpired ? TombstoneState.Expired : gone.State };
-        }
-    }
-
-    /// <summary>Creates keys with the values that they had before their deletion, and reports each outcome.</summary>
-    /// <exception cref="Rpc.RpcException">A call failed, or the values were compacted in the meantime.</exception>
-    public async Task RestoreAsync(IEnumerable<Tombstone> keys, Action<GuardedWrite, WriteOutcome> report)
-    {
-        foreach (Tombstone[] batch in kv.Batches(keys, static gone => BulkKv.SizeOf(gone.Key.Length, gone.Size)))
-        {
-            KeyValue?[] last = await kv.ReadAsync(
-                [.. batch.Select(static gone => new RangeRequest { Key = gone.Key, Revision = gone.Revision - 1 })]);
-            await kv.WriteAsync(
-                [.. batch.Zip(last, static (gone, pair) => new GuardedWrite(gone.Key, pair!.Value, gone.Lease, 0))],
-                report);
         }
     }
 }

@@ -14,6 +14,26 @@ internal static class CommandTable
     {
         Usage = "etcdctl",
         Summary = "Command-line client for etcd and netcd",
+        Examples =
+        [
+            ("etcdctl put /app/color blue", "write a key"),
+            ("etcdctl get --prefix /app/", "read all keys with a prefix"),
+            ("etcdctl watch --prefix /app/", "print changes as they happen"),
+            ("etcdctl del /app/color", "delete a key"),
+            ("etcdctl undelete /app/color", "get it back"),
+            ("etcdctl doctor", "check the cluster"),
+        ],
+        Hint = static word => word.ToLowerInvariant() switch
+        {
+            "delete" or "remove" or "rm" => "del",
+            "rmdir" => "del --prefix PREFIX",
+            "ls" or "list" or "dir" or "keys" => "get --prefix --keys-only PREFIX",
+            "set" or "mk" or "create" or "update" or "write" => "put",
+            "cat" or "read" => "get",
+            "status" => "endpoint status",
+            "health" or "cluster-health" => "endpoint health",
+            _ => null,
+        },
         SharedFlags = GlobalFlags.All,
         Commands =
         [

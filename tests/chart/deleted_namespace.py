@@ -8,6 +8,7 @@ kube-apiserver and kube-controller-manager.
 import base64
 import json
 import random
+import shlex
 import subprocess
 from datetime import UTC, datetime
 from pathlib import Path
@@ -18,6 +19,7 @@ from kubeadm import Members, sandbox
 COUNT = 200
 NAMESPACES = "/api/v1/namespaces"
 MAPS = f"{NAMESPACES}/shop/configmaps"
+NAMESPACE_KEY = "/registry/namespaces/shop"
 PREFIX = "/registry/configmaps/shop/"
 
 
@@ -48,8 +50,21 @@ def main():
     expected = listed(api)
     moment = datetime.now(UTC).isoformat()
 
-    api.request("DELETE", f"{NAMESPACES}/shop")
-    wait_for("the namespace is gone", lambda: not members.etcdctl("get", "/registry/namespaces/shop", "--keys-only"))
+    def delete_namespace():
+        api.request("DELETE", f"{NAMESPACES}/shop")
+        wait_for("the namespace is gone", lambda: not members.etcdctl("get", NAMESPACE_KEY, "--keys-only"))
+
+    # Before a compaction, the steps of the guide need only the history.
+    delete_namespace()
+    warning = attempt("undelete", "--dry-run", NAMESPACE_KEY).stderr
+    assert "is Terminating" in warning, warning
+    command = warning.splitlines()[-1]
+    run("sh", "-c", command.replace("etcdctl ", shlex.quote(str(members.etcdctl_command()[0])) + " "))
+    members.etcdctl("undelete", "--prefix", PREFIX, "--since", command.split("--rev ")[1].split()[0])
+    assert api.request("GET", f"{NAMESPACES}/shop")["status"]["phase"] == "Active"
+    assert listed(api) == expected
+
+    delete_namespace()
     members.etcdctl("compaction", str(json.loads(members.etcdctl("get", "k", "-w", "json"))["header"]["revision"]))
     assert not listed(api) and f"etcdctl export {PREFIX} --from" in attempt("undelete", "--prefix", PREFIX).stderr
 

@@ -15,6 +15,15 @@ public sealed record Command<TContext>
     /// <summary>More for its own help; empty: nothing.</summary>
     public string Description { get; init; } = "";
 
+    /// <summary>Command lines that its help shows before the list of commands, each with its purpose.</summary>
+    internal IReadOnlyList<(string Line, string Purpose)> Examples { get; init; } = [];
+
+    /// <summary>
+    /// Returns what to use instead of a subcommand or a <c>--flag</c> that users know from other tools, or null. It
+    /// takes the place of suggestions by spelling, which can have the opposite meaning.
+    /// </summary>
+    internal Func<string, string?> Hint { get; init; } = static _ => null;
+
     /// <summary>Its own flags.</summary>
     public IReadOnlyList<Flag> Flags { get; init; } = [];
 

@@ -127,7 +127,7 @@ public sealed class CommandTool<TContext>
     {
         string group = string.Join(' ', path.Chain.Select(static c => c.Name));
         IEnumerable<string> known = path.Command.Commands.Where(static c => !c.IsHidden).Select(static c => c.Name);
-        string[] near = [.. Suggestions.For(word, known)];
+        string[] near = path.Command.Hint(word) is { } hint ? [hint] : [.. Suggestions.For(word, known)];
         string meant = near.Length == 0 ? "" : $"\n\nDid you mean this?\n\t{string.Join("\n\t", near)}\n";
         string text = $"Error: unknown command \"{word}\" for \"{group}\"{meant}\n";
         _error($"{text}Run '{group} --help' for usage.\n{text}");
@@ -138,17 +138,18 @@ public sealed class CommandTool<TContext>
 
     private int Refuse(string problem, CommandPath<TContext> path)
     {
-        string hint = "";
+        (string hint, string advice) = ("", "");
         if (problem.StartsWith("unknown flag: --", StringComparison.Ordinal))
         {
             string name = problem["unknown flag: --".Length..];
             string[] near = [.. path.OwnFlags.Concat(path.InheritedFlags).Select(static f => f.Name).Where(known => Suggestions.Distance(name, known) <= 2)];
-            hint = near.Length == 0 ? "" : $"Did you mean --{string.Join(" or --", near)}?\n";
+            advice = path.Command.Hint("--" + name) is { } text ? text + "\n" : "";
+            hint = near.Length == 0 || advice.Length > 0 ? "" : $"Did you mean --{string.Join(" or --", near)}?\n";
         }
 
         _error($"Error: {problem}\n{hint}");
         _explain(HelpText.For(_info, path));
-        _error($"\n{RemedyLine(problem)}Error: {problem}\n");
+        _error($"\n{advice}{RemedyLine(problem)}Error: {problem}\n");
         return path.Command.ErrorCode;
     }
 }

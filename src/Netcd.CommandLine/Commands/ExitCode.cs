@@ -27,6 +27,9 @@ public static class ExitCode
     /// <summary>Wrong number or form of arguments.</summary>
     public const int BadArguments = 128;
 
+    /// <summary>The status that a shell reports for a program that Ctrl-C has ended.</summary>
+    internal const int Signaled = 130;
+
     /// <summary>What a shell shows of a program that wrote to a pipe nobody reads: etcd's tools are killed by that signal.</summary>
     public const int BrokenPipe = 141;
 }

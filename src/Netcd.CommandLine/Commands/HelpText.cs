@@ -17,6 +17,12 @@ public static class HelpText
         string names = string.Join(' ', path.Chain.Skip(isTool ? 0 : 1).Select(static c => c.Name));
         text.Append("NAME:\n\t").Append(names).Append(" - ").Append(command.Summary).Append("\n\n");
         text.Append("USAGE:\n\t").Append(UsageLine(path)).Append('\n');
+        text.Append(command.Examples.Count > 0 ? "\nEXAMPLES:\n" : "");
+        foreach ((string line, string purpose) in command.Examples)
+        {
+            text.Append('\t').Append(line).Append("\t# ").Append(purpose).Append('\n');
+        }
+
         if (isTool)
         {
             text.Append("\nVERSION:\n\t").Append(tool.Version).Append('\n');

@@ -21,6 +21,9 @@ public sealed record Flag(string Name, FlagKind Kind, string Default, string Hel
     /// <summary>Whether the command cannot do without it.</summary>
     public bool IsRequired { get; init; }
 
+    /// <summary>Whether it takes a value only after an equals sign, and keeps its default otherwise.</summary>
+    internal bool IsValueOptional { get; init; }
+
     /// <summary>The name as error texts show it.</summary>
     public string Display => Shorthand is { } letter ? $"-{letter}, --{Name}" : "--" + Name;
 }

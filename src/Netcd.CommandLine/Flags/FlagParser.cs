@@ -63,6 +63,7 @@ public static class FlagParser
             return "unknown flag: --" + name;
         }
 
+        text ??= flag.IsValueOptional ? flag.Default : null;
         if (text is null && flag.Kind != FlagKind.Bool && i + 1 == words.Count)
         {
             return "flag needs an argument: " + word;

@@ -11,9 +11,6 @@ namespace Netcd.CommandLine.Offline;
 /// <param name="lockTimeout">How long to wait for a member that has the files open; zero: not at all, infinite: for ever.</param>
 public sealed class OfflineWork(ToolContext context, TimeSpan lockTimeout)
 {
-    /// <summary>What a shell shows of a program that Ctrl-C ended.</summary>
-    private const int InterruptedCode = 130;
-
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Runs work that begins with taking the lock and has no effect when it fails.</summary>
@@ -46,7 +43,7 @@ public sealed class OfflineWork(ToolContext context, TimeSpan lockTimeout)
         }
         catch (OperationCanceledException)
         {
-            throw new CommandException(InterruptedCode, "interrupted; nothing was changed");
+            throw new CommandException(ExitCode.Signaled, "interrupted; nothing was changed");
         }
         catch (DatabaseLockedException e)
         {

@@ -19,7 +19,7 @@ internal static class GatewayErrors
     public static byte[] Body(in RpcStatus status)
     {
         string text = GoJson.Quote(status.Message);
-        return Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{{\"error\":{text},\"code\":{(int)status.Code},\"message\":{text}}}"));
+        return Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{{\"error\":{text},\"code\":{(int)status.Code},\"message\":{text}{HintFor(status)}}}"));
     }
 
     /// <summary>The last line of a stream, without its line end.</summary>
@@ -49,4 +49,10 @@ internal static class GatewayErrors
         RpcStatusCode.Unavailable => 503,
         _ => 500,
     };
+
+    // The hint has a field of its own, because the message must stay that of etcd.
+    private static string HintFor(in RpcStatus status) =>
+        status.Message.Contains("invalid value for bytes field", StringComparison.Ordinal)
+            ? ",\"hint\":\"Keys and values must be base64. Encode them with: printf %s TEXT | base64\""
+            : "";
 }

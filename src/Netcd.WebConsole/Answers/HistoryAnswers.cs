@@ -54,8 +54,12 @@ internal sealed record DeletedKey(byte[] Key, long DeletedAt, byte[]? LastValue)
     /// <summary>About when it was deleted, in Unix milliseconds; null: not told by this server.</summary>
     public long? At { get; init; }
 
+    /// <summary>Whether Kubernetes would delete the restored object again.</summary>
+    public bool IsTerminating { get; init; }
+
     /// <inheritdoc/>
-    public void WriteTo(Utf8JsonWriter json) => json.Put("key", Key).Put("deletedAt", DeletedAt).Put("lastValue", LastValue).Put("at", At);
+    public void WriteTo(Utf8JsonWriter json) => json.Put("key", Key).Put("deletedAt", DeletedAt)
+        .Put("lastValue", LastValue).Put("at", At).Put("isTerminating", IsTerminating);
 }
 
 /// <summary>A change as it happens.</summary>

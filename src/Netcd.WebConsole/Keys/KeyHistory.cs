@@ -96,7 +96,7 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
         {
             // Of large values only the beginning of the list is worth the memory.
             bool fits = change.PrevKv is { } before && (bytes += before.Value.Length) < MostBytes;
-            change.PrevKv = fits ? new KeyValue { Value = change.PrevKv.Value } : null;
+            change.PrevKv = fits ? new KeyValue { Key = change.Kv.Key, Value = change.PrevKv.Value } : null;
             deletions.Add(change);
             return true;
         }
@@ -133,6 +133,7 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
         new(change.Kv.Key.ToByteArray(), change.Kv.ModRevision, change.PrevKv?.Value.ToByteArray())
         {
             At = TimeOf(change.Kv.ModRevision),
+            IsTerminating = change.PrevKv is { } last && KubernetesDeletion.IsPending(last),
         };
 
     private long? TimeOf(long revision) => insight?.TimeOf(revision)?.ToUnixTimeMilliseconds();

@@ -14,6 +14,7 @@ internal static class RestoreCall
 {
     private const int MaxKeys = 50_000;
     private const int MaxKeyBytes = 8 << 20;
+    private const int MaxValueBytesInMemory = 32 << 20;
 
     /// <summary>Handles <c>POST restore</c>, and <c>GET restore</c>, which only counts the keys.</summary>
     public static async Task<IAnswer> RunAsync(ConsoleExchange exchange, Viewer viewer)
@@ -31,7 +32,7 @@ internal static class RestoreCall
         (int recreated, int expired) = (0, 0);
         if (exchange.Method == "POST")
         {
-            await undeletion.RestoreAsync(keys[TombstoneState.Restorable], (_, outcome) =>
+            await RestoreAsync(viewer, keys[TombstoneState.Restorable], (_, outcome) =>
             {
                 recreated += outcome == WriteOutcome.Conflict ? 1 : 0;
                 expired += outcome == WriteOutcome.LeaseExpired ? 1 : 0;
@@ -42,6 +43,28 @@ internal static class RestoreCall
             keys[TombstoneState.Restorable].Count() - recreated - expired,
             keys[TombstoneState.Exists].Count() + recreated,
             keys[TombstoneState.Expired].Count() + expired);
+    }
+
+    // This continues if the page is closed, because after a compaction the spool has the only copy of the values.
+    private static async Task RestoreAsync(
+        Viewer viewer, IEnumerable<Tombstone> keys, Action<GuardedWrite, WriteOutcome> report)
+    {
+        using var values = new ValueSpool(MaxValueBytesInMemory);
+        var restoration = new Restoration(new BulkKv(viewer.Client), values);
+        try
+        {
+            await restoration.ReadAsync(keys);
+        }
+        catch (IOException)
+        {
+            throw new ConsoleException(
+                413,
+                "invalid",
+                "The deleted values do not fit the server's temporary directory, so nothing was restored.",
+                $"Run: etcdctl undelete --prefix --rev {keys.First().Revision} PREFIX");
+        }
+
+        await restoration.WriteAsync(report);
     }
 
     private static async Task CollectAsync(ConsoleExchange exchange, Viewer viewer, BulkKv kv, Undeletion undeletion)

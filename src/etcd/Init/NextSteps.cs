@@ -139,13 +139,12 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         foreach (PlannedMember member in members)
         {
             Step(
-                $"Add {member.Name}. If this reports an unhealthy cluster, wait five seconds and try again:",
-                $"etcdctl member add {member.Name} --peer-urls={Shell(member.PeerUrl)}");
+                $"Add {member.Name} as a learner. If this reports an unhealthy cluster, wait five seconds and retry:",
+                $"etcdctl member add {member.Name} --learner --peer-urls={Shell(member.PeerUrl)}");
             Start(member);
-            if (member != members[^1])
-            {
-                Step($"Repeat this until {member.Name} is healthy:", "etcdctl endpoint health --cluster");
-            }
+            Step(
+                $"Promote {member.Name} to a voter. If it is not in sync with the leader yet, try again:",
+                $"etcdctl member promote $(etcdctl member list | grep -F {Shell(member.PeerUrl + ",")} | cut -d, -f1)");
         }
     }
 

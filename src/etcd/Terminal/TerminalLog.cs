@@ -19,6 +19,7 @@ internal sealed class TerminalLog(StandardStreams streams, LogLevelSwitch level)
         "'data-dir' was empty; using default",
         "simple token is not cryptographically signed",
         "failed to start etcd",
+        "advertise client URLs are not set",
         "failed to get cluster response",
         "failed to get version",
         "prober detected unhealthy status",
@@ -33,6 +34,8 @@ internal sealed class TerminalLog(StandardStreams streams, LogLevelSwitch level)
     {
         if (IsEnabled(line) && !Unsaid.Contains(message))
         {
+            // The JSON log has etcd's level for this line, although the process then exits.
+            line = message == "failed to verify flags" ? LogLevel.Error : line;
             streams.WriteError(TextOf(line, message, fields));
         }
     }

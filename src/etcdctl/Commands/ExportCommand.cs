@@ -45,6 +45,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
             """,
         Flags =
         [
+            Flag.Text("prefix", "optional, as in get: the argument is always a prefix") with { IsValueOptional = true },
             Flag.Number("rev", "the revision to export (0 means the newest)"),
             Flag.Number("revision", "another name for --rev, as in etcdutl restore"),
             Flag.Text("from", "read a snapshot file, or a continuous backup in a directory or s3://BUCKET/PREFIX"),
@@ -57,7 +58,8 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
     {
         FlagValues flags = invocation.Flags;
         long revision = flags.Int64(flags.IsSet("rev") ? "rev" : "revision");
-        if (invocation.Arguments.Count > 1 || revision < 0 || (flags.IsSet("rev") && flags.IsSet("revision")))
+        string[] prefixes = [.. invocation.Arguments, .. flags.Text("prefix") is [_, ..] p ? (string[])[p] : []];
+        if (prefixes.Length > 1 || revision < 0 || (flags.IsSet("rev") && flags.IsSet("revision")))
         {
             throw CommandException.BadArguments("export takes at most one prefix and one positive revision");
         }
@@ -81,7 +83,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
                 $"--{unusable.Name} needs a continuous backup in --from; a cluster or a snapshot takes only --rev");
         }
 
-        ByteString prefix = KvArguments.BytesOf(invocation.Arguments is [var given] ? given : "");
+        ByteString prefix = KvArguments.BytesOf(prefixes is [var given] ? given : "");
         var export = new ExportCommand(context, invocation, prefix, revision);
         long exported = await (isBackup ? export.FromBackupAsync(from)
             : flags.IsSet("from") ? export.FromSnapshotAsync(from)
@@ -147,6 +149,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
         }
 
         DirectoryInfo scratch = CreateScratch();
+        using var cleanup = new HangupCleanup(scratch.FullName);
         try
         {
             string path = Path.Join(scratch.FullName, "db");

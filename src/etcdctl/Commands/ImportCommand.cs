@@ -5,13 +5,19 @@ using Netcd.CommandLine.Flags;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
 using Netcd.Etcdctl.Transfer;
+using Netcd.Primitives.GoText;
+using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
+using Netcd.Rpc;
 
 namespace Netcd.Etcdctl.Commands;
 
 /// <summary>The import command.</summary>
 internal static class ImportCommand
 {
+    /// <summary>How long the transactions that are under way may take after Ctrl-C.</summary>
+    private static readonly TimeSpan InterruptGrace = TimeSpan.FromSeconds(3);
+
     public static Command<CtlContext> Import { get; } = new()
     {
         Usage = "import [options] <file or ->",
@@ -21,7 +27,9 @@ internal static class ImportCommand
             """
             Reads the output of `export` or `get -w json`, an export of the console, or lines such as
             {"key":"/app/color","value":"blue"}. It checks the whole input first, writes only differences, and never
-            overwrites a concurrent change. An import that fits one transaction is atomic.
+            overwrites a concurrent change. An import that fits one transaction is atomic. If it replaces or deletes
+            keys, it names them and prints a command that undoes it.
+            --prune keeps leased keys, and refuses likely slips, such as an empty export or a missing final slash.
             Exits with status 0 when it is done, 1 if differences remain (also after --dry-run), and 2 or higher after
             an error. Supports -w simple and -w json.
 
@@ -35,6 +43,7 @@ internal static class ImportCommand
             Flag.Switch("dry-run", "show what would change without writing"),
             Flag.Switch("overwrite", "replace values that differ from the input"),
             Flag.Switch("prune", "delete the keys that the input lacks under --dest-prefix, or else under --prefix"),
+            Flag.Switch("force", "with --prune, accept input that looks like a slip, and also delete leased keys"),
             Flag.Text("prefix", "import only the keys of the input that have this prefix"),
             Flag.Text("dest-prefix", "replace --prefix, or else the exported prefix, with this one"),
             Flag.Switch("include-expired", "also import locks, and make keys whose lease is gone permanent"),
@@ -44,12 +53,14 @@ internal static class ImportCommand
 
     private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
     {
+        RequireValues(invocation);
         ImportOptions options = OptionsOf(invocation.Flags);
         if (invocation.Arguments is not [{ Length: > 0 } path])
         {
             throw CommandException.BadArguments("import needs one argument: a file, or - for standard input");
         }
 
+        var commands = new SuggestedCommands(invocation.Flags);
         await using CtlSession session = BulkClient.Prepare(context, invocation, readsInput: path == "-");
         bool isDryRun = invocation.Flags.Bool("dry-run");
         var printer = new ChangePrinter(context.Out, session.Printer.Format, "import");
@@ -58,25 +69,98 @@ internal static class ImportCommand
         Load(context, path, desired);
 
         await using EtcdClient client = await BulkClient.ConnectAsync(session);
-        var kv = new BulkKv(client);
-        List<PlannedWrite> plan =
-            await session.TryAsync(PlanAsync(), explain: static error => $"{error}. Nothing was imported");
-        bool isApplied = isDryRun || await session.TryAsync(
-            new ImportWriter(context, kv, desired, report).WriteAsync(plan, client.Options.MaxSendBytes),
-            explain: error => $"{error}. {report.Written} of {plan.Count} changes are confirmed; "
-                + "remove the cause and run the command again to write the rest");
-        return Math.Max(report.Finish(), isApplied ? ExitCode.Success : ExitCode.Error);
-
-        async Task<List<PlannedWrite>> PlanAsync()
+        using var aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Clock);
+        var kv = new BulkKv(client, aborted.Token);
+        (List<PlannedWrite> plan, long revision) = await session.TryAsync(
+            PlanAsync(context, kv, desired, options, report),
+            explain: static error => $"{error}. Nothing was imported");
+        if (isDryRun)
         {
-            if (options.Prunes)
-            {
-                await desired.AddSurplusAsync(kv);
-            }
+            return report.Finish();
+        }
 
-            var line = new ProgressLine(context, "compare");
-            return await new ImportPlan(kv, desired, options, report)
-                .MakeAsync(done => line.ShowCount(done, desired.Count));
+        using var interrupted = new CancellationTokenSource();
+        using IDisposable signals = context.Interrupts.Catch(() =>
+        {
+            aborted.CancelAfter(InterruptGrace);
+            interrupted.Cancel();
+        });
+        var writer = new ImportWriter(context, kv, desired, report) { Interrupted = interrupted.Token };
+        Task<bool> writing = writer.WriteAsync(plan, client.Options.MaxSendBytes);
+        try
+        {
+            bool isApplied = await session.TryAsync(writing, explain: error =>
+                $"{error}. {Confirmed()}; remove the cause and run the command again to write the rest");
+            return Math.Max(report.Finish(), isApplied ? ExitCode.Success : ExitCode.Error);
+        }
+        catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
+        {
+            report.Finish();
+            throw new CommandException(
+                ExitCode.Signaled, $"interrupted. {Confirmed()}; run the command again to write the rest");
+        }
+        finally
+        {
+            // A transaction without a response may have taken effect.
+            bool isUncertain = aborted.IsCancellationRequested || writing.Exception?.InnerException
+                is RpcException { Code: RpcStatusCode.DeadlineExceeded or RpcStatusCode.Unavailable };
+            if (report.NameLosses() || (isUncertain && revision > 0))
+            {
+                context.Warn(new ImportUndo(desired, options.Target, commands.Complete).Describe(plan, revision));
+                if (commands.NamesUser && !context.Environment.ContainsKey("ETCDCTL_PASSWORD"))
+                {
+                    context.Warn("Set ETCDCTL_PASSWORD first, because a command in a pipe cannot ask for it.");
+                }
+            }
+        }
+
+        string Confirmed() => $"{report.Written} of {plan.Count} changes are confirmed";
+    }
+
+    /// <summary>Returns the writes, and a revision that has the values which they discard, or else 0.</summary>
+    private static async Task<(List<PlannedWrite>, long)> PlanAsync(
+        CtlContext context, BulkKv kv, DesiredKeys desired, ImportOptions options, ImportReport report)
+    {
+        var guard = new PruneGuard(desired, options);
+        if (options.Prunes)
+        {
+            await desired.AddSurplusAsync(kv);
+            if (!options.IsForced)
+            {
+                guard.Check();
+            }
+        }
+        else if (guard.MismatchedPrefixes() is { } slip)
+        {
+            context.Warn($"Warning: {slip}.");
+        }
+
+        var line = new ProgressLine(context, "compare");
+        List<PlannedWrite> plan =
+            await new ImportPlan(kv, desired, options, report).MakeAsync(done => line.ShowCount(done, desired.Count));
+        if (plan.TrueForAll(static write => write.ModRevision == 0))
+        {
+            return (plan, 0);
+        }
+
+        RangeResponse now = await kv.GetAsync(new() { Key = desired.KeyAt(plan[0].Index), CountOnly = true });
+        return (plan, now.Header.Revision);
+    }
+
+    /// <summary>After an unset shell variable, a flag takes the next flag as its value, even --dry-run.</summary>
+    private static void RequireValues(Invocation invocation)
+    {
+        Flag? FlagOf(string word) => word is ['-', '-', .. var name] ? invocation.Flags.Find(name) : null;
+
+        foreach ((string word, string next) in invocation.Words.Zip(invocation.Words.Skip(1)))
+        {
+            if (FlagOf(word) is { Kind: not FlagKind.Bool } flag && (FlagOf(next.Split('=')[0]) is not null
+                || (flag.Name is "prefix" or "dest-prefix" && next.StartsWith('-'))))
+            {
+                throw CommandException.BadArguments(
+                    $"{word} needs a value, but {GoQuote.Quote(next.Split('=')[0])} follows it. Nothing was imported. "
+                    + $"If the value begins with a dash, write {word}=VALUE");
+            }
         }
     }
 
@@ -87,7 +171,14 @@ internal static class ImportCommand
             BytesOf("dest-prefix"),
             flags.Bool("overwrite"),
             flags.Bool("prune"),
-            flags.Bool("include-expired"));
+            flags.Bool("include-expired"))
+        {
+            IsForced = flags.Bool("force"),
+        };
+        if (options is { IsForced: true, Prunes: false })
+        {
+            throw CommandException.BadArguments("--force applies only to --prune. To replace values, use --overwrite");
+        }
 
         // An empty prefix is more likely an unset shell variable than a wish to prune the whole cluster.
         return options is { Prunes: true, Target: [] }

@@ -38,6 +38,9 @@ internal static class KvCommands
             $ put <key> < file
             """,
         Flags = KvArguments.Put,
+        Hint = static flag => flag == "--ttl"
+            ? "A key expires with a lease. Run `etcdctl lease grant SECONDS`, then `etcdctl put --lease=ID KEY VALUE`."
+            : null,
         Run = PutAsync,
     };
 

@@ -114,7 +114,19 @@ internal static class MemberCommands
         string peerUrls = PeerUrls(invocation);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         Task<MemberAddResponse> call = session.Client.Cluster.AddAsync(Checked(peerUrls), invocation.Flags.Bool("learner"));
-        return await session.PrintAsync(call, r => new MemberAddedAnswer(r, invocation.Arguments[0], peerUrls));
+        MemberAddResponse added = await session.TryAsync(call);
+        await session.PrintAsync(new MemberAddedAnswer(added, invocation.Arguments[0], peerUrls));
+        if (!added.Member.IsLearner && added.Members.Count(static member => !member.IsLearner) == 2)
+        {
+            context.Complain(
+                "Warning: the cluster has no quorum until the new member runs, because it now needs both votes. "
+                + "Adding a member with --learner avoids this.\n"
+                + "If the new member cannot start at this URL, `member remove` does not work either. To go back "
+                + $"without losing data, restart the existing member once with --take-over-from={added.Member.ID:x} "
+                + "(upstream etcd: --force-new-cluster).\n");
+        }
+
+        return ExitCode.Success;
     }
 
     private static Task<int> RemoveAsync(CtlContext context, Invocation invocation) => WithMemberAsync(context, invocation, static (session, id) =>

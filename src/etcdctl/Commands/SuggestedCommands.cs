@@ -20,6 +20,9 @@ internal sealed class SuggestedCommands(FlagValues flags)
         .Select(flag => $"--{flag.Name}={ValueOf(flag.Name, flags)} ")
         .ToArray();
 
+    /// <summary>Whether the commands name a user, whose password they leave out.</summary>
+    public bool NamesUser { get; } = flags.IsSet(GlobalFlags.User);
+
     /// <summary>Whether to give more time to commands that take longer than the default on a large database.</summary>
     public bool ExtendsTimeout { get; set; }
 

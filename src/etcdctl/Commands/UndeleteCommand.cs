@@ -1,11 +1,14 @@
 using Google.Protobuf;
 using Netcd.Client.Kv;
+using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
+using Netcd.Etcdctl.Transfer;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
+using Netcd.Protocol.Mvcc;
 using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Commands;
@@ -18,7 +21,7 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
 
     private readonly ByteString _key = KvArguments.BytesOf(argument);
     private readonly bool _isPrefix = flags.Bool("prefix");
-    private readonly string? _import = new SuggestedCommands(flags).Complete("etcdctl import -");
+    private readonly SuggestedCommands _commands = new(flags);
     private int _restored;
     private int _skipped;
 
@@ -50,9 +53,11 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
         Run = RunAsync,
     };
 
+    private string? Import => _commands.Complete("etcdctl import");
+
     private string BackupAdvice =>
         ". Get them from a continuous backup, or from a snapshot (without --at):\n"
-        + $"  etcdctl export {TerminalText.Printable(ShellText.Quote(argument))} --from BACKUP --at TIME | {_import}";
+        + $"  etcdctl export {TerminalText.Printable(ShellText.Quote(argument))} --from BACKUP --at TIME | {Import} -";
 
     private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
     {
@@ -70,7 +75,7 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
         var command = new UndeleteCommand(context, flags, argument);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         return await session.TryAsync(command.RestoreAsync(session), explain: error =>
-            error == EtcdError.Compacted.Message() ? $"the remaining keys were just compacted{command.BackupAdvice}"
+            error == EtcdError.Compacted.Message() ? $"the keys were just compacted{command.BackupAdvice}"
             : command._restored > 0 ? $"{error}; run the command again to restore the rest"
             : error);
     }
@@ -83,6 +88,11 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
         var undeletion = new Undeletion(new BulkKv(session.Client));
         KeyRange range = _isPrefix ? KeyRange.Prefix(_key) : KeyRange.One(_key);
         await past.ScanAsync(range, onlyDeletions: true, undeletion.Add);
+        if (!_isPrefix && undeletion.Count == 0 && argument.Contains('/'))
+        {
+            context.Warn($"To restore the keys that begin with {GoQuote.Quote(_key.Span)}, add --prefix.");
+        }
+
         ILookup<TombstoneState, Tombstone> chosen =
             Choose(await undeletion.InspectAsync(past.CompactedAt)).ToLookup(static gone => gone.State);
         List<Tombstone> keys = [.. chosen[TombstoneState.Restorable]];
@@ -98,16 +108,62 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
             }
         }
 
+        await new TerminatingWarning(context, session.Client, _commands).PrintAsync(keys);
         if (flags.Bool("dry-run"))
         {
             keys.ForEach(gone => Report(gone.Key, WriteOutcome.Written));
         }
         else
         {
-            await undeletion.RestoreAsync(keys, (write, outcome) => Report(write.Key, outcome));
+            await WriteAsync(session, keys);
         }
 
         return Finish(chosen[TombstoneState.Compacted].Count(), past.CompactedAt);
+    }
+
+    private async Task WriteAsync(CtlSession session, List<Tombstone> keys)
+    {
+        using var interrupted = new CancellationTokenSource();
+        using var values = new ValueSpool();
+        var restoration = new Restoration(new BulkKv(session.Client, interrupted.Token), values);
+        var line = new ProgressLine(context, "read");
+        await restoration.ReadAsync(keys, done => line.ShowCount(done, keys.Count));
+        line.End();
+        using IDisposable signals = context.Interrupts.Catch(interrupted.Cancel);
+        try
+        {
+            await restoration.WriteAsync((write, outcome) => Report(write.Key, outcome));
+        }
+        catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
+        {
+            throw new CommandException(ExitCode.Signaled, "interrupted; run the command again to restore the rest");
+        }
+        finally
+        {
+            // The writes so far may have set off a compaction, after which a second run would find nothing.
+            if (restoration.Finished > 0 && restoration.Finished < keys.Count)
+            {
+                string path = TerminalText.Printable(ShellText.Quote(Save(restoration.Remaining)));
+                context.Warn(
+                    $"The {keys.Count - restoration.Finished} remaining keys are saved, unencrypted, in case their "
+                    + $"history is compacted. To write them, run:\n  {Import} {path}");
+            }
+        }
+    }
+
+    /// <summary>Writes an export that only the user can read, and returns its path.</summary>
+    private string Save(IEnumerable<GuardedWrite> writes)
+    {
+        string path = Path.GetTempFileName();
+        using FileStream file = File.OpenWrite(path);
+        var export = new ExportWriter(new TextOutput(file, isTerminal: false), _key);
+        foreach (GuardedWrite write in writes)
+        {
+            export.Write(new KeyValue { Key = write.Key, Value = write.Value, Lease = write.Lease });
+        }
+
+        export.End();
+        return path;
     }
 
     /// <param name="all">The deleted keys, newest deletion first.</param>

@@ -10,6 +10,7 @@ namespace Netcd.Etcdctl.Transfer;
 internal sealed class DesiredKeys(ImportOptions options) : IDisposable
 {
     private const int Deleted = -1;
+    private const int MaxIgnoredKeys = 10_000;
 
     private static readonly Comparer<Entry> KeyOrder =
         Comparer<Entry>.Create(static (a, b) => a.Key.AsSpan().SequenceCompareTo(b.Key));
@@ -21,6 +22,18 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
 
     /// <summary>The number of keys in the input that <c>--prefix</c> left out.</summary>
     public int Ignored { get; private set; }
+
+    /// <summary>What the input says about itself. Known after <see cref="Load"/>.</summary>
+    public ImportParser Input { get; private set; } = null!;
+
+    /// <summary>The first of the keys that <c>--prefix</c> left out.</summary>
+    public List<(byte[] Key, int Line)> IgnoredKeys { get; } = [];
+
+    /// <summary>The prefix that the keys have in the input.</summary>
+    /// <exception cref="CommandException">Neither the flags nor the input name one.</exception>
+    public byte[] SourcePrefix => options.Prefix ?? (Input.Prefixes is [var exported]
+        ? exported
+        : throw Refusal("the input does not say which prefix --dest-prefix replaces: add --prefix"));
 
     public ByteString KeyAt(int index) => UnsafeByteOperations.UnsafeWrap(_entries[index].Key);
 
@@ -40,20 +53,20 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
     /// <exception cref="CommandException">The input is invalid, or does not fit the options.</exception>
     public void Load(Stream input, bool isPipe, Action<int> progress)
     {
-        var parser = new ImportParser(new JsonTokens(input), (key, value, lease, line) =>
+        Input = new ImportParser(new JsonTokens(input), (key, value, lease, line) =>
         {
             if (key.AsSpan().StartsWith(options.Prefix))
             {
                 _entries.Add(new Entry(key, _values.Add(value), value.Length, line, lease));
             }
-            else
+            else if (Ignored++ < MaxIgnoredKeys)
             {
-                Ignored++;
+                IgnoredKeys.Add((key, line));
             }
 
             progress(Count + Ignored);
         });
-        parser.Parse();
+        Input.Parse();
         if (Count == 0 && Ignored > 0)
         {
             throw Refusal($"no key of the input begins with {GoQuote.Quote(options.Prefix)}: check --prefix");
@@ -63,12 +76,12 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
         RequireDistinct();
         if (options.Prunes)
         {
-            RequireWholePrefix(parser, isPipe);
+            RequireWholePrefix(Input, isPipe);
         }
 
         if (options.DestinationPrefix is { } destination)
         {
-            Move(SourcePrefix(parser), destination);
+            Move(SourcePrefix, destination);
         }
     }
 
@@ -78,7 +91,7 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
         int imported = Count;
         await foreach (var page in new PrefixScan(kv, ByteString.CopyFrom(options.Target)).PagesAsync(keysOnly: true))
         {
-            _entries.AddRange(page.Select(static pair => new Entry(pair.Key.ToByteArray(), 0, Deleted, 0, 0))
+            _entries.AddRange(page.Select(static pair => new Entry(pair.Key.ToByteArray(), 0, Deleted, 0, pair.Lease))
                 .Where(entry => _entries.BinarySearch(0, imported, entry, KeyOrder) < 0));
         }
 
@@ -90,10 +103,6 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
 
     private static CommandException Refusal(string problem) =>
         new(ExitCode.InvalidInput, $"{problem}. Nothing was imported");
-
-    private byte[] SourcePrefix(ImportParser parser) => options.Prefix ?? (parser.Prefixes is [var exported]
-        ? exported
-        : throw Refusal("the input does not say which prefix --dest-prefix replaces: add --prefix"));
 
     private void RequireDistinct()
     {
@@ -111,7 +120,7 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
     /// <summary>Pruning deletes what the input lacks, so the input must not lack anything by accident.</summary>
     private void RequireWholePrefix(ImportParser parser, bool isPipe)
     {
-        byte[] source = SourcePrefix(parser);
+        byte[] source = SourcePrefix;
         if (isPipe && !parser.HasEnd)
         {
             throw Refusal(

@@ -9,6 +9,9 @@ namespace Netcd.Etcdctl.Transfer;
 internal sealed record ImportOptions(
     byte[]? Prefix, byte[]? DestinationPrefix, bool Overwrites, bool Prunes, bool IncludesExpired)
 {
+    /// <summary>Whether pruning skips the checks for slips, and deletes leased keys.</summary>
+    public bool IsForced { get; init; }
+
     /// <summary>The prefix in the cluster that the user has stated, which is empty if there is none.</summary>
     public byte[] Target => DestinationPrefix ?? Prefix ?? [];
 }

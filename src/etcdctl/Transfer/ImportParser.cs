@@ -17,6 +17,8 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
 
     private readonly List<byte[]> _prefixes = [];
     private int? _openExport;
+    private Fields? _lowest;
+    private Fields? _highest;
 
     /// <summary>The prefixes that the input says were exported.</summary>
     public IReadOnlyList<byte[]> Prefixes => _prefixes;
@@ -26,6 +28,12 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
 
     /// <summary>Whether the input is the output of a <c>get</c> whose filter left keys out.</summary>
     public bool IsFiltered { get; private set; }
+
+    /// <summary>Whether the input is the output of <c>get</c>, which does not say which range was read.</summary>
+    public bool IsFromGet { get; private set; }
+
+    /// <summary>A key outside the exported prefixes, which only an edit can have put there, or null.</summary>
+    public (byte[] Key, int Line)? Stray { get; private set; }
 
     /// <summary>Reads the whole input.</summary>
     /// <exception cref="CommandException">The input is empty, invalid or cut short.</exception>
@@ -50,6 +58,21 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
         while (json.Next() != JsonTokenType.None);
 
         RequireClosed(lastLine);
+        FindStray();
+    }
+
+    /// <summary>Checks the keys since the last call. They all have a prefix if the lowest and highest do.</summary>
+    private void FindStray()
+    {
+        foreach (Fields? edge in (Fields?[])[_lowest, _highest])
+        {
+            if (edge?.Key is { } key && _prefixes.Count > 0 && !_prefixes.Exists(p => key.AsSpan().StartsWith(p)))
+            {
+                Stray ??= (key, edge.Line);
+            }
+        }
+
+        (_lowest, _highest) = (null, null);
     }
 
     private void RequireClosed(int line)
@@ -86,11 +109,13 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
         }
     }
 
-    private void AcceptKey(Fields fields, byte[] value) => add(
-        fields.Key is [_, ..] key ? key : throw fields.Error($"the key is missing or empty: {Example}"),
-        value,
-        fields.Lease,
-        fields.Line);
+    private void AcceptKey(Fields fields, byte[] value)
+    {
+        byte[] key = fields.Key is [_, ..] ? fields.Key : throw fields.Error($"the key is missing or empty: {Example}");
+        _lowest = _lowest is null || key.AsSpan().SequenceCompareTo(_lowest.Key) < 0 ? fields : _lowest;
+        _highest = _highest is null || key.AsSpan().SequenceCompareTo(_highest.Key) > 0 ? fields : _highest;
+        add(key, value, fields.Lease, fields.Line);
+    }
 
     private void AcceptMark(Fields fields)
     {
@@ -103,6 +128,7 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
         else if (fields.Mark == "end" && _openExport is not null)
         {
             (_openExport, HasEnd) = (null, true);
+            FindStray();
         }
         else
         {
@@ -127,7 +153,9 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
 
         _prefixes.AddRange(fields.Prefix is { } prefix ? [FromBase64(prefix, "prefix")] : []);
         IsFiltered |= fields.Count > fields.ListedKeys;
+        IsFromGet |= fields.Prefix is null;
         HasEnd = true;
+        FindStray();
     }
 
     /// <param name="isListed">Whether the object is in a document's list, where all bytes are base64.</param>
@@ -191,7 +219,9 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
     private byte[] FromBase64(Span<byte> text, string name) =>
         Base64.DecodeFromUtf8InPlace(text, out int length) == OperationStatus.Done
             ? text[..length].ToArray()
-            : throw json.Error($"\"{name}\" is not valid base64");
+            : throw json.Error($"\"{name}\" is not valid base64: " + (name.Contains('_')
+                ? $"put plain text in \"{name.Split('_')[0]}\""
+                : $"this form encodes all keys and values. For plain text, {Example} on its own line"));
 
     private long ReadLease(bool isDecimal)
     {

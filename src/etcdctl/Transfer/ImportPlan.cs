@@ -45,7 +45,8 @@ internal sealed class ImportPlan(BulkKv kv, DesiredKeys desired, ImportOptions o
     private async Task<IEnumerable<KeyState>> ReadAsync(int[] batch)
     {
         KeyValue?[] current = await kv.ReadAsync([.. batch.Select(i => new RangeRequest { Key = desired.KeyAt(i) })]);
-        var leases = await Task.WhenAll(batch.Select(i => _leases.ResolveAsync(desired.KeyAt(i), desired.LeaseAt(i))));
+        var leases = await Task.WhenAll(
+            batch.Select(i => _leases.ResolveAsync(desired.KeyAt(i), desired.IsDeletion(i) ? 0 : desired.LeaseAt(i))));
         return batch.Select((index, i) => new KeyState(index, current[i], leases[i].Lease, leases[i].IsExpired));
     }
 
@@ -60,6 +61,11 @@ internal sealed class ImportPlan(BulkKv kv, DesiredKeys desired, ImportOptions o
         else if (value is not null && state.Current is not null && !options.Overwrites)
         {
             report.Different(key);
+        }
+        else if (value is null && state.Current is { Lease: not 0 } && !options.IsForced)
+        {
+            // A running client owns the key, which may be a lock or a registration.
+            report.Kept(key);
         }
         else if (state.Current is { Lease: not 0 } leased)
         {

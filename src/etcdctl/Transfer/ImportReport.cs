@@ -11,12 +11,16 @@ namespace Netcd.Etcdctl.Transfer;
 internal sealed class ImportReport(ToolContext context, ChangePrinter printer, bool isDryRun)
 {
     private readonly Lock _gate = new();
+    private readonly KeySample _replaced = new();
+    private readonly KeySample _deleted = new();
     private readonly OrderedDictionary<string, long> _counts = new(
         ((string[])["created", "changed", "deleted", "unchanged", "different", "conflicting", "skipped"])
         .Select(static kind => KeyValuePair.Create(kind, 0L)));
 
     /// <summary>The number of keys that were written, or that would be in a dry run.</summary>
     public long Written => _counts["created"] + _counts["changed"] + _counts["deleted"];
+
+    public void Kept(ByteString key) => Add("kept", key);
 
     public void Unchanged() => Add("unchanged");
 
@@ -41,7 +45,11 @@ internal sealed class ImportReport(ToolContext context, ChangePrinter printer, b
     {
         if (outcome == WriteOutcome.Written)
         {
-            Add(KindOf(write));
+            lock (_gate)
+            {
+                Add(KindOf(write));
+                (write.Value is null ? _deleted : write.ModRevision == 0 ? null : _replaced)?.Add(write.Key);
+            }
         }
         else
         {
@@ -58,9 +66,18 @@ internal sealed class ImportReport(ToolContext context, ChangePrinter printer, b
         Advise("different", "Keys with a different value are left alone. To replace them, add --overwrite.");
         Advise("conflicting", "Another client changed the conflicting keys. Review them, and run the command again.");
         Advise("skipped", "Locks and keys whose lease is gone are skipped. To import them, add --include-expired.");
+        Advise("kept", "Keys with a lease belong to a running client, and are kept. To prune them too, add --force.");
         bool isAllSkipped = _counts["skipped"] > 0 && Written + _counts["unchanged"] == 0;
         bool differs = _counts["different"] + _counts["conflicting"] > 0 || (isDryRun && Written > 0);
         return differs || isAllSkipped ? ExitCode.Error : ExitCode.Success;
+    }
+
+    /// <summary>Names the first keys that were replaced or deleted, and returns whether there are any.</summary>
+    public bool NameLosses()
+    {
+        Advise("changed", $"Replaced {_replaced}");
+        Advise("deleted", $"Deleted {_deleted}");
+        return _replaced.Count + _deleted.Count > 0;
     }
 
     private static string KindOf(GuardedWrite write) =>
@@ -68,7 +85,7 @@ internal sealed class ImportReport(ToolContext context, ChangePrinter printer, b
 
     private void Advise(string kind, string advice)
     {
-        if (_counts[kind] > 0)
+        if (_counts.GetValueOrDefault(kind) > 0)
         {
             context.Warn(advice);
         }
@@ -78,7 +95,7 @@ internal sealed class ImportReport(ToolContext context, ChangePrinter printer, b
     {
         lock (_gate)
         {
-            _counts[kind]++;
+            _counts[kind] = _counts.GetValueOrDefault(kind) + 1;
             if (listed is not null)
             {
                 printer.Print(kind, listed, before, after);

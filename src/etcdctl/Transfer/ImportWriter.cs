@@ -12,11 +12,15 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
     private const int ConcurrentWrites = 4;
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(5);
 
+    /// <summary>Stops the import between transactions, so that the outcome of each write is known.</summary>
+    public CancellationToken Interrupted { get; init; }
+
     /// <summary>Returns false if a conflict has canceled an atomic import.</summary>
     /// <exception cref="RpcException">A call failed. Some keys may have been written.</exception>
     /// <exception cref="CommandException">A key is too large for the server. Nothing was written.</exception>
     public async Task<bool> WriteAsync(List<PlannedWrite> plan, int maxRequestBytes)
     {
+        Interrupted.ThrowIfCancellationRequested();
         try
         {
             if (plan.Sum(write => (long)SizeOf(write)) <= maxRequestBytes)
@@ -79,7 +83,7 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
         {
             await Parallel.ForEachAsync(
                 kv.Batches(plan.Where(write => write != largest && desired.IsDeletion(write.Index) == deletes), SizeOf),
-                new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWrites },
+                new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWrites, CancellationToken = Interrupted },
                 async (batch, _) =>
                 {
                     await kv.WriteAsync([.. batch.Select(Load)], report.Attempted);

@@ -86,7 +86,9 @@ internal static class BackupCommands
         {
             var disk = new LocalDisk();
             RequireTemporaryDirectory();
-            var check = new ChainCheck(new ChainReplay(archive, disk, progress.Invoke), disk, Path.Join(Path.GetTempPath(), "etcdutl-" + Path.GetRandomFileName()));
+            string scratch = Path.Join(Path.GetTempPath(), "etcdutl-" + Path.GetRandomFileName());
+            using var cleanup = new HangupCleanup(scratch);
+            var check = new ChainCheck(new ChainReplay(archive, disk, progress.Invoke), disk, scratch);
             BackupCatalog catalog = Selected(CatalogOf(archive), archive, invocation.Flags);
             Chain[] chains = [.. catalog.Chains];
             int failed = chains.Where((chain, i) => !IsSound(context, check, chain, chains.ElementAtOrDefault(i + 1))).Count();

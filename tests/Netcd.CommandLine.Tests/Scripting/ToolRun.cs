@@ -17,6 +17,7 @@ internal sealed class ToolRun : IInterrupts, ISignalSource
 {
     private readonly Recorder _output = new();
     private readonly Recorder _error = new();
+    private Action? _interrupt;
 
     public Dictionary<string, string> Environment { get; init; } = [];
 
@@ -27,6 +28,12 @@ internal sealed class ToolRun : IInterrupts, ISignalSource
 
     /// <summary>Whether the command gets SIGTERM as soon as it listens for it.</summary>
     public bool IsInterrupted { get; init; }
+
+    /// <summary>Sends SIGTERM when the command has written this text to either stream.</summary>
+    public string? InterruptAt { get; init; }
+
+    /// <summary>Runs when the command starts to listen for signals.</summary>
+    public Action? OnListening { get; init; }
 
     /// <summary>Aborts a command that would run forever, as soon as it writes this text to standard error.</summary>
     public string? StopAt { get; init; }
@@ -46,6 +53,15 @@ internal sealed class ToolRun : IInterrupts, ISignalSource
     {
         _output.OnWrite = () => IsOutputFull ? new IOException("no space left on device") : null;
         _error.OnWrite = () => StopAt is not null && Error.Contains(StopAt) ? new AbortException() : null;
+        if (InterruptAt is not null)
+        {
+            _output.OnWrite = _error.OnWrite = () =>
+            {
+                ((Output + Error).Contains(InterruptAt) ? Interlocked.Exchange(ref _interrupt, null) : null)?.Invoke();
+                return null;
+            };
+        }
+
         var context = new CtlContext
         {
             In = new MemoryStream(Input),
@@ -79,6 +95,8 @@ internal sealed class ToolRun : IInterrupts, ISignalSource
 
     public IDisposable Catch(Action onInterrupt)
     {
+        _interrupt = onInterrupt;
+        OnListening?.Invoke();
         if (IsInterrupted)
         {
             onInterrupt();

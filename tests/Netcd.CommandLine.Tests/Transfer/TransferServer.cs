@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Client;
 using Netcd.Client.Kv;
+using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Tests.Scripting;
 using Netcd.Processes;
 
@@ -37,8 +38,29 @@ public sealed class TransferServer : IAsyncLifetime, ICollectionFixture<Transfer
     internal Task<ToolRun> ImportAsync(string input, params string[] flags) =>
         RunAsync(Encoding.UTF8.GetBytes(input), ["import", "-", .. flags]);
 
-    internal Task<ToolRun> RunAsync(byte[] input, params string[] words) => new ToolRun { Input = input }
-        .RunAsync(["etcdctl", $"--endpoints={_process.ClientUrl}", "--command-timeout=60s", .. words]);
+    internal Task<ToolRun> RunAsync(byte[] input, params string[] words) =>
+        RunAsync(new ToolRun { Input = input }, words);
+
+    internal Task<ToolRun> RunAsync(ToolRun run, params string[] words) =>
+        run.RunAsync(["etcdctl", $"--endpoints={_process.ClientUrl}", "--command-timeout=60s", .. words]);
+
+    /// <summary>Runs the command that a run has printed. Bash splits its words, and the tools run in process.</summary>
+    internal static async Task FollowAdviceAsync(ToolRun adviser)
+    {
+        string line = adviser.Error.Split('\n').Single(static l => l.StartsWith("  etcdctl", StringComparison.Ordinal));
+        foreach (string pipeline in line.Split(" && "))
+        {
+            byte[] piped = [];
+            foreach (string command in pipeline.Split(" | "))
+            {
+                byte[] words = ProcessRunner.Run("bash", ["-c", $@"printf '%s\0' {command}"], TimeSpan.FromMinutes(1))
+                    .Stdout;
+                var run = await new ToolRun { Input = piped }.RunAsync(ArgumentBytes.Decode(words).Split('\0')[..^1]);
+                Assert.True(run.ExitCode == 0, $"{line}: {run}");
+                piped = run.Bytes;
+            }
+        }
+    }
 
     /// <summary>Returns the keys below a prefix in the form <c>a=1 b=2</c>.</summary>
     internal async Task<string> ContentAsync(string prefix) => string.Join(

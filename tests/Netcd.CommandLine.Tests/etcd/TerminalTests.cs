@@ -32,8 +32,8 @@ public sealed class TerminalTests
     }
 
     [Theory]
-    [InlineData("--listen-client-urls=http://foo:1 --advertise-client-urls=http://foo:1", "warning: failed to verify flags: expected IP in URL for binding (http://foo:1)\n")]
-    [InlineData("word", "warning: failed to verify flags: 'word' is not a valid flag\n")]
+    [InlineData("--listen-client-urls=http://foo:1 --advertise-client-urls=http://foo:1", "error: failed to verify flags: expected IP in URL for binding (http://foo:1)\n")]
+    [InlineData("word", "error: failed to verify flags: 'word' is not a valid flag\n")]
     public void Mistakes_are_told_in_words(string arguments, string text) => Assert.Equal(text, Start.ByHand(Nothing, arguments.Split(' ')).Error);
 
     [Fact]

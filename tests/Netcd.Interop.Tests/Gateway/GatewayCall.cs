@@ -89,6 +89,7 @@ internal sealed partial record GatewayCall(KeyValuePair<string, string>[] Header
             else if (json["error"] is not null && JsonNode.DeepEquals(json["error"], json["message"]))
             {
                 json.Remove("error");
+                json.Remove("hint");
             }
 
             return json.ToJsonString();

@@ -40,7 +40,8 @@ public sealed class CareCommandTests
         Assert.Equal(2, OwnCtl.RunHere(["diff", "--from=999"], null, server.Endpoint, "3").ExitCode);
 
         CommandResult nothing = OwnCtl.RunHere(["undelete", "config/"], null, server.Endpoint, "3");
-        Assert.Equal((1, "Error: no deleted key is named \"config/\"\n"), (nothing.ExitCode, nothing.StderrText));
+        Assert.Equal(1, nothing.ExitCode);
+        Assert.EndsWith("add --prefix.\nError: no deleted key is named \"config/\"\n", nothing.StderrText);
 
         using var files = new TempFolder();
         string export = Run(server, "export", "config/").StdoutText;

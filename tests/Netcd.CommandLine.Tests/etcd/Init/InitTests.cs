@@ -133,7 +133,9 @@ public sealed class InitTests : IDisposable
 
         string steps = Run("d=10.0.0.4", "e=10.0.0.5");
 
-        Assert.Matches("(?s)member add d .*install -d .* /data/etcd.*systemctl .*member add e ", steps);
+        Assert.Matches(
+            "(?s)add d --learner .*install -d .* /data/etcd.*systemctl .*member promote .*add e --learner .*promote ",
+            steps);
         Assert.DoesNotContain("10.0.0.5", Files()["d/etcd.conf.yml"]);
         Assert.Contains("d=https://10.0.0.4:2380,e=https://10.0.0.5:2380", Files()["e/etcd.conf.yml"]);
     }

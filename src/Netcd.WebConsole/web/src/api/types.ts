@@ -131,7 +131,7 @@ export interface History {
 
 export interface Deleted {
   compactedAt: number;
-  keys: { key: string; deletedAt: number; lastValue: string | null; at: number | null }[];
+  keys: { key: string; deletedAt: number; lastValue: string | null; at: number | null; isTerminating?: boolean }[];
   isComplete: boolean;
 }
 

@@ -90,6 +90,12 @@ export function DeletedView() {
                 </button>
               )}
             </header>
+            {keys.some((gone) => gone.isTerminating) && (
+              <p class="hint">
+                The last value is Terminating, so Kubernetes would delete it again. Open the key, and restore an earlier
+                value.
+              </p>
+            )}
             <ul class="list">
               {keys.map((gone) => (
                 <li key={gone.key}>

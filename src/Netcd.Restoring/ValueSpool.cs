@@ -1,26 +1,24 @@
 using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
-using Netcd.CommandLine.Commands;
 
-namespace Netcd.Etcdctl.Transfer;
+namespace Netcd.Restoring;
 
 /// <summary>
-/// Holds the values of an import between checking and writing, because a pipe cannot be read twice. Only a large input
-/// needs a temporary file. Reads are thread-safe once all values are added.
+/// Holds values that cannot be read a second time, such as those from a pipe or from history that may be compacted.
+/// Reads are thread-safe once all values are added.
 /// </summary>
-internal sealed class ValueSpool : IDisposable
+/// <param name="memoryBytes">The size above which the values go to a temporary file.</param>
+internal sealed class ValueSpool(int memoryBytes = 8 << 20) : IDisposable
 {
-    private const int MemoryBytes = 8 << 20;
-
     private readonly MemoryStream _newest = new();
     private SafeFileHandle? _handle;
     private long _fileLength;
 
     /// <summary>Stores a value and returns its offset.</summary>
-    /// <exception cref="CommandException">The temporary file cannot be written.</exception>
+    /// <exception cref="IOException">The temporary file cannot be written.</exception>
     public long Add(ReadOnlySpan<byte> value)
     {
-        if (_newest.Length + value.Length > MemoryBytes)
+        if (_newest.Length + value.Length > memoryBytes)
         {
             Spill();
         }
@@ -39,7 +37,7 @@ internal sealed class ValueSpool : IDisposable
         byte[] value = new byte[length];
         return RandomAccess.Read(_handle!, value, offset) == length
             ? UnsafeByteOperations.UnsafeWrap(value)
-            : throw new IOException("the temporary file of the import is truncated");
+            : throw new IOException("the temporary file with the values is truncated");
     }
 
     /// <inheritdoc/>
@@ -65,10 +63,10 @@ internal sealed class ValueSpool : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new CommandException(
-                ExitCode.IO,
+            throw new IOException(
                 $"cannot write to {Path.GetTempPath()} ({e.Message}): set TMPDIR (TMP on Windows) to a directory with "
-                + "room for the input. Nothing was imported");
+                + "room for the values. No key was written",
+                e);
         }
 
         _fileLength += _newest.Length;

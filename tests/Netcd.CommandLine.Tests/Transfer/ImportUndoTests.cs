@@ -1,0 +1,77 @@
+using System.Text;
+using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Tests.Scripting;
+using Netcd.TestSupport;
+using static Netcd.CommandLine.Tests.Transfer.TransferServer;
+
+namespace Netcd.CommandLine.Tests.Transfer;
+
+[Collection(nameof(TransferServer))]
+public sealed class ImportUndoTests(TransferServer server)
+{
+    private static readonly string[] Pieces = ["a", "b", "/", "'", "; ", "$x", "\n", "é", "è", "-", "\udcff", "\0"];
+
+    [LinuxFact]
+    public async Task The_printed_command_undoes_a_random_import()
+    {
+        long lease = (await server.Client.Leases.GrantAsync(3000)).ID;
+        int undone = 0;
+        for (int seed = 0; seed < 60; seed++)
+        {
+            var random = new Random(seed);
+            string root = $"{(seed % 5 == 0 ? "-" : "")}undo{seed}/";
+            string prefix = $"{root}{string.Concat(random.GetItems(Pieces[..^1], random.Next(3)))}/";
+            int size = seed % 10 == 0 ? 400 : random.Next(1, 8);
+            await server.ImportAsync(Keys(random, prefix, size, lease) + Lines($"{root}z=neighbor"));
+            string before = (await server.RunAsync("export", "--", root)).Output;
+            string input = $$"""{"export":"begin"}{{Keys(random, prefix, size, lease)}}{"export":"end"}""";
+
+            ToolRun run = await server.ImportAsync(
+                input, "--prune", $"--prefix={prefix}", $"--overwrite={seed % 4 > 0}", $"--force={seed % 3 == 0}");
+
+            Assert.True(run.ExitCode <= 1, $"seed {seed}: {run}");
+            if (run.Error.Contains(" changed") || run.Error.Contains(" deleted"))
+            {
+                await FollowAdviceAsync(run);
+                Assert.True(before == (await server.RunAsync("export", "--", root)).Output, $"seed {seed}: {run}");
+                undone++;
+            }
+        }
+
+        Assert.InRange(undone, 50, 60);
+    }
+
+    [LinuxFact]
+    public async Task An_undo_leaves_the_directories_between_the_imported_ones_alone()
+    {
+        await server.ImportAsync(Lines("wide1/a=1", "wide2/a=1"));
+        ToolRun run = await server.ImportAsync(Lines("wide1/a=2", "wide1/b=2", "wide3/a=2"), "--overwrite");
+        await server.Client.Kv.PutAsync("wide2/a", "later");
+
+        await FollowAdviceAsync(run);
+
+        Assert.Equal("1/a=1 2/a=later", await server.ContentAsync("wide"));
+    }
+
+    [LinuxFact]
+    public async Task An_interrupted_import_reports_its_writes_and_their_undo()
+    {
+        string input = Lines(Enumerable.Range(100, 300).Select(static i => $"halt/{i}=old"));
+        await server.ImportAsync(input);
+        var run = new ToolRun { Input = Encoding.UTF8.GetBytes(input.Replace("old", "new")), InterruptAt = "atomic" };
+
+        await server.RunAsync(run, "import", "--overwrite", "-");
+
+        Assert.Equal(130, run.ExitCode);
+        Assert.Matches("(?s)Import: 1 changed.*Replaced 1 key: \"halt/100\".*interrupted. 1 of 300", run.Error);
+        await FollowAdviceAsync(run);
+        Assert.DoesNotContain("new", await server.ContentAsync("halt/"));
+    }
+
+    private static string Keys(Random random, string prefix, int count, long lease) => string.Concat(
+        Enumerable.Range(0, count).Select(_ => string.Concat(random.GetItems(Pieces, random.Next(1, 4)))).Distinct()
+            .Select(name => $$"""
+                {"key_base64":"{{Convert.ToBase64String(ArgumentBytes.Encode(prefix + name))}}",
+                "value":"{{random.Next(3)}}","lease":"{{(name is "a" or "'" or "\n" ? lease : 0):x}}"}
+                """));
+}
