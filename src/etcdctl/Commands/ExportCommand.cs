@@ -127,7 +127,9 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
         long exported = await FromDatabaseAsync(path, revision);
         if (!isVerified)
         {
-            context.Warn($"Warning: {path} has no checksum. A member's database may lack the newest writes.");
+            context.Warn(AdjacentWal.FindWarning(_disk, path) is { } warning
+                ? $"Warning: {warning}."
+                : $"Warning: {path} has no checksum. A member's database may lack the newest writes.");
         }
 
         return exported;
@@ -157,6 +159,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
             {
                 BackupCatalog catalog = BackupSelection.CatalogOf(archive);
                 Chain chain = BackupSelection.Choose(catalog, archive, target, "etcdctl export", invocation);
+                BackupSelection.WarnOfOtherHistories(catalog, chain, context, invocation.Flags);
                 return new ChainReplay(archive, _disk, progress.Invoke).WriteTo(path, chain, target);
             });
             return await FromDatabaseAsync(path, 0);
