@@ -92,7 +92,8 @@ soak_clusters() {
 
 soak_drills() {
   local -x NETCD_DRILLS=all
-  prepare_interop_tests && run_extended_tests tests/Netcd.Interop.Tests --filter DrillTests
+  install_debian_packages libfaketime && prepare_interop_tests &&
+    run_extended_tests tests/Netcd.Interop.Tests --filter DrillTests
 }
 
 soak_upgrade() {

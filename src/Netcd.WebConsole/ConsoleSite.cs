@@ -120,6 +120,8 @@ public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
             ("DELETE", "session") => SignOutAsync(exchange),
             ("GET", "overview") => OverviewAsync(exchange, viewer),
             ("GET", "series") => SeriesAsync(exchange, viewer),
+            ("GET", "keys") when new Query(exchange.Query).Number("values") > 0 =>
+                InTurnAsync(exchange, viewer, KeyCalls.ListWithValuesAsync),
             ("GET", "keys") => KeyCalls.ListAsync(exchange, viewer),
             ("DELETE", "keys") => PrefixCalls.DeleteAsync(exchange, viewer),
             ("GET", "export") => InTurnAsync(exchange, viewer, PrefixCalls.ExportAsync),

@@ -48,6 +48,9 @@ public sealed partial class ClusterMembership
     /// <summary>The newest state; stays as it is while the membership moves on.</summary>
     public MembershipView View => Volatile.Read(ref _view);
 
+    /// <summary>Raised on the apply loop with the previous and the new <see cref="View"/>.</summary>
+    internal event Action<MembershipView, MembershipView>? Changed;
+
     /// <summary>Whether an entry has set the cluster version. etcd 3.5 learns it in no other way.</summary>
     internal bool IsVersionLogged => !_store.View.Get(MembershipPaths.Version, recursive: false, now: 0).Failed;
 
@@ -140,7 +143,11 @@ public sealed partial class ClusterMembership
         }
     }
 
-    private void Publish(MembershipView view) => Volatile.Write(ref _view, view);
+    private void Publish(MembershipView view)
+    {
+        MembershipView before = Interlocked.Exchange(ref _view, view);
+        Changed?.Invoke(before, view);
+    }
 
     private void Remember(IBackendReader backend)
     {

@@ -18,6 +18,9 @@ internal sealed record OverviewAnswer(
     /// <summary>The state of the backups, or null if the viewer may not see it.</summary>
     public BackupAnswer? Backup { get; init; }
 
+    /// <summary>The recent events, or null if no member has reported them.</summary>
+    public EventList? Recent { get; init; }
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json
         .Put("state", State)
@@ -29,6 +32,8 @@ internal sealed record OverviewAnswer(
         .Put("members", Members)
         .Put("risks", Risks)
         .Put("backup", Backup)
+        .Put("events", Recent?.Events)
+        .Put("eventsSince", Recent?.Since)
         .Put("at", At);
 }
 

@@ -22,12 +22,20 @@ internal sealed record SeriesPoint(long At, double? PutsPerSecond, double? Reads
     /// <summary>The reads of the member that serves the console, or null if no member does.</summary>
     public double? MemberReadsPerSecond { get; init; }
 
+    /// <summary>The 99th percentile of key-value requests at that member, or else at the slowest one.</summary>
+    public double? LatencyMs { get; init; }
+
+    /// <summary>The failed key-value requests at that member, or else at all members.</summary>
+    public double? ErrorsPerSecond { get; init; }
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json
         .Put("at", At)
         .Put("putsPerSecond", PutsPerSecond)
         .Put("readsPerSecond", ReadsPerSecond)
         .Put("memberReadsPerSecond", MemberReadsPerSecond)
+        .Put("latencyMs", LatencyMs)
+        .Put("errorsPerSecond", ErrorsPerSecond)
         .Put("dbSize", DbSize)
         .Put("roundTripMs", RoundTripMs);
 }

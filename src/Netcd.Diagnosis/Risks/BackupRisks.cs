@@ -10,7 +10,9 @@ internal static class BackupRisks
     private static readonly TimeSpan BackupInterval = TimeSpan.FromDays(1);
 
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) =>
-        OfAge(sample).Concat(OfOtherHistory(sample)).Concat(sample.Members.SelectMany(OfMember));
+        (sample.IsDown || ClockRisks.HasWrongDate(sample) ? [] : OfAge(sample))
+        .Concat(OfOtherHistory(sample))
+        .Concat(sample.Members.SelectMany(member => OfMember(sample, member)));
 
     /// <summary>Sums up the backups of all members.</summary>
     public static BackupAnswer StateOf(ClusterSample sample)
@@ -21,7 +23,8 @@ internal static class BackupRisks
         long? revision = sample.Members.Max(static member => member.Figures?.BackupRevision);
         DateTimeOffset? last = sample.Members.Max(static member => member.Figures?.LastBackup);
         (string state, string text) =
-            Names(static f => f.BackupFails) is [_, ..] failing ? ("failing", $"backup failing on {failing}")
+            Names(static f => f.BackupFails) is [_, ..] failing
+                ? ("failing", sample.IsDown ? "backup waiting for a quorum" : $"backup failing on {failing}")
             : revision > 0 ? ("running", $"continuous backup on {Names(static f => f.BackupRevision > 0)}")
             : revision == 0 ? ("starting", "continuous backup starting")
             : sample.Members.Any(static m => m.Figures?.Integrity is null) ? ("unknown", "backups unknown")
@@ -71,16 +74,17 @@ internal static class BackupRisks
         }
     }
 
-    private static IEnumerable<RiskAnswer> OfMember(MemberSample member)
+    private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member)
     {
-        if (member.Figures?.BackupFails == true)
+        // A backup needs a leader, so without one its failure says nothing about its location.
+        if (member.Figures?.BackupFails == true && !sample.IsDown && !member.IsLeaderless)
         {
             yield return new(
                 Severity.Critical,
                 $"The backup of {member.Name} is failing",
                 "New writes may be missing from the backup. The member keeps retrying and logs the cause. Check that "
                 + "it can write to the location of --backup-to.",
-                "journalctl -u etcd -g backup",
+                AdviceText.OnHostOf(member, "journalctl -u etcd -g backup"),
                 member.Member.Name);
         }
 

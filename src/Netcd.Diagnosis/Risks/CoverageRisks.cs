@@ -8,9 +8,10 @@ internal static class CoverageRisks
 {
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample)
     {
+        MemberSample[] members = [.. sample.Members.Where(member => !MemberFaults.Explains(sample, member))];
         string[] sharing =
         [
-            .. sample.Members.Where(member => sample.Members.Any(other => other.Id != member.Id
+            .. members.Where(member => members.Any(other => other.Id != member.Id
                 && other.Member.ClientURLs.Intersect(member.Member.ClientURLs).Any())).Select(static m => m.Name),
         ];
         if (sharing.Length > 0)
@@ -21,7 +22,7 @@ internal static class CoverageRisks
                 "Commands with --cluster, such as defrag, may miss some of them. Use each member's own address.");
         }
 
-        foreach (MemberSample member in sample.Members.Where(static member => member.Answers))
+        foreach (MemberSample member in members.Where(static member => member.Answers))
         {
             if (!member.IsReachable && member.DiskStall is null && !sharing.Contains(member.Name))
             {

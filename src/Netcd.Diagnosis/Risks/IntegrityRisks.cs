@@ -1,5 +1,6 @@
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sampling;
+using Netcd.Protocol.Rpc;
 using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Risks;
@@ -16,6 +17,22 @@ internal static class IntegrityRisks
         .Concat(sample.Members.SelectMany(static member => member.Integrity?.Divergent ?? [])
             .Distinct()
             .SelectMany(id => OfDivergence(sample, id)));
+
+    /// <summary>Returns whether a member's data is damaged, or may differ from the others'.</summary>
+    public static bool IsSuspect(ClusterSample sample, MemberSample member) =>
+        member.Integrity is { IsRepairing: true } or { DamagedPages: > 0 } or { IsLogDamaged: true }
+        || sample.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Corrupt)
+        || sample.Members.Any(other => other.Integrity?.Divergent.Any(id => id == member.Id || id == "0") == true);
+
+    /// <summary>Returns the finding for a learner whose keys differ. The cluster does not need its vote.</summary>
+    public static RiskAnswer OfLearner(ClusterSample sample, MemberSample learner) => new(
+        Severity.Critical,
+        $"The learner {learner.Name} has different keys than the voters",
+        "It must not become a voter. Take it out of the cluster, and move its data aside, because no other member "
+        + "has it. You can then add a new learner.",
+        $"etcdctl member remove {learner.Id}"
+        + (sample.Alarms is [var only] && only.Member?.Id == learner.Id ? " && etcdctl alarm disarm" : ""),
+        learner.Member.Name);
 
     private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member, IntegrityReport report)
     {
@@ -115,7 +132,7 @@ internal static class IntegrityRisks
         }
         else if (sample.Members.FirstOrDefault(member => member.Id == id) is { } member)
         {
-            yield return new(
+            yield return member.Member.IsLearner ? OfLearner(sample, member) : new(
                 Severity.Critical,
                 $"{member.Name} has different keys than the majority",
                 "Compare the hashes, then replace the member. Move its data aside, because no other member has it.",

@@ -18,8 +18,21 @@ internal static class MemberFaults
             .OrderByDescending(static member => member.Status?.RaftAppliedIndex)
             .Select(member => OfLostDirectory(sample, member)),
         .. CertificateRisks.OfUnreachable(sample),
+        .. ClockRisks.OfRejecting(sample),
+        .. AddressFaults.Of(sample),
         .. sample.IsDown ? [] : OfNetwork(sample),
     ];
+
+    /// <summary>Returns whether the cause of the failed connections to a member has a finding of its own.</summary>
+    public static bool Explains(ClusterSample sample, MemberSample member) =>
+        AddressFaults.Explains(sample, member) || ClockRisks.RejectsCertificates(member);
+
+    /// <summary>Says where members are dialed and where they listen, as far as that is known.</summary>
+    public static string Addresses(IEnumerable<MemberSample> members) => string.Concat(
+        from member in members
+        where member.Member.PeerURLs.Count > 0
+        select $" {member.Name} is dialed at {string.Join(',', member.Member.PeerURLs)}"
+            + (member.Figures?.Settings.ListenPeerUrls is { } urls ? $" and listens at {urls}." : "."));
 
     private static RiskAnswer OfLostDirectory(ClusterSample sample, MemberSample member)
     {
@@ -38,7 +51,10 @@ internal static class MemberFaults
 
     private static IEnumerable<RiskAnswer> OfNetwork(ClusterSample sample)
     {
-        MemberSample[] voters = [.. sample.Voters.Where(static m => m.DiskStall is null && !m.HasLostDirectory)];
+        MemberSample[] voters =
+            [.. sample.Voters.Where(m => m.DiskStall is null && !m.HasLostDirectory && !Explains(sample, m))];
+        string Check(string[] names) => CheckNetwork + Addresses(voters.Where(member => names.Contains(member.Name)));
+
         string[] closed = Names(voters, member => member is { Answers: false, Integrity: null }
             && (sample.HasServedRead || member is { IsSeenByPeers: true, PeerProblem: not null }));
         if (closed.Length > 0)
@@ -47,7 +63,7 @@ internal static class MemberFaults
                 Severity.Critical,
                 $"Incoming connections to {Amounts.List(closed)} fail",
                 "The cluster has a quorum, because a member also votes over the connections that it opens itself. "
-                + $"Two such members cannot reach each other, so one failure can stop writes. {CheckNetwork}",
+                + $"Two such members cannot reach each other, so one failure can stop writes. {Check(closed)}",
                 ListMembers);
         }
 
@@ -56,7 +72,7 @@ internal static class MemberFaults
             yield return new(
                 Severity.Critical,
                 $"The leader has no contact with {Amounts.List(isolated)}",
-                $"Clients cannot write there. {CheckNetwork}",
+                $"Clients cannot write there. {Check(isolated)}",
                 ListMembers);
         }
 
@@ -67,7 +83,7 @@ internal static class MemberFaults
             yield return new(
                 Severity.Critical,
                 $"Connections between {Amounts.List(apart)} fail",
-                $"If the leader fails, they may be unable to elect a new one. {CheckNetwork}",
+                $"If the leader fails, they may be unable to elect a new one. {Check(apart)}",
                 ListMembers);
         }
     }

@@ -18,8 +18,8 @@ internal static class Overview
         IReadOnlyList<RiskAnswer> risks =
             sample.Endpoints.SplitRisk() is { } split ? [split] : RiskList.Of(sample, growth, more ?? Findings.None);
         Verdict verdict = Verdict.Of(sample, risks);
-        int working = sample.Voters.Count(static member =>
-            member is { IsUp: true, DiskStall: null, HasLostDirectory: false, IsLeaderless: false, PeerProblem: null });
+        int working = sample.Voters.Count(member => !MemberFaults.Explains(sample, member) && member is
+            { IsUp: true, DiskStall: null, HasLostDirectory: false, IsLeaderless: false, PeerProblem: null });
         return new OverviewAnswer(
             verdict.State,
             verdict.Sentence,
@@ -32,6 +32,7 @@ internal static class Overview
             sample.At.ToUnixTimeMilliseconds())
         {
             Backup = BackupRisks.StateOf(sample),
+            Recent = EventMerging.Of(sample.Members),
         };
     }
 

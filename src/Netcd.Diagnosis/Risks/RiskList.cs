@@ -11,8 +11,6 @@ internal static class RiskList
     private const double SlowNetworkMs = 100;
     private const long FarBehind = 5000;
 
-    private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(2);
-
     /// <summary>The risks, the worst first.</summary>
     /// <param name="sample">The newest look.</param>
     /// <param name="growth">Bytes per second by which the data grows; 0: not known, or it does not.</param>
@@ -28,7 +26,7 @@ internal static class RiskList
             .Concat(sample.Members.Where(static member => member.Answers).SelectMany(member => OfMember(sample, member)))
             .Concat(CoverageRisks.Of(sample))
             .Concat(Connections(sample))
-            .Concat(Clocks(sample))
+            .Concat(ClockRisks.Of(sample))
             .Concat(BackupRisks.Of(sample))
             .Concat(SettingRisks.Of(sample))
             .Concat(sample.Members.SelectMany(Records))
@@ -50,6 +48,7 @@ internal static class RiskList
             string name = member?.Name ?? "A removed member";
             RiskAnswer risk = alarm switch
             {
+                AlarmType.Corrupt when member is { Member.IsLearner: true } => IntegrityRisks.OfLearner(sample, member),
                 AlarmType.Corrupt => new(
                     Severity.Critical,
                     $"{name} has data that differs from the other members'",
@@ -78,7 +77,7 @@ internal static class RiskList
             yield break;
         }
 
-        if (!sample.HasLeader)
+        if (!sample.HasLeader && (sample.Up >= sample.Quorum || sample.HasUnknown) && !MemberFaults.Of(sample).Any())
         {
             yield return new(Severity.Critical, "The cluster has no leader", "Writes and linearizable reads fail.");
         }
@@ -89,7 +88,8 @@ internal static class RiskList
         }
 
         foreach (MemberSample member in sample.Members.Where(
-            static m => m is { Answers: false, DiskStall: null, Integrity: not { IsRepairing: true } }))
+            m => m is { Answers: false, DiskStall: null, Integrity: not { IsRepairing: true } }
+                && !MemberFaults.Explains(sample, m)))
         {
             string cause = member.Problem.TrimEnd('.');
             yield return member.Member is { IsLearner: true, Name: "" }
@@ -162,9 +162,10 @@ internal static class RiskList
 
     private static IEnumerable<RiskAnswer> Connections(ClusterSample sample)
     {
-        foreach (MemberSample member in sample.Members.Where(static member => member.Figures is not null))
+        MemberSample[] suspects = [.. sample.Members.Where(member => !MemberFaults.Explains(sample, member))];
+        foreach (MemberSample member in suspects.Where(static member => member.Figures is not null))
         {
-            string[] unreached = [.. sample.Members.Where(other => other.Answers && other != member && member.Figures!.Unreached.Contains(other.Id)).Select(static other => other.Name)];
+            string[] unreached = [.. suspects.Where(other => other.Answers && other != member && member.Figures!.Unreached.Contains(other.Id)).Select(static other => other.Name)];
             if (unreached.Length > 0)
             {
                 yield return new(
@@ -172,23 +173,9 @@ internal static class RiskList
                     $"{member.Name} cannot reach {Amounts.List(unreached, "or")}",
                     "They are running, so check the network between their peer ports. If the leader fails now, the "
                     + "others may be unable to elect a new one.",
-                    "etcdctl member list --write-out=table",
+                    sample.IsDown ? null : "etcdctl member list --write-out=table",
                     member.Member.Name);
             }
-        }
-    }
-
-    private static IEnumerable<RiskAnswer> Clocks(ClusterSample sample)
-    {
-        MemberSample[] told = [.. sample.Members.Where(static member => member.Figures?.ClockDifference is not null).OrderBy(static member => member.Figures!.ClockDifference)];
-        if (told.Length > 1 && told[^1].Figures!.ClockDifference - told[0].Figures!.ClockDifference is { } apart && apart > ClockTolerance)
-        {
-            yield return new(
-                Severity.Warning,
-                $"The clocks of {told[0].Name} and {told[^1].Name} are {Amounts.Of(apart)} apart",
-                "Certificates and tokens may be rejected, and logs are hard to compare. Synchronize all machines "
-                + "with the same time servers.",
-                "timedatectl status");
         }
     }
 
@@ -220,8 +207,8 @@ internal static class RiskList
 
     private static IEnumerable<RiskAnswer> Redundancy(ClusterSample sample)
     {
-        // If no member responds, the list may only be the user's endpoints.
-        if (!sample.Members.Any(static member => member.Answers))
+        // If no member responds, the list may only be the user's endpoints. Without a quorum, it cannot change.
+        if (sample.IsDown || !sample.Members.Any(static member => member.Answers))
         {
             yield break;
         }
@@ -229,12 +216,14 @@ internal static class RiskList
         int voters = sample.Voters.Count;
         if (voters is 1 or 2)
         {
+            bool usesTls = sample.Voters[0].Member.PeerURLs.Any(static url => url.Split(':')[0] == "https");
             yield return new(
                 Severity.Info,
                 "The cluster cannot tolerate a member failure",
                 "Run at least three members. Add each one as a learner, start it, and then promote it."
                 + (voters == 2 ? " If member replace was interrupted, run the command that it printed instead." : ""),
-                "etcdctl member add NAME --learner --peer-urls=http://HOST:2380");
+                "etcdctl member add NAME --learner --peer-urls=http://HOST:2380"
+                    .Replace("http:", usesTls ? "https:" : "http:", StringComparison.Ordinal));
         }
         else if (voters % 2 == 0)
         {
@@ -246,7 +235,8 @@ internal static class RiskList
                 + "--take-over-from.");
         }
 
-        foreach (MemberSample learner in sample.Members.Where(static member => member.Member.IsLearner && member.IsUp))
+        foreach (MemberSample learner in sample.Members.Where(member => member.Member.IsLearner && member.IsUp
+            && !IntegrityRisks.IsSuspect(sample, member) && !MemberFaults.Explains(sample, member)))
         {
             yield return new(
                 Severity.Info,

@@ -6,7 +6,13 @@ namespace Netcd.Diagnosis.Risks;
 internal static class RiskMerging
 {
     public static IEnumerable<RiskAnswer> MergeMembers(this IEnumerable<RiskAnswer> risks) => risks
-        .GroupBy(static risk => risk with { Title = TitleWithoutMember(risk), Member = null })
+        .Distinct()
+        .GroupBy(static risk => risk with
+        {
+            Title = TitleWithoutMember(risk),
+            Member = null,
+            Command = AdviceText.IsOnHost(risk.Command) ? null : risk.Command,
+        })
         .Select(static same => same.Skip(1).Select(static risk => risk.Member).OfType<string>().ToArray() switch
         {
             [] => same.First(),

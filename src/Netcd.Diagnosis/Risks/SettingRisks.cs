@@ -23,18 +23,28 @@ internal static class SettingRisks
                 + " and restart the member.");
         }
 
-        if (settings.UnrecordedPeerUrls is { } urls)
+        if (settings.UnrecordedPeerUrls is { } urls && !AddressFaults.Explains(sample, member))
         {
-            const string Cause = "The cluster has recorded http://localhost:2380 for it, so no member can join.";
+            string recorded = string.Join(',', member.Member.PeerURLs.DefaultIfEmpty("http://localhost:2380"));
+            string cause = $"The cluster has recorded {recorded} for it instead of {urls}, so no member can join.";
             string update = $"etcdctl member update {member.Id} --peer-urls={AdviceText.Argument(urls, "URL")}";
             yield return settings.IsRestoredAlone
                 ? new(
                     Severity.Critical,
                     $"{member.Name} was restored as a separate cluster",
-                    $"Its settings list other members, but its data does not. {Cause} If the others are running, run "
+                    $"Its settings list other members, but its data does not. {cause} If the others are running, run "
                     + "etcdctl doctor with the endpoints of all. To keep this cluster, correct the URL.",
                     update)
-                : new(Severity.Warning, $"The peer URL of {member.Name} is wrong", Cause, update);
+                : new(Severity.Warning, $"The peer URL of {member.Name} is wrong", cause, update);
+        }
+
+        if (settings.Name is { } name && member is { Member.Name.Length: > 0, IsLeaderless: true }
+            && name != member.Name && !AddressFaults.Explains(sample, member))
+        {
+            yield return new(
+                Severity.Warning,
+                $"{member.Name} runs under the name {name}",
+                "Unless you have renamed it, check that its host has the right data directory and settings.");
         }
 
         if (settings.HasTakeover)

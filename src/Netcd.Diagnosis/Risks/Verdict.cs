@@ -10,8 +10,6 @@ namespace Netcd.Diagnosis.Risks;
 /// <param name="Next">What to do first, or null if nothing needs to be done.</param>
 internal sealed record Verdict(string State, string Sentence, NextStep? Next)
 {
-    private const string ShowStatus = "etcdctl endpoint status --cluster --write-out=table";
-
     /// <summary>Determines the state of a cluster.</summary>
     /// <param name="sample">The newest sample.</param>
     /// <param name="risks">The other findings, the worst first.</param>
@@ -41,7 +39,10 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
 
         if (spare < 0 && !sample.HasUnknown)
         {
-            NextStep restart = Restart(down, -spare, sample.At);
+            NextStep restart = down.Any(static member => member.Member.Name.Length > 0)
+                ? Restart(down, -spare, sample.At)
+                : new($"{down[0].Name} was added as a voter but has never started, and it cannot be removed without "
+                    + "its own vote. Start it at that address.", null);
             return new("down", $"Quorum lost: {up}, {sample.Quorum} needed.", WithTakeover(restart, sample));
         }
 
@@ -49,7 +50,8 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         {
             const string Check = "If this lasts longer than a few seconds, check that the members are running and "
                 + "that they can reach each other's peer ports.";
-            return new("down", $"No leader: {up}, but writes are failing.", new NextStep(Check, ShowStatus));
+            var check = new NextStep(Check + MemberFaults.Addresses(sample.Voters), null);
+            return new("down", $"No leader: {up}, but writes are failing.", check);
         }
 
         if (sample.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Nospace))
@@ -163,6 +165,6 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
             : $" {(names.Length > 1 ? names[0] + " was last" : "Last")} seen {Amounts.Of(now - last)} ago.";
         return new NextStep(
             $"Restart {which}.{seen} Check the service log on the member's machine first.",
-            "journalctl -u etcd -n 50; sudo systemctl restart etcd");
+            AdviceText.OnHostOf(started[0], "journalctl -u etcd -n 50; sudo systemctl restart etcd"));
     }
 }

@@ -14,6 +14,9 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
     /// <summary>Pages ask every few seconds; one that has been silent for so long is closed or hidden.</summary>
     private static readonly TimeSpan Interest = TimeSpan.FromSeconds(20);
 
+    private static readonly TimeSpan SilentMemberTimeout = TimeSpan.FromSeconds(1);
+    private static readonly string[] Closings = ["EOF", "reset", "broken pipe"];
+
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly Dictionary<(ulong Id, string Url), MemberProbe> _probes = [];
@@ -118,6 +121,7 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
         }
 
         _wasHealthy = IsHealthy(samples);
+        samples = await Task.WhenAll(samples.Select(sample => AddDetailsAsync(sample, cancellation)));
         DateTimeOffset now = clock.GetUtcNow();
         foreach (MemberSample seen in samples.Where(static sample => sample.IsUp))
         {
@@ -143,6 +147,29 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
                     ? member with { MetricsProblem = "its address leads to a proxy or to several members" }
                     : member),
             ];
+        }
+    }
+
+    private async Task<MemberSample> AddDetailsAsync(MemberSample sample, CancellationToken cancellation)
+    {
+        if (_inspections is not { IsDirect: true } || sample is not { Answers: false, PeerProblem: not null })
+        {
+            return _inspections is null ? sample : await _inspections.AddEventsAsync(sample, cancellation);
+        }
+
+        // The member is not at its peer URL. If it runs elsewhere, it says so at its client URL.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(sample.IsSeenByPeers ? Interval : SilentMemberTimeout);
+        try
+        {
+            var own = MemberFigures.Of(await source.ReadMetricsAsync(sample.Member, limit.Token), clock.GetUtcNow());
+            return own.MemberId == sample.Id && own.Settings.UnrecordedPeerUrls is not null
+                ? sample with { Figures = own, IsSeenByPeers = sample.IsSeenByPeers || own.HasLeader == true }
+                : sample;
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        {
+            return sample;
         }
     }
 
@@ -175,7 +202,7 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
     {
         if (source.SettingsOf(member) is not { } settings)
         {
-            string problem = member.PeerURLs.Count == 0 ? "no endpoint leads to it" : "it has never started";
+            string problem = member.Name.Length > 0 ? "no endpoint leads to it" : "it has never started";
             return Task.FromResult(new MemberSample(member, false) { Problem = problem });
         }
 
@@ -192,7 +219,15 @@ internal sealed class ClusterSampler(IClusterSource source, TimeProvider clock) 
             ? InspectFirstAsync()
             : probe.LookAsync(member, isFresh, cancellation);
 
-        async Task<MemberSample> InspectFirstAsync() =>
-            await _inspections.LookAsync(member, cancellation) ?? await probe.LookAsync(member, isFresh, cancellation);
+        async Task<MemberSample> InspectFirstAsync()
+        {
+            MemberSample? seen = await _inspections.LookAsync(member, cancellation);
+
+            // Only the gRPC client can tell a rejected certificate from any other connection that was closed.
+            return seen is null ? await probe.LookAsync(member, isFresh, cancellation)
+                : Closings.Any(seen.Problem.Contains)
+                    && await probe.LookAsync(member, isFresh, cancellation) is { HangsUp: true } rejected ? rejected
+                : seen;
+        }
     }
 }

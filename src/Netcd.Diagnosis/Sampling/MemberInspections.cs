@@ -34,7 +34,8 @@ internal sealed class MemberInspections(IMemberInspector inspector, TimeProvider
         }
 
         DateTimeOffset own = DateTimeOffset.FromUnixTimeMilliseconds(report.UnixMilliseconds);
-        var page = new MetricsPage(report.Metrics.Memory) { ClockDifference = took < MaxClockError ? own - now : null };
+        bool isMeasurable = took < MaxClockError || (own - now).Duration() > 10 * took;
+        var page = new MetricsPage(report.Metrics.Memory) { ClockDifference = isMeasurable ? own - now : null };
         var sample = new MemberSample(member, !report.Status.IsEmpty)
         {
             Figures = _latest[member.ID] = MemberFigures.Of(page, now),
@@ -77,6 +78,36 @@ internal sealed class MemberInspections(IMemberInspector inspector, TimeProvider
                 ? member with { RoundTrip = first[i].RoundTrip, Problem = first[i].Problem }
                 : member with { PeerProblem = seen[i]?.PeerProblem }),
         ];
+    }
+
+    /// <summary>Adds the recent events to the sample of a netcd member that responds to this user.</summary>
+    public async Task<MemberSample> AddEventsAsync(MemberSample sample, CancellationToken cancellation)
+    {
+        if (sample is not ({ Integrity: not null, Status: not null } or { Integrity.IsRepairing: true }))
+        {
+            return sample;
+        }
+
+        using var limit = new CancellationTokenSource(ReadTimeout, clock);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        try
+        {
+            var request = new InspectRequest { MemberId = sample.Member.ID, SkipMetrics = true, WithEvents = true };
+            MemberReport report = await inspector.InspectAsync(request, ended.Token);
+            long ahead = report.UnixMilliseconds - clock.GetUtcNow().ToUnixTimeMilliseconds();
+            RecentEvents? recent = report.Events?.Clone();
+            if (recent is not null && Math.Abs(ahead) > ReadTimeout.TotalMilliseconds)
+            {
+                recent.SinceUnixMilliseconds -= ahead;
+                recent.Events.ToList().ForEach(change => change.UnixMilliseconds -= ahead);
+            }
+
+            return sample with { Events = recent };
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            return sample;
+        }
     }
 
     /// <inheritdoc cref="IMemberInspector.CanReadAsync"/>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Protocol.Rpc;
+using Netcd.Protocol.Sharing;
 using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Sampling;
@@ -59,6 +60,12 @@ internal sealed record MemberSample(Member Member, bool Answers)
 
     /// <summary>What it says about damaged data, or null if that is not known.</summary>
     public IntegrityReport? Integrity { get; init; }
+
+    /// <summary>Its recent events by this machine's clock, or null if it did not report them.</summary>
+    public RecentEvents? Events { get; init; }
+
+    /// <summary>Whether it completes a TLS handshake and then hangs up, as for a certificate that it rejects.</summary>
+    public bool HangsUp => !Answers && Problem.Contains("not accept the client certificate", StringComparison.Ordinal);
 
     /// <summary>The figures of the look before; null: there was none.</summary>
     public MemberFigures? FiguresBefore { get; init; }

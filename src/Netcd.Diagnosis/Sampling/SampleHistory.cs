@@ -15,6 +15,8 @@ internal sealed class SampleHistory
     private MemberFigures? _own;
     private double? _ownPuts;
     private double? _ownReads;
+    private (double? LatencyMs, double? Errors) _ownRequests;
+    private bool _areOwnRequestsCharted;
     private DateTimeOffset _lastSample;
 
     /// <summary>The points, the oldest first.</summary>
@@ -61,6 +63,13 @@ internal sealed class SampleHistory
         lock (_lock)
         {
             _ownPuts = figures.PerSecond(_own, static f => f.Puts);
+
+            // Samples are further apart during an outage, which is when no peak may be dropped.
+            (double? latency, double? errors) = _areOwnRequestsCharted ? default : _ownRequests;
+            _areOwnRequestsCharted = false;
+            _ownRequests = (
+                Enumerable.Max([latency, figures.Requests.LatencyMs(_own?.Requests)]),
+                Enumerable.Max([errors, figures.PerSecond(_own, static f => f.Requests.Errors)]));
             (_ownReads, _own) = (figures.PerSecond(_own, static f => f.Reads), figures);
             if (figures.At - _lastSample > 2 * ClusterSampler.Interval)
             {
@@ -81,7 +90,13 @@ internal sealed class SampleHistory
                 : sample.Members.Max(static m => m.Figures?.PerSecond(m.FiguresBefore, static f => f.Puts)),
             sample.Members.Select(static member => member.Figures?.PerSecond(member.FiguresBefore, static f => f.Reads)).Where(static rate => rate is not null).DefaultIfEmpty().Sum(),
             sample.Members.Max(static member => member.Status?.DbSize),
-            sample.Members.Max(static member => member.RoundTrip?.TotalMilliseconds));
+            sample.Members.Max(static member => member.RoundTrip?.TotalMilliseconds))
+        {
+            LatencyMs = sample.Members.Max(static m => m.Figures?.Requests.LatencyMs(m.FiguresBefore?.Requests)),
+            ErrorsPerSecond = sample.Members
+                .Select(static m => m.Figures?.PerSecond(m.FiguresBefore, static f => f.Requests.Errors))
+                .Aggregate((double?)null, static (sum, rate) => (sum + rate) ?? sum ?? rate),
+        };
         lock (_lock)
         {
             _lastSample = sample.At;
@@ -91,7 +106,13 @@ internal sealed class SampleHistory
 
     private void Append(SeriesPoint point)
     {
-        _points.Enqueue(point with { MemberReadsPerSecond = _ownReads });
+        _areOwnRequestsCharted = true;
+        _points.Enqueue(_own is null ? point : point with
+        {
+            MemberReadsPerSecond = _ownReads,
+            LatencyMs = _ownRequests.LatencyMs,
+            ErrorsPerSecond = _ownRequests.Errors,
+        });
         while (_points.Peek().At < point.At - Hour)
         {
             _points.Dequeue();

@@ -13,7 +13,7 @@ internal static class SharingRisks
     {
         ClientCost[] load = [.. report.Members.SelectMany(static member => member.Clients)];
         RiskAnswer?[] risks = [Growth(load, before, now), Overload(load), Refusals(load), Throttles(report)];
-        return risks.OfType<RiskAnswer>().Concat(Rules(report)).Concat(Limits(report)).MergeMembers();
+        return risks.OfType<RiskAnswer>().Concat(Rules(report, now)).Concat(Limits(report)).MergeMembers();
     }
 
     public static string Who(ClientCost row) =>
@@ -106,9 +106,13 @@ internal static class SharingRisks
         }
     }
 
-    private static IEnumerable<RiskAnswer> Rules(ClusterReport report)
+    private static IEnumerable<RiskAnswer> Rules(ClusterReport report, ClusterSample now)
     {
-        foreach (MemberReport member in report.Members)
+        // If a member is down or cut off, another finding already says so.
+        bool IsExplained(MemberReport silent) => silent.Problem.Length > 0 && now.Members.Any(m =>
+            m.Member.ID == silent.Id && (!m.Answers || m.IsLeaderless || MemberFaults.Explains(now, m)));
+
+        foreach (MemberReport member in report.Members.Where(member => !IsExplained(member)))
         {
             if (member.QuotaError.Length > 0)
             {

@@ -21,7 +21,7 @@ public sealed record MemberFigures
         "netcd_early_compactions_total", "netcd_last_early_compaction_timestamp_seconds",
         "netcd_history_needs_retention",
         "netcd_data_directory_lost", "netcd_backup_revision", "netcd_member_is_voter",
-        .. IntegrityReport.Names, .. SettingsReport.Names,
+        .. IntegrityReport.Names, .. SettingsReport.Names, .. RequestReport.Names, "netcd_member_peer_urls",
     ];
 
     /// <summary>When it was read.</summary>
@@ -117,7 +117,10 @@ public sealed record MemberFigures
     /// <summary>What the member says about its settings.</summary>
     internal SettingsReport Settings { get; init; } = new();
 
-    /// <summary>The members that it knows, without their URLs.</summary>
+    /// <summary>The durations and failures of its requests.</summary>
+    internal RequestReport Requests { get; init; } = new(null, []);
+
+    /// <summary>The members that it knows, without their client URLs.</summary>
     internal IReadOnlyList<Member> Members { get; init; } = [];
 
     /// <summary>Whether its files were deleted or replaced, so that it no longer votes.</summary>
@@ -141,7 +144,8 @@ public sealed record MemberFigures
         {
             At = at,
             Settings = SettingsReport.Of(page),
-            Members = [.. MembersOf(page)],
+            Requests = RequestReport.Of(page),
+            Members = [.. MembersOf(page).Select(member => WithPeerUrls(member, page))],
             HasLostDirectory = page.Sum("netcd_data_directory_lost") > 0,
             BackupRevision = (long?)page.Sum("netcd_backup_revision"),
             Keys = (long?)page.Sum("etcd_debugging_mvcc_keys_total"),
@@ -208,6 +212,15 @@ public sealed record MemberFigures
                 .Union(page.LabelsOf("etcd_network_known_peers", "Remote"))
                 .Union(page.LabelsOf("etcd_server_id", "server_id"))
                 .Select(static id => MemberOf(id, id, isLearner: false));
+
+    private static Member WithPeerUrls(Member member, MetricsPage page) => new(member)
+    {
+        PeerURLs =
+        {
+            page.Values("netcd_member_peer_urls").Where(m => LabelOf(m.Labels, "member_id") == $"{member.ID:x}")
+                .SelectMany(static m => LabelOf(m.Labels, "urls").Split(',')),
+        },
+    };
 
     private static Member MemberOf(string id, string name, bool isLearner) => new()
     {

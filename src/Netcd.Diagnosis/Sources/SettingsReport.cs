@@ -9,17 +9,24 @@ internal sealed record SettingsReport
     private const string AloneName = "netcd_restored_alone";
     private const string V2Name = "netcd_backup_omits_v2_keys";
     private const string TakeoverName = "netcd_takeover_configured";
+    private const string OwnName = "netcd_member_settings";
 
     /// <summary>The metrics that are read.</summary>
-    public static string[] Names => [FileName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName];
+    public static string[] Names => [FileName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName];
 
     public bool UsesFile { get; init; }
 
     /// <summary>The settings without effect, each with the key to use instead or an empty string.</summary>
     public IReadOnlyList<(string Setting, string Key)> Ignored { get; init; } = [];
 
-    /// <summary>The configured peer URLs if the cluster has recorded the default instead, or else null.</summary>
+    /// <summary>The configured peer URLs if the cluster has recorded the default or wrong ones, or null.</summary>
     public string? UnrecordedPeerUrls { get; init; }
+
+    /// <summary>The configured name, or null if it is not reported.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The URLs at which the member listens for peers, or null if they are not reported.</summary>
+    public string? ListenPeerUrls { get; init; }
 
     public bool IsRestoredAlone { get; init; }
 
@@ -32,6 +39,8 @@ internal sealed record SettingsReport
         UsesFile = page.Sum(FileName) > 0,
         Ignored = [.. page.LabelsOf(IgnoredName, "setting").Zip(page.LabelsOf(IgnoredName, "key"))],
         UnrecordedPeerUrls = page.LabelsOf(PeerUrlName, "configured").FirstOrDefault(),
+        Name = page.LabelsOf(OwnName, "name").FirstOrDefault(),
+        ListenPeerUrls = page.LabelsOf(OwnName, "listen").FirstOrDefault(),
         IsRestoredAlone = page.Sum(AloneName) > 0,
         OmitsV2Keys = page.Sum(V2Name) > 0,
         HasTakeover = page.Sum(TakeoverName) > 0,

@@ -16,6 +16,8 @@ public sealed class GrpcMetrics : RpcInterceptor
     private readonly PerMethod[] _methods;
     private readonly Counter _receivedBytes;
     private readonly Counter _sentBytes;
+    private readonly Histogram _kvSeconds;
+    private readonly Counter _kvErrors;
     private readonly ClientVersionMetrics _clients;
     private readonly TimeProvider _clock;
 
@@ -37,12 +39,21 @@ public sealed class GrpcMetrics : RpcInterceptor
         MetricFamilyOf<Histogram>? latency = withLatency
             ? registry.Histograms("grpc_server_handling_seconds", "Histogram of response latency (seconds) of gRPC that had been application-level handled by the server.", LatencyBounds, Labels)
             : null;
+        _kvSeconds = registry.Histogram(
+            "netcd_kv_request_duration_seconds",
+            "The duration of Range, Put, DeleteRange and Txn requests.",
+            Histogram.ExponentialBounds(0.000125, 2, 18));
+        _kvErrors = registry.Counter(
+            "netcd_kv_request_errors_total", "The Range, Put, DeleteRange and Txn requests that failed.");
         _methods = new PerMethod[table.Methods.Count];
         foreach (RpcMethod method in table.Methods)
         {
             string[] labels = [TypeOf(method.Kind), method.Service, method.Name];
             Counter[] byCode = [.. Enum.GetValues<RpcStatusCode>().Select(code => handled.With([.. labels, code.ToString()]))];
-            _methods[method.Index] = new PerMethod(started.With(labels), received.With(labels), sent.With(labels), byCode, latency?.With(labels));
+            _methods[method.Index] = new PerMethod(started.With(labels), received.With(labels), sent.With(labels), byCode, latency?.With(labels))
+            {
+                IsKv = method.Name is "Range" or "Put" or "DeleteRange" or "Txn",
+            };
         }
     }
 
@@ -76,6 +87,14 @@ public sealed class GrpcMetrics : RpcInterceptor
         PerMethod method = _methods[call.Method.Index];
         method.ByCode[(int)call.Status.Code].Add();
         method.Latency?.Observe(_clock.GetElapsedTime(call.StartTimestamp).TotalSeconds);
+        if (method.IsKv)
+        {
+            _kvSeconds.Observe(_clock.GetElapsedTime(call.StartTimestamp).TotalSeconds);
+            if (call.Status.Code != RpcStatusCode.OK)
+            {
+                _kvErrors.Add();
+            }
+        }
     }
 
     private static string TypeOf(RpcMethodKind kind) => kind switch
@@ -86,5 +105,8 @@ public sealed class GrpcMetrics : RpcInterceptor
         _ => "bidi_stream",
     };
 
-    private sealed record PerMethod(Counter Started, Counter Received, Counter Sent, Counter[] ByCode, Histogram? Latency);
+    private sealed record PerMethod(Counter Started, Counter Received, Counter Sent, Counter[] ByCode, Histogram? Latency)
+    {
+        public bool IsKv { get; init; }
+    }
 }

@@ -6,6 +6,7 @@ using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Server.Audit;
+using Netcd.Server.Events;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 using Netcd.WebConsole.Cluster;
@@ -24,6 +25,8 @@ internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, Au
     public required QuotaFile QuotaFile { get; init; }
 
     public required QuotaMonitor Quotas { get; init; }
+
+    public required EventRecorder Events { get; init; }
 
     public ulong ClusterId => member.ClusterId;
 
@@ -55,6 +58,7 @@ internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, Au
         {
             Status = member.IsRepairing ? ByteString.Empty : Status().ToByteString(),
             Metrics = ByteString.CopyFrom(page.WrittenSpan),
+            Events = request.WithEvents ? Events.Read() : null,
             UnixMilliseconds = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
         };
     }

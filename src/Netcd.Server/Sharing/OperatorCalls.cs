@@ -56,6 +56,11 @@ internal sealed class OperatorCalls(ClusterApi cluster, LocalReports local, Peer
         return report;
     }
 
+    /// <summary>Returns false if this member's recorded peer URLs do not lead to it.</summary>
+    public async Task<bool> ReachesItselfAsync() =>
+        http is null || cluster.Membership.Find(cluster.MemberId) is not { } own
+        || (await PostAsync(http, own, new() { Inspect = new() { SkipMetrics = true } })).Problem.Length == 0;
+
     private static EtcdTlsOptions? TlsOf(TlsEndpointOptions port) =>
         port.CertFile.Length == 0 ? (port.AutoTls ? new EtcdTlsOptions { InsecureSkipVerify = true } : null)
         : new EtcdTlsOptions

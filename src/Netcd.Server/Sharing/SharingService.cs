@@ -9,6 +9,7 @@ using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Server.Audit;
+using Netcd.Server.Events;
 using Netcd.Server.Grpc;
 using Netcd.Server.Hosting;
 using Netcd.Storage;
@@ -30,7 +31,7 @@ internal sealed class SharingService : IDisposable
 
     public SharingService(
         EtcdMember member, EtcdOptions options, CallerAuthenticator callers, CallScheduling scheduling,
-        PeerHttpClient? peers, AuditLog? audit, MetricRegistry metrics, ILog log)
+        PeerHttpClient? peers, AuditLog? audit, EventJournal events, MetricRegistry metrics, ILog log)
     {
         (_member, _callers, _scheduling) = (member, callers, scheduling);
         TimeProvider clock = TimeProvider.System;
@@ -41,6 +42,7 @@ internal sealed class SharingService : IDisposable
             Meter = new LoadMeter(member.Scheduler.Totals, member.Watches, clock),
             QuotaFile = new QuotaFile(options.Limits.QuotaFile, SetRules, clock, metrics, log),
             Quotas = quotas,
+            Events = new EventRecorder(member, events, metrics, clock),
         };
         Members = new OperatorCalls(member.Members, _local, peers, options);
         PeerEndpoint = new OperatorEndpoint(member.Members, _local);
@@ -48,6 +50,7 @@ internal sealed class SharingService : IDisposable
         Meter.WindowBegan += Accounting.BeginWindow;
         Meter.WindowBegan += Throttles.DropExpired;
         Meter.WindowBegan += quotas.Update;
+        Meter.WindowBegan += _local.Events.CheckStorage;
 
         void SetRules(QuotaRule[] rules)
         {
@@ -79,6 +82,7 @@ internal sealed class SharingService : IDisposable
     public void Dispose()
     {
         _local.QuotaFile.Dispose();
+        _local.Events.Dispose();
         Meter.Dispose();
     }
 

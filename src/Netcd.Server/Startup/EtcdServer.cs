@@ -10,6 +10,7 @@ using Netcd.Network.Settings;
 using Netcd.Network.Startup;
 using Netcd.Network.Tls;
 using Netcd.Rpc.Server;
+using Netcd.Server.Events;
 using Netcd.Server.Grpc;
 using Netcd.Server.Kubernetes;
 using Netcd.Server.Metrics;
@@ -39,11 +40,12 @@ public sealed class EtcdServer : IAsyncDisposable
     private readonly BackupRecorder? _backup;
     private readonly StatefulSetKeeper? _statefulSet;
     private readonly SettingWarnings _warnings;
+    private readonly PeerUrlMonitor _address;
     private readonly IDisposable[] _monitors;
     private TaskCompletionSource? _stopped;
 
     // The last step of OpenAsync: connects the opened member to the listeners.
-    private EtcdServer(EtcdOptions options, EtcdMember member, RealWorld world, PeerNetwork peers, ServerListeners listeners, ServerOutputs outputs, ILog log, MetricRegistry metrics)
+    private EtcdServer(EtcdOptions options, EtcdMember member, RealWorld world, PeerNetwork peers, ServerListeners listeners, ServerOutputs outputs, EventJournal events, ILog log, MetricRegistry metrics)
     {
         _options = options;
         _log = log;
@@ -55,7 +57,8 @@ public sealed class EtcdServer : IAsyncDisposable
         _statefulSet = options.Cluster.StatefulSet is { Length: > 0 } name ? new(name, member, log) : null;
         Member = member;
         ServerMetrics.Register(metrics, options, member.Members, member.Maintenance, member.V2);
-        _warnings = new SettingWarnings(options, member.Members);
+        _address = new PeerUrlMonitor(options, member.Members, log);
+        _warnings = new SettingWarnings(options, member.Members, _address);
         _warnings.Register(metrics);
         if (!member.IsRepairing)
         {
@@ -63,11 +66,15 @@ public sealed class EtcdServer : IAsyncDisposable
         }
 
         var guard = new MemberGuard(member.Members, options.Raft.ElectionTimeout, TimeProvider.System);
-        _api = new ServerApi(member, options, listeners, guard, peers, outputs.Audit, metrics, log);
+        _api = new ServerApi(member, options, listeners, guard, peers, outputs.Audit, events, metrics, log);
         _monitors =
         [
             guard,
-            new QuorumMonitor(member.Members, options.Cluster.InitialCluster, TimeProvider.System, log),
+            new QuorumMonitor(member.Members, options.Cluster.InitialCluster, TimeProvider.System, log)
+            {
+                Address = _address,
+                CertificateFile = options.Tls.Peer.CertFile,
+            },
             .. options.Classic.IsUsed ? [new ActiveSizeMonitor(member.Members, member.V2, options.Classic.Size, TimeProvider.System, log)] : (IDisposable[])[],
             .. options.Classic.GraphiteHost is { Length: > 0 } host ? [new GraphiteSender(host, options.Name, peers.Statistics.Timers!, TimeProvider.System, log)] : (IDisposable[])[],
         ];
@@ -139,7 +146,7 @@ public sealed class EtcdServer : IAsyncDisposable
             };
             EtcdMember member = await EtcdMember.OpenAsync(settings, world, peers.Transport, peers.Calls, metrics, log, cancellation);
             V2ContentCheck.Check(ReleaseDefaults.V2Deprecation(options, member.Members.Release), member.V2.Store);
-            return new EtcdServer(options, member, world, peers, listeners, outputs, log, metrics);
+            return new EtcdServer(options, member, world, peers, listeners, outputs, dependencies.Events, log, metrics);
         }
         catch
         {
@@ -194,6 +201,7 @@ public sealed class EtcdServer : IAsyncDisposable
         StartupLog.Member(Member.Members, Member.Maintenance, _log);
         StartupLog.Release(_options, Member.Membership.Release, _log);
         Member.Start();
+        _ = _address.RunAsync(_api.ReachesItselfAsync, TimeProvider.System, Member.Stopping).Observe(_log, "URL check");
         _api.OpenConsole(_listeners);
         StartupLog.NowServing(_options, MemberIds.ToText(Member.MemberId), _log);
 

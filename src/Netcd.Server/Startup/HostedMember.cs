@@ -27,6 +27,7 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
     // This keeps a disk that damages every new copy from causing a busy loop.
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(100);
 
+    private readonly ServerDependencies _dependencies = new(disk, log, metrics);
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -91,7 +92,7 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
         var isServing = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
-            var dependencies = new ServerDependencies(disk, log, metrics) { PrepareAsync = PrepareAsync };
+            var dependencies = _dependencies with { PrepareAsync = PrepareAsync };
             _server = await EtcdServer.OpenAsync(_options, dependencies, _stop.Token);
             _options = _server.OptionsForRestart;
             _ = WatchAsync(_server.Member, isServing.Task).Observe(log, "member supervisor");

@@ -54,7 +54,8 @@ internal sealed class MemberConsole : IAsyncDisposable
         void Sample()
         {
             var page = new ArrayBufferWriter<byte>(8 << 10);
-            PrometheusText.Write(metrics, page, ["etcd_mvcc_put_total", "grpc_server_started_total"]);
+            PrometheusText.Write(
+                metrics, page, ["etcd_mvcc_put_total", "grpc_server_started_total", .. RequestReport.Names]);
             var figures = MemberFigures.Of(new MetricsPage(page.WrittenMemory), DateTimeOffset.UtcNow);
             _site.History.AddOwn(figures, member.Backend.Size);
         }

@@ -44,6 +44,12 @@ internal sealed record LevelEntry(string Name, byte[] Key, bool IsPrefix) : IAns
     /// <summary>Lease of a key, hexadecimal.</summary>
     public string? Lease { get; init; }
 
+    /// <summary>The length of a key's value, or null if it was not read.</summary>
+    public long? Size { get; init; }
+
+    /// <summary>The first bytes of a key's value, or null if it was not read.</summary>
+    public byte[]? ValueStart { get; init; }
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json
         .Put("name", Name)
@@ -52,7 +58,9 @@ internal sealed record LevelEntry(string Name, byte[] Key, bool IsPrefix) : IAns
         .Put("count", Count)
         .Put("modRevision", ModRevision)
         .Put("version", Version)
-        .Put("lease", Lease);
+        .Put("lease", Lease)
+        .Put("size", Size)
+        .Put("valueStart", ValueStart);
 }
 
 /// <summary>Part of a search.</summary>

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Client.Kv;
 using Netcd.Diagnosis.Answers;
+using Netcd.Protocol.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Sessions;
@@ -15,15 +16,40 @@ internal static class KeyCalls
     private const int LongestWrite = 32 << 20;
 
     private const int LongestDecode = 6 << 20;
+    private const int PreviewBytes = 320;
+    private const int MaxPreviews = 200;
+    private const int MaxPreviewedBytes = 80 << 20;
 
     /// <summary><c>GET keys</c>.</summary>
-    public static async ValueTask ListAsync(ConsoleExchange exchange, Viewer viewer)
+    public static async ValueTask ListAsync(ConsoleExchange exchange, Viewer viewer) =>
+        await exchange.WriteAsync(await ReadLevelAsync(exchange, viewer));
+
+    /// <summary><c>GET keys?values=1</c>. etcd returns only whole values, so they are read one at a time.</summary>
+    public static async Task<IAnswer> ListWithValuesAsync(ConsoleExchange exchange, Viewer viewer)
+    {
+        LevelAnswer level = await ReadLevelAsync(exchange, viewer);
+        LevelEntry[] entries = [.. level.Entries];
+        for (long i = 0, bytes = 0; i < Math.Min(entries.Length, MaxPreviews) && bytes < MaxPreviewedBytes; i++)
+        {
+            var read = new RangeRequest { Key = ByteString.CopyFrom(entries[i].Key), Serializable = true };
+            if (!entries[i].IsPrefix && (await viewer.Client.Kv.GetAsync(read, exchange.Aborted)).Kvs is [var pair])
+            {
+                bytes += pair.Value.Length;
+                byte[] start = [.. pair.Value.Take(PreviewBytes)];
+                entries[i] = entries[i] with { Size = pair.Value.Length, ValueStart = start };
+            }
+        }
+
+        return level with { Entries = entries };
+    }
+
+    private static async Task<LevelAnswer> ReadLevelAsync(ConsoleExchange exchange, Viewer viewer)
     {
         var query = new Query(exchange.Query);
         var keys = new PermittedKeys(new KeyReader(viewer.Client), await viewer.Access.ReadAsync(exchange.Aborted));
         ByteString separator = ByteString.CopyFromUtf8(query.Text("separator") ?? "/");
-        await exchange.WriteAsync(await keys.ReadAsync(
-            query.Bytes("prefix"), separator, query.Bytes("after"), query.Limit(200, 1000), exchange.Aborted));
+        return await keys.ReadAsync(
+            query.Bytes("prefix"), separator, query.Bytes("after"), query.Limit(200, 1000), exchange.Aborted);
     }
 
     /// <summary><c>GET search</c>.</summary>

@@ -16,6 +16,7 @@ namespace Netcd.Etcdctl.Commands;
 internal static class DoctorCommand
 {
     private const long LargeDatabaseBytes = 100_000_000;
+    private const int ShownEvents = 5;
 
     private static readonly TimeSpan LoginWait = TimeSpan.FromSeconds(2);
 
@@ -30,7 +31,7 @@ internal static class DoctorCommand
             Samples all members twice, five seconds apart. Checks availability, quota, disk space, disk and network
             latency, certificates, clocks, backups, versions, settings, and Kubernetes events and secrets. Changes
             nothing. Works with etcd 3.4 to 3.7; on netcd, it also names the prefix and the client behind a
-            growing database or an overload.
+            growing database or an overload, finds wrong addresses, and lists the last events.
 
             A member counts as down only if the other members have no connection to it. Exits with status 0 if all
             endpoints are one cluster, all voting members are up, the metrics of every responding member could be
@@ -56,6 +57,7 @@ internal static class DoctorCommand
         }
 
         ClusterSample before, sample;
+        Findings more;
         try
         {
             before = sample = await sampler.LookAsync().WaitAsync(interrupted.Token);
@@ -64,6 +66,9 @@ internal static class DoctorCommand
             {
                 await Task.Delay(ClusterSampler.Interval / 10, context.Clock, interrupted.Token);
             }
+
+            context.ShowProgress(context.Error.IsTerminal ? "checking keys and clients …" : "");
+            more = await new ClusterChecks(client).RunAsync(before, sample).WaitAsync(interrupted.Token);
         }
         catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
         {
@@ -77,7 +82,6 @@ internal static class DoctorCommand
         context.ShowProgress("");
         commands.ExtendsTimeout = !session.Flags.IsSet(GlobalFlags.CommandTimeout)
             && sample.Members.Any(static member => member.Status?.DbSize > LargeDatabaseBytes);
-        Findings more = await new ClusterChecks(client).RunAsync(before, sample);
         OverviewAnswer found = Overview.Of(sample, sampler.History.Growth, more);
         found = found with
         {
@@ -155,7 +159,20 @@ internal static class DoctorCommand
             output.Line($"{risk.Severity}: {TerminalText.Printable(risk.Title)}");
             Write(output, "  ", risk.Reason, risk.Command);
         }
+
+        if (found.Recent is (long since, [_, ..] events))
+        {
+            string part = events.Count > ShownEvents ? $", the last {ShownEvents} of {events.Count}" : "";
+            output.Line($"\nEvents since {TimeOf(since)}{part}:");
+            foreach (EventAnswer change in events.Take(ShownEvents).Reverse())
+            {
+                output.Line($"  {TimeOf(change.At)}  {TerminalText.Printable(change.Text)}");
+            }
+        }
     }
+
+    private static string TimeOf(long unixMilliseconds) =>
+        $"{DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds):yyyy-MM-dd HH:mm:ss} UTC";
 
     private static void Write(TextOutput output, string indent, string text, string? command)
     {

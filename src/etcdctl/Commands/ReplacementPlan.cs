@@ -68,7 +68,8 @@ internal sealed record ReplacementPlan
         if (old.IsLearner && plan.IsContinuedBy(old) && (old.Name.Length == 0 || liveness.IsUp(old)))
         {
             // An interrupted run leaves the new member as a learner with the name of the old one.
-            return plan with { Added = old, Promotes = votes ?? InferVote(members, $"{Describe(old)} is a learner") };
+            bool promotes = votes ?? InferVote(members, old, $"{Describe(old)} is a learner");
+            return plan with { Added = old, Promotes = promotes };
         }
 
         plan = plan with
@@ -143,7 +144,8 @@ internal sealed record ReplacementPlan
         var plan = new ReplacementPlan { Name = expected, PeerUrls = peerUrls };
         if (waiting is [var added])
         {
-            bool promotes = votes ?? InferVote(members, $"{given} is not a member, and {Describe(added)} is a learner");
+            bool promotes =
+                votes ?? InferVote(members, added, $"{given} is not a member, and {Describe(added)} is a learner");
             return plan with { Added = added, PeerUrls = added.PeerURLs, Promotes = promotes };
         }
 
@@ -161,16 +163,18 @@ internal sealed record ReplacementPlan
                 + "--name and --peer-urls");
         }
 
-        plan = plan with { Promotes = votes ?? InferVote(members, unknown) };
+        plan = plan with { Promotes = votes ?? InferVote(members, null, unknown) };
         plan.CheckCluster(null, members, liveness);
         return plan;
     }
 
     /// <summary>
     /// The cluster does not record the role of a removed member, so a standby learner looks like an unfinished
-    /// replacement. Only a cluster without fault tolerance is assumed to lack a voter.
+    /// replacement. A voter is assumed to be missing only if the cluster has no fault tolerance, and the learner has
+    /// never started.
     /// </summary>
-    private static bool InferVote(IReadOnlyList<Member> members, string situation) => VotersOf(members) < 3
+    private static bool InferVote(IReadOnlyList<Member> members, Member? learner, string situation) =>
+        VotersOf(members) < 3 && learner is not { Name.Length: > 0 }
         ? true
         : throw Refusal(
             $"{situation}. To continue an interrupted replacement, add --role=voter or --role=learner. To replace a "

@@ -35,6 +35,9 @@ internal sealed class ToolRun : IInterrupts, ISignalSource
     /// <summary>Runs when the command starts to listen for signals.</summary>
     public Action? OnListening { get; init; }
 
+    /// <summary>Whether standard error counts as a terminal.</summary>
+    public bool ShowsProgress { get; init; }
+
     /// <summary>Aborts a command that would run forever, as soon as it writes this text to standard error.</summary>
     public string? StopAt { get; init; }
 
@@ -66,7 +69,7 @@ internal sealed class ToolRun : IInterrupts, ISignalSource
         {
             In = new MemoryStream(Input),
             Out = new TextOutput(_output, isTerminal: false),
-            Error = new TextOutput(_error, isTerminal: false),
+            Error = new TextOutput(_error, ShowsProgress),
             Environment = Environment,
             Interrupts = this,
         };

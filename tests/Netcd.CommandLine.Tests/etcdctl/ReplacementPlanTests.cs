@@ -15,9 +15,13 @@ public sealed class ReplacementPlanTests
     private bool? _votes;
     private int? _maxLearners;
 
-    [Fact]
-    public void A_standing_learner_is_promoted_only_on_request()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_standing_learner_is_promoted_only_on_request(int voters)
     {
+        _members.RemoveRange(voters, 3 - voters);
         _members.Add(MemberOf(4, isLearner: true));
         _up.Add(4);
         AssertRefused("add --role=voter or --role=learner", () => Plan("m4"));
@@ -118,6 +122,7 @@ public sealed class ReplacementPlanTests
     {
         _members[2] = new Member { ID = 9, Name = nameOfNew, IsLearner = true, PeerURLs = { NewUrl } };
         _up.Add(9);
+        _votes = nameOfNew.Length > 0 ? true : null;
         ReplacementPlan plan = Plan("m3");
         Assert.Equal((null, 9UL, true), (plan.Old, plan.Added!.ID, plan.Promotes));
     }

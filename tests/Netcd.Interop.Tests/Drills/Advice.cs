@@ -20,7 +20,7 @@ internal sealed record Advice(JsonNode Json)
 
     /// <summary>Returns the first command that contains some words.</summary>
     public static string CommandIn(string text, string words) =>
-        Regex.Match(text, $"(?<=^|`)etcd(ctl)? [^`\n]*{words}[^`\n]*", RegexOptions.Multiline) is { Success: true } it
+        Regex.Match(text, $"(?<=^|`)etcd(.tl)? [^`\n]*{words}[^`\n]*", RegexOptions.Multiline) is { Success: true } it
             ? it.Value
             : throw new InvalidDataException($"No command has \"{words}\" in: {text}");
 

@@ -95,12 +95,12 @@ internal sealed class DrillCluster(string members) : IAsyncDisposable
     public Task KillAsync(string of) => Task.WhenAll(of.Where(_servers.ContainsKey).Select(m => this[m].KillAsync()));
 
     /// <summary>Kills members and starts them again, without waiting until they serve.</summary>
-    public async Task RestartAsync(string of)
+    public async Task RestartAsync(string of, string variables = "")
     {
         await KillAsync(of);
         foreach (char member in of)
         {
-            _servers[member] = Start($"exec etcd --config-file out/{member}/etcd.conf.yml");
+            _servers[member] = Start($"{variables} exec etcd --config-file out/{member}/etcd.conf.yml");
         }
     }
 

@@ -23,6 +23,14 @@ public sealed class DrillTests
         ["closed-ports"] = new(QuorumDrills.ClosedPortsAsync),
         ["separate-restores"] = new(QuorumDrills.SeparateRestoresAsync) { WritesAt = "a" },
         ["two-takeovers"] = new(QuorumDrills.TakeoverAtBothSitesAsync) { Members = "abcd", WritesAt = "ab" },
+        ["new-addresses"] = new(IdentityDrills.AllAddressesChangeAsync),
+        ["new-address-alone"] = new(IdentityDrills.SingleMemberMovesAsync) { Members = "a", WritesAt = "a" },
+        ["new-address"] = new(IdentityDrills.OneAddressChangesAsync),
+        ["mistyped-update"] = new(IdentityDrills.MistypedUpdateAsync),
+        ["swapped-disks"] = new(IdentityDrills.SwappedDisksAsync) { WritesAt = "a" },
+        ["mistyped-add"] = new(IdentityDrills.MistypedAddAsync) { Members = "a", WritesAt = "a" },
+        ["date-ahead"] = new(static person => IdentityDrills.WrongDateAsync(person, "+3y", "The date of c is wrong")),
+        ["date-behind"] = new(static person => IdentityDrills.WrongDateAsync(person, "-3y", "date is probably wrong")),
         ["full-of-history"] =
             new(StorageDrills.HistoryWithRetentionAsync, StorageDrills.SmallQuota, "auto-compaction-size"),
         ["full-without-retention"] = new(

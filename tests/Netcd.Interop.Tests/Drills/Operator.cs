@@ -67,7 +67,8 @@ internal sealed class Operator(DrillCluster cluster, DrillWriter writer)
     public async Task VerifyAsync()
     {
         int size = cluster.Members.Length;
-        await DiagnoseAsync("healthy", $"(?s){size} of {size} members up.*continuous backup on");
+        string members = size == 1 ? "Single member" : $"{size} of {size} members up";
+        await DiagnoseAsync("healthy", $"(?s)^(?!.*peer URL of . is wrong).*{members}.*continuous backup on");
         foreach (string url in cluster.Members.Select(cluster.ClientUrl))
         {
             (string[] lost, long revision) = await writer.FindLostAsync(url);

@@ -44,6 +44,9 @@ public sealed class Chromium : IAsyncLifetime
     {
         IBrowserContext context = await _browser!.NewContextAsync(new() { BaseURL = url, ViewportSize = new() { Width = width, Height = 800 }, ColorScheme = colours });
         context.SetDefaultTimeout(Patience);
+
+        // Some errors, such as those of a ResizeObserver, reach only the window's own event.
+        await context.AddInitScriptAsync("addEventListener('error', (event) => console.error(event.message))");
         return new ConsolePage(await context.NewPageAsync());
     }
 }

@@ -11,11 +11,12 @@ internal sealed class ConsolePage : IAsyncDisposable
     public ConsolePage(IPage page)
     {
         Page = page;
-        page.PageError += (_, error) => _errors.Enqueue(error);
+        page.Context.WebError += (_, error) => _errors.Enqueue(error.Error);
         page.Dialog += (_, dialog) => _errors.Enqueue($"a script of the store ran: {dialog.Message}");
         page.Console += (_, message) =>
         {
-            if (message.Type == "error" && message.Text.Contains("Content Security Policy", StringComparison.Ordinal))
+            // The browser logs each request that fails, and many tests make one fail on purpose.
+            if (message.Type == "error" && !message.Text.StartsWith("Failed to load resource", StringComparison.Ordinal))
             {
                 _errors.Enqueue(message.Text);
             }

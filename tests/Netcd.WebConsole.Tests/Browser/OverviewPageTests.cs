@@ -23,9 +23,21 @@ public sealed class OverviewPageTests(Chromium browser)
         await etcd.Members[2].KillAsync();
         await Expect(console.Headline).ToContainTextAsync("2 of 3 members up");
         await Expect(console.Page.GetByRole(AriaRole.Rowheader, new() { Name = "m3" })).ToContainTextAsync("down");
+        await Expect(console.Page.Locator(".next p code")).ToHaveTextAsync("etcdctl member replace m3");
+        await Expect(console.Page.Locator("main")).Not.ToContainTextAsync("`");
 
         await etcd.Members[2].RestartAsync();
         await Expect(console.Headline).ToContainTextAsync("3 of 3 members up");
+        await Expect(console.Page.Locator(".events")).ToContainTextAsync("m3 returned, as seen by m1");
+        foreach (string title in (string[])["Request latency", "Errors per second"])
+        {
+            ILocator chart = console.Page.Locator(".chart", new() { HasText = title });
+            await Expect(chart.GetByTitle("m3 went down").First).ToBeVisibleAsync();
+        }
+
+        // Disposing of the page checks that the removal of the charts causes no script error.
+        await console.Page.GetByRole(AriaRole.Link, new() { Name = "Keys", Exact = true }).ClickAsync();
+        await Expect(console.Text("No keys yet")).ToBeVisibleAsync();
     }
 
     [ExtendedFact]

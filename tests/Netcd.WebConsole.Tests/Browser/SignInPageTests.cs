@@ -26,5 +26,12 @@ public sealed class SignInPageTests(Chromium browser)
 
         await console.Button("Sign out root").ClickAsync();
         await Expect(console.Headline).ToHaveTextAsync("Sign in");
+
+        await console.GoAsync("");
+        await console.Page.GetByLabel("User").FillAsync("root");
+        await Expect(console.Text("Unknown")).ToHaveCountAsync(0);
+        await console.Page.GetByLabel("Password").FillAsync("secret");
+        await console.Button("Sign in").ClickAsync();
+        await Expect(console.Headline).ToContainTextAsync("Single member");
     }
 }

@@ -1,5 +1,6 @@
 using Netcd.Core.Api;
 using Netcd.Core.Membership;
+using Netcd.Rpc.Certificates;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Startup.Parts;
@@ -12,6 +13,7 @@ internal sealed class QuorumMonitor : IDisposable
 
     private readonly ClusterApi _cluster;
     private readonly ILog _log;
+    private readonly TimeProvider _clock;
     private readonly Dictionary<string, string> _founders;
     private readonly ITimer _timer;
     private int _looks;
@@ -25,18 +27,26 @@ internal sealed class QuorumMonitor : IDisposable
     {
         _cluster = cluster;
         _log = log;
+        _clock = clock;
         _founders = InitialCluster.TryParse(initialCluster, out InitialCluster? founders, out _)
             ? founders!.Entries.DistinctBy(static f => f.Url).ToDictionary(static f => f.Url, static f => f.Name, StringComparer.Ordinal)
             : [];
         _timer = clock.CreateTimer(static state => ((QuorumMonitor)state!).Look(), this, Interval, Interval);
     }
 
+    /// <summary>Knows whether this member is at its recorded address.</summary>
+    public required PeerUrlMonitor Address { get; init; }
+
+    /// <summary>The file with this member's peer certificate, or an empty string.</summary>
+    public required string CertificateFile { get; init; }
+
     /// <summary>Stops monitoring.</summary>
     public void Dispose() => _timer.Dispose();
 
     private void Look()
     {
-        if (_cluster.HasLeader || _cluster.IsWithdrawn)
+        // Early in the replay of the WAL, the member list is too incomplete for any advice.
+        if (_cluster.HasLeader || _cluster.IsWithdrawn || _cluster.Membership.Find(_cluster.MemberId) is null)
         {
             _looks = 0;
             return;
@@ -51,13 +61,38 @@ internal sealed class QuorumMonitor : IDisposable
         IEnumerable<ulong> lost = _cluster.Membership.Members.Select(static member => member.Id)
             .Where(id => id != _cluster.MemberId && !_cluster.IsConnected(id));
         int voters = _cluster.Membership.Voters().Count();
+
+        // If the fault is here, the others are probably running, and a takeover would split the cluster.
+        string? advice = AddressAdvice() ?? DateAdvice();
         _log.Warn(
             "no leader: too few members are reachable; start the missing members or check the network between them", [
             ("missing", missing),
             ("members", voters),
             ("needed", (voters / 2) + 1),
-            ("if-lost-for-good", $"restart the remaining members with --take-over-from={MemberIds.ToList(lost)}"),
+            (advice is null ? "if-lost-for-good" : "remedy",
+                advice ?? $"restart the remaining members with --take-over-from={MemberIds.ToList(lost)}"),
         ]);
+    }
+
+    private string? AddressAdvice() => !Address.IsInDoubt ? null
+        : $"this member is set to {Address.Configured}, but the others dial {Address.Recorded}. If the addresses have "
+            + "changed, `etcdutl recover` rebuilds the cluster from all data directories; `etcdctl doctor` prints how";
+
+    private string? DateAdvice()
+    {
+        try
+        {
+            DateTime now = _clock.GetUtcNow().LocalDateTime;
+            using var own = CertificateFile.Length > 0 ? PemFile.Read(CertificateFile).Certificates()[0] : null;
+            return own is null || (now >= own.NotBefore && now <= own.NotAfter) ? null
+                : $"the peer certificate is valid from {own.NotBefore:yyyy-MM-dd} to {own.NotAfter:yyyy-MM-dd}, but "
+                    + $"this machine's date is {now:yyyy-MM-dd}; correct the clock, or renew the certificate";
+        }
+        catch (InvalidDataException)
+        {
+            // The TLS endpoint logs a file that cannot be read.
+            return null;
+        }
     }
 
     private IEnumerable<string> Missing() =>

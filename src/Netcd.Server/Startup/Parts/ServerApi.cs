@@ -7,6 +7,7 @@ using Netcd.Rpc.Health;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Server;
 using Netcd.Server.Audit;
+using Netcd.Server.Events;
 using Netcd.Server.Grpc;
 using Netcd.Server.Hosting;
 using Netcd.Server.Metrics;
@@ -36,9 +37,10 @@ internal sealed class ServerApi : IAsyncDisposable
     /// <param name="guard">Rejects calls that the member cannot currently serve.</param>
     /// <param name="network">The connections to the other members.</param>
     /// <param name="audit">The audit log, or null.</param>
+    /// <param name="events">Keeps the recent events of the cluster.</param>
     /// <param name="metrics">Counts calls and requests.</param>
     /// <param name="log">The log.</param>
-    public ServerApi(EtcdMember member, EtcdOptions options, ServerListeners listeners, MemberGuard guard, PeerNetwork network, AuditLog? audit, MetricRegistry metrics, ILog log)
+    public ServerApi(EtcdMember member, EtcdOptions options, ServerListeners listeners, MemberGuard guard, PeerNetwork network, AuditLog? audit, EventJournal events, MetricRegistry metrics, ILog log)
     {
         _http = options.Http;
         _consoleHasOwnUrl = options.Urls.ListenConsole.Count > 0;
@@ -60,7 +62,7 @@ internal sealed class ServerApi : IAsyncDisposable
         CallAudit? callAudit = audit is null ? null : new CallAudit(audit, callers);
         MemberServices.Register(
             listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log, callAudit);
-        _sharing = new SharingService(member, options, callers, scheduling, network.Http, audit, metrics, log);
+        _sharing = new SharingService(member, options, callers, scheduling, network.Http, audit, events, metrics, log);
         _sharing.Register(listeners.Services);
         _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions
         {
@@ -131,6 +133,9 @@ internal sealed class ServerApi : IAsyncDisposable
 
         listeners.ConsoleHttp.Open(guarded);
     }
+
+    /// <inheritdoc cref="OperatorCalls.ReachesItselfAsync"/>
+    public Task<bool> ReachesItselfAsync() => _sharing.Members.ReachesItselfAsync();
 
     /// <summary>Signals that the member has caught up with its cluster.</summary>
     public void Begin() => _console?.Begin();

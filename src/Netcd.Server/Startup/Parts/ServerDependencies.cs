@@ -1,3 +1,4 @@
+using Netcd.Server.Events;
 using Netcd.Server.Hosting;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
@@ -16,6 +17,9 @@ internal sealed record ServerDependencies(IDisk Disk, ILog Log, MetricRegistry M
     /// change their URLs.
     /// </summary>
     public Func<EtcdOptions, Task<EtcdOptions>> PrepareAsync { get; init; } = Task.FromResult;
+
+    /// <summary>The recent events. A host keeps them when it restarts the server for a repair.</summary>
+    public EventJournal Events { get; init; } = new(TimeProvider.System);
 
     /// <summary>The clock for leases, tokens and automatic compaction.</summary>
     public TimeProvider ExpiryClock { get; init; } = TimeProvider.System;

@@ -9,15 +9,14 @@ using InitialCluster = Netcd.Core.Membership.InitialCluster;
 namespace Netcd.Server.Startup.Parts;
 
 /// <summary>Reports settings that do less than they seem to, in the log and in metrics for <c>doctor</c>.</summary>
-internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster)
+internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster, PeerUrlMonitor address)
 {
-    private const string DefaultPeerUrl = "http://localhost:2380";
+    private const string DefaultPeerUrl = PeerUrlMonitor.DefaultUrl;
 
     private readonly string _peerUrls = string.Join(',', options.Urls.AdvertisePeer.Select(static url => url.Text));
 
     private bool OmitsV2Keys => options.V2.Enable && options.Backup.Location.Length > 0;
 
-    // Other differences are normal, because `member update` does not change the settings.
     private bool HasStalePeerUrl =>
         _peerUrls != DefaultPeerUrl && cluster.Membership.Find(cluster.MemberId)?.PeerUrls is [DefaultPeerUrl];
 
@@ -29,9 +28,20 @@ internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster)
     {
         metrics.GaugesFrom(
             "netcd_peer_url_mismatch",
-            "1 if the cluster has recorded the default peer URL for this member instead of the configured one.",
+            "1 if the cluster has recorded a peer URL for this member that is the default or does not lead to it.",
             ["configured"],
-            () => HasStalePeerUrl ? [new([_peerUrls], 1)] : []);
+            () => HasStalePeerUrl ? [new([_peerUrls], 1)] : address.IsWrong ? [new([address.Configured], 1)] : []);
+        metrics.GaugesFrom(
+            "netcd_member_peer_urls",
+            "1 for each member, with the peer URLs that this member dials. It is available without a quorum.",
+            ["member_id", "urls"],
+            () =>
+            [
+                .. cluster.Membership.Members.Select(static member => new KeyValuePair<string[], double>(
+                    [MemberIds.ToText(member.Id), string.Join(',', member.PeerUrls)], 1)),
+            ]);
+        metrics.Gauges("netcd_member_settings", "1, with the member's --name and --listen-peer-urls.", "name", "listen")
+            .With(options.Name, string.Join(',', options.Urls.ListenPeer.Select(static url => url.Text))).Set(1);
         metrics.GaugeFrom(
             "netcd_restored_alone",
             "1 if the member is alone at the default peer URL although --initial-cluster lists others, otherwise 0.",

@@ -170,6 +170,8 @@ const series = () => ({
     at: Date.now() - (720 - i) * 5000,
     putsPerSecond: 320 + 90 * Math.sin(i / 60) + ((i * 7919) % 40),
     readsPerSecond: 2100 + 500 * Math.sin(i / 90 + 1) + ((i * 104729) % 220),
+    latencyMs: 4 + ((i * 13) % 7) + (i > 500 && i < 520 ? 90 : 0),
+    errorsPerSecond: i > 500 && i < 510 ? 12 : 0,
     dbSize: 1.28e9 + i * 42_000,
     roundTripMs: 0.6 + ((i * 31) % 17) / 60 + (i > 500 && i < 520 ? 4 : 0),
   })),

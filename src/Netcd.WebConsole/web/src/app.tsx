@@ -109,9 +109,10 @@ function Header({ current }: { current: string }) {
 
 /** The state of the cluster, which no view hides. */
 function Pulse() {
-  useFeed(30_000, loadOverview);
+  const needsLogin = session.value?.needsLogin === true;
+  useFeed(30_000, loadOverview, [needsLogin, signedOut.value]);
   const state = overview.value && (overviewError.value ? 'unknown' : overview.value.state);
-  return state ? (
+  return state && !(needsLogin && state === 'unknown') ? (
     <a class={`pulse ${state}`} href={link('')} title={overview.value!.sentence}>
       <span class="dot" />
       <span>{state}</span>

@@ -51,7 +51,15 @@ export interface Overview {
   members: Member[];
   risks: Risk[];
   backup?: { state: 'running' | 'starting' | 'failing' | 'none' | 'unknown'; text: string } | null;
+  events?: ClusterEvent[] | null;
+  eventsSince?: number | null;
   at: number;
+}
+
+export interface ClusterEvent {
+  at: number;
+  kind: 'start' | 'leader' | 'down' | 'up' | 'membership' | 'alarm' | 'compaction' | 'repair';
+  text: string;
 }
 
 export interface Point {
@@ -59,6 +67,8 @@ export interface Point {
   putsPerSecond: number | null;
   readsPerSecond: number | null;
   memberReadsPerSecond?: number | null;
+  latencyMs?: number | null;
+  errorsPerSecond?: number | null;
   dbSize: number | null;
   roundTripMs: number | null;
 }
@@ -82,6 +92,8 @@ export interface Leaf {
   modRevision: number;
   version: number;
   lease: string | null;
+  size?: number | null;
+  valueStart?: string | null;
 }
 
 export interface Level {

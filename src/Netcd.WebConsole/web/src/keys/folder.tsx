@@ -1,13 +1,15 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { sizeOf } from '../api/bytes';
-import { keyed } from '../api/client';
-import type { Level } from '../api/types';
+import { get, keyed } from '../api/client';
+import type { Leaf, Level } from '../api/types';
 import { Table } from '../live/table';
 import { CopyButton } from '../parts/copy';
-import { count, plural } from '../parts/format';
+import { bytes, count, plural } from '../parts/format';
 import { Loaded, LocalData } from '../parts/freshness';
 import { Icon } from '../parts/icon';
-import { KeyName, printable } from '../parts/name';
+import { kindOf } from '../parts/kubernetes';
+import { glimpse, KeyName, printable, printableText } from '../parts/name';
+import { isSecret } from '../parts/secret';
 import { usePolled } from '../state/polled';
 import { link } from '../state/route';
 import { mayWrite, whenUnlocked } from '../state/session';
@@ -15,6 +17,8 @@ import { DeletePrefix, ExportButton } from './prefix-actions';
 import { refresh } from './tree';
 
 const PAGE = 50;
+
+type Values = ReadonlyMap<string, Leaf>;
 
 /** Shows the contents of a folder and the actions for all of its keys. */
 export function FolderDetail({ prefix, create }: { prefix: string; create: () => void }) {
@@ -62,7 +66,20 @@ export function FolderDetail({ prefix, create }: { prefix: string; create: () =>
 }
 
 function Listing({ prefix, pages, turn }: { prefix: string; pages: string[]; turn: (pages: string[]) => void }) {
-  const polled = usePolled<Level>(15_000, 'keys', { prefix: keyed(prefix), after: keyed(pages.at(-1)), limit: PAGE });
+  const query = { prefix: keyed(prefix), after: keyed(pages.at(-1)), limit: PAGE };
+  const polled = usePolled<Level>(15_000, 'keys', query);
+  const [values, setValues] = useState<Values>(new Map());
+
+  // Values can be large, so they are read again only after a key has changed.
+  const isOutdated = polled.data?.entries.some((e) => !e.isPrefix && values.get(e.key)?.modRevision !== e.modRevision);
+  useEffect(() => {
+    if (isOutdated) {
+      get<Level>('keys', { ...query, values: 1 }).then(
+        (level) => setValues(new Map(level.entries.flatMap((e) => (e.isPrefix ? [] : [[e.key, e]])))),
+        () => setValues(new Map()),
+      );
+    }
+  }, [polled.data]);
   return (
     <Loaded of={polled} what="the folder">
       {(level) => (
@@ -72,7 +89,7 @@ function Listing({ prefix, pages, turn }: { prefix: string; pages: string[]; tur
             {plural(level.total, 'key')} in total
             {level.isComplete === false && ' · the list is incomplete'}
           </p>
-          {level.entries.length > 0 && <Entries prefix={prefix} of={level.entries} />}
+          {level.entries.length > 0 && <Entries prefix={prefix} of={level.entries} values={values} />}
           <p class="rest">
             {pages.length > 0 && (
               <button type="button" onClick={() => turn(pages.slice(0, -1))}>
@@ -91,7 +108,14 @@ function Listing({ prefix, pages, turn }: { prefix: string; pages: string[]; tur
   );
 }
 
-const Entries = ({ prefix, of }: { prefix: string; of: Level['entries'] }) => (
+const preview = (start: string | null | undefined) =>
+  typeof start === 'string' ? (
+    <code class="preview">{isSecret(start) ? '(Secret)' : printableText(kindOf(start) ?? glimpse(start))}</code>
+  ) : null;
+
+const size = (length: number | null | undefined) => (typeof length === 'number' ? bytes(length) : null);
+
+const Entries = ({ prefix, of, values }: { prefix: string; of: Level['entries']; values: Values }) => (
   <Table
     label="Folder contents"
     rows={of}
@@ -105,6 +129,8 @@ const Entries = ({ prefix, of }: { prefix: string; of: Level['entries'] }) => (
           </a>
         ),
       },
+      { title: 'Value', of: (entry) => preview(values.get(entry.key)?.valueStart), isWide: true },
+      { title: 'Size', of: (entry) => size(values.get(entry.key)?.size), isFigure: true },
       { title: 'Keys', of: (entry) => (entry.isPrefix ? count(entry.count) : null), isFigure: true },
       { title: 'Version', of: (entry) => (entry.isPrefix ? null : count(entry.version)), isFigure: true },
       { title: 'Revision', of: (entry) => (entry.isPrefix ? null : count(entry.modRevision)), isFigure: true },

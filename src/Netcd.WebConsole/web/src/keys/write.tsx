@@ -1,4 +1,5 @@
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
+import { fromBase64 } from '../api/bytes';
 import { ApiError, explain, put } from '../api/client';
 import type { KeyValue } from '../api/types';
 import { Dialog } from '../parts/dialog';
@@ -7,6 +8,7 @@ import { count } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { KeyName, printable } from '../parts/name';
 import { Failure, tell } from '../parts/notice';
+import { contentOf } from './forms';
 import { refresh } from './tree';
 
 export interface Proposal {
@@ -24,12 +26,15 @@ interface Props {
   done: () => void;
 }
 
+const holdsJson = (value: string): boolean => contentOf(fromBase64(value)).json !== undefined;
+
 /** Shows what a write changes and does it, provided that nobody has changed the key meanwhile; then it shows the new difference. */
 export function WriteDialog({ current, next, title, close, done }: Props) {
   const [against, setAgainst] = useState(current);
   const [isOvertaken, setOvertaken] = useState(false);
   const [error, setError] = useState<ApiError | null>(null);
   const [isBusy, setBusy] = useState(false);
+  const breaksJson = useMemo(() => holdsJson(against?.value ?? '') && !holdsJson(next.value), [against, next.value]);
 
   const write = async () => {
     setBusy(true);
@@ -67,6 +72,12 @@ export function WriteDialog({ current, next, title, close, done }: Props) {
           </div>
         </div>
       )}
+      {breaksJson && (
+        <div class="notice warn" role="alert">
+          <Icon name="warning" />
+          <strong>The current value is JSON, but the new one is not valid JSON.</strong>
+        </div>
+      )}
       {error && <Failure error={error} />}
       <Diff before={against?.value ?? ''} after={next.value} label="What changes" />
       {(against?.lease?.id ?? null) !== next.lease && (
@@ -84,7 +95,7 @@ export function WriteDialog({ current, next, title, close, done }: Props) {
         <button type="button" onClick={close}>
           Back
         </button>
-        <button type="button" class={isOvertaken ? 'danger' : 'primary'} disabled={isBusy} onClick={write}>
+        <button type="button" class={isOvertaken || breaksJson ? 'danger' : 'primary'} disabled={isBusy} onClick={write}>
           {isOvertaken ? 'Overwrite' : 'Write'}
         </button>
       </footer>

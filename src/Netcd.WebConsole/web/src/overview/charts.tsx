@@ -4,19 +4,27 @@ import { Chart } from '../parts/chart';
 import { bytes, compact, milliseconds } from '../parts/format';
 import { overview, series } from '../state/overview';
 
-const FIGURES: { title: string; of: (p: Point) => number | null; format: (v: number) => string; isStock?: boolean }[] = [
-  { title: 'Writes per second', of: (p) => p.putsPerSecond, format: (v) => (v < 10 ? v.toFixed(1) : compact(v)) },
-  { title: 'Reads per second', of: (p) => p.readsPerSecond, format: (v) => (v < 10 ? v.toFixed(1) : compact(v)) },
-  { title: 'Round trip', of: (p) => p.roundTripMs, format: milliseconds },
-  { title: 'Database', of: (p) => p.dbSize, format: bytes, isStock: true },
-];
+interface Figure {
+  title: string;
+  of: (point: Point) => number | null | undefined;
+  format: (value: number) => string;
+  isStock?: boolean;
+}
 
-/** A member knows its own reads at all times, but those of the others only while a page is open. */
-const MEMBER_FIGURES = FIGURES.map((figure) =>
-  figure.title === 'Reads per second'
-    ? { ...figure, title: 'Reads per second (this member)', of: (p: Point) => p.memberReadsPerSecond ?? null }
-    : figure,
-);
+const rate = (value: number): string => (value < 10 ? value.toFixed(1) : compact(value));
+
+/** A member knows its own requests at all times, but those of the others only while a page is open. */
+function figuresOf(isMember: boolean): Figure[] {
+  const scope = isMember ? ' (this member)' : '';
+  return [
+    { title: 'Writes per second', of: (p) => p.putsPerSecond, format: rate },
+    { title: `Reads per second${scope}`, of: (p) => (isMember ? p.memberReadsPerSecond : p.readsPerSecond), format: rate },
+    { title: `Request latency, p99${scope}`, of: (p) => p.latencyMs, format: milliseconds },
+    { title: `Errors per second${scope}`, of: (p) => p.errorsPerSecond, format: rate },
+    { title: 'Round trip', of: (p) => p.roundTripMs, format: milliseconds },
+    { title: 'Database', of: (p) => p.dbSize, format: bytes, isStock: true },
+  ];
+}
 
 const RANGES = [
   { title: '5 min', seconds: 300 },
@@ -40,8 +48,10 @@ export function Charts() {
   const [seconds, setSeconds] = useState(RANGES[0]!.seconds);
   const points = useMemo(() => withGaps(series.value?.points ?? []), [series.value]);
   const times = useMemo(() => points.map((p) => p.at / 1_000), [points]);
-  const figures = points.some((p) => typeof p.memberReadsPerSecond === 'number') ? MEMBER_FIGURES : FIGURES;
-  const lines = useMemo(() => figures.map((f) => points.map(f.of)), [figures, points]);
+  const isMember = points.some((p) => typeof p.memberReadsPerSecond === 'number');
+  const figures = figuresOf(isMember);
+  const lines = useMemo(() => figures.map((f) => points.map((p) => f.of(p) ?? null)), [points]);
+  const events = overview.value?.events ?? [];
   if (points.length < 2) {
     return null;
   }
@@ -67,8 +77,8 @@ export function Charts() {
       </div>
       {figures.map(
         ({ title, format, isStock }, i) =>
-          lines[i]!.some((v) => v !== null) && (
-            <Chart key={title} {...{ title, format, isStock, times }} values={lines[i]!} range={[end - seconds, end]} />
+          (isMember || lines[i]!.some((v) => v !== null)) && (
+            <Chart key={title} {...{ title, format, isStock, times, events }} values={lines[i]!} range={[end - seconds, end]} />
           ),
       )}
     </section>

@@ -1,19 +1,29 @@
+import { useEffect } from 'preact/hooks';
+import { SignIn } from '../sign-in';
 import { useFeed } from '../state/clock';
 import { loadOverview, loadSeries, overview, overviewError, series } from '../state/overview';
 import { Failure, Loading } from '../parts/notice';
 import { link } from '../state/route';
-import { session } from '../state/session';
+import { loadSession, session, sessionError } from '../state/session';
 import { Charts } from './charts';
+import { Events } from './events';
 import { Members } from './members';
 import { Risks } from './risks';
 import { Status } from './status';
 
 export function OverviewView() {
-  useFeed(5_000, loadOverview);
+  const needsLogin = session.value?.needsLogin === true;
+  useFeed(5_000, loadOverview, [needsLogin]);
   const shown = overview.value;
   // A short series is refreshed sooner, and a change of state must show in the charts immediately.
   useFeed(series.value && series.value.points.length > 12 ? 60_000 : 15_000, loadSeries, [shown?.state]);
-  if (!shown) {
+  // Nobody can sign in without a quorum, so an outage is shown instead of the form.
+  const isWithheld = shown?.members.length === 0 && shown.state !== 'down';
+  useEffect(() => void (isWithheld && loadSession()), [isWithheld]);
+  if (needsLogin && shown?.state !== 'down') {
+    return <SignIn />;
+  }
+  if (!shown || (isWithheld && !session.value && !sessionError.value)) {
     return <main class="page">{overviewError.value ? <Failure error={overviewError.value} retry={loadOverview} /> : <Loading what="the cluster" lines={8} />}</main>;
   }
   return (
@@ -22,11 +32,14 @@ export function OverviewView() {
       {shown.members.length > 0 ? (
         <>
           <Members of={shown.members} />
-          <Risks of={shown.risks} isChecked={shown.state === 'healthy' && !overviewError.value} />
+          <div class="findings">
+            <Risks of={shown.risks} isChecked={shown.state === 'healthy' && !overviewError.value} />
+            <Events of={shown} />
+          </div>
           <Charts />
         </>
       ) : (
-        session.value?.needsLogin && (
+        needsLogin && (
           <p class="hint">
             <a href={link('keys')}>Sign in</a> to see the members and their metrics.
           </p>

@@ -1,4 +1,5 @@
 import type { Risk } from '../api/types';
+import { Advice } from '../parts/advice';
 import { Command } from '../parts/copy';
 import { Icon } from '../parts/icon';
 import { link } from '../state/route';
@@ -29,7 +30,7 @@ export const Risks = ({ of, isChecked }: { of: Risk[]; isChecked: boolean }) => 
                 {risk.title}
                 {risk.member && <span class="tag">{risk.member}</span>}
               </h3>
-              <p>{risk.reason}</p>
+              <Advice text={risk.reason} />
               {risk.command && <Command text={risk.command} />}
               {risk.view && (
                 <p>

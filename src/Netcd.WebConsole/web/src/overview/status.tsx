@@ -1,5 +1,6 @@
 import type { ApiError } from '../api/client';
 import type { Member, Overview } from '../api/types';
+import { Advice } from '../parts/advice';
 import { Command } from '../parts/copy';
 import { compact, count, time } from '../parts/format';
 import { Icon } from '../parts/icon';
@@ -42,7 +43,7 @@ function Next({ of: { next, risks } }: { of: Overview }) {
           {risk.view && <a href={link(risk.view)}>what uses the space</a>}.
         </p>
       ) : (
-        <p>{next.text}</p>
+        <Advice text={next.text} />
       )}
       {!risk && next.command && <Command text={next.command} />}
     </div>

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
+import type { ClusterEvent } from '../api/types';
 import { isDark } from '../state/theme';
 import { minute, time } from './format';
 
@@ -13,9 +14,14 @@ interface Props {
   isStock?: boolean | undefined;
   /** The first and last second to show. */
   range: [number, number];
+  /** Each event within the range gets a vertical mark. */
+  events: ClusterEvent[];
 }
 
 const HEIGHT = 120;
+
+/** The pixels between the edges of the chart and its plotting area. */
+const [TOP, RIGHT, BOTTOM, LEFT] = [8, 16, 22, 58];
 
 /** A value that is older than this many seconds is labeled with its time and grayed out. */
 const STALE = 90;
@@ -24,7 +30,7 @@ const BYTE_STEPS = Array.from({ length: 13 }, (_, power) => [1, 2, 5].map((n) =>
 const MINUTE_STEPS = [1, 2, 5, 10, 15, 30].map((minutes) => minutes * 60);
 
 /** Charts one metric. The caption shows the newest value, or the one under the pointer. */
-export function Chart({ title, times, values, format, isStock, range }: Props) {
+export function Chart({ title, times, values, format, isStock, range, events }: Props) {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
   const shown = useRef(range);
@@ -46,12 +52,12 @@ export function Chart({ title, times, values, format, isStock, range }: Props) {
         width: box.current!.clientWidth,
         height: HEIGHT,
         legend: { show: false },
-        padding: [8, 16, 0, 0],
+        padding: [TOP, RIGHT, 0, 0],
         axes: [
-          { ...axis, size: 22, incrs: MINUTE_STEPS, values: (_, ticks) => ticks.map((t) => minute(t * 1_000)) },
+          { ...axis, size: BOTTOM, incrs: MINUTE_STEPS, values: (_, ticks) => ticks.map((t) => minute(t * 1_000)) },
           {
             ...axis,
-            size: 58,
+            size: LEFT,
             space: 26,
             ...(isStock ? { incrs: BYTE_STEPS } : {}),
             values: (_, ticks) => ticks.map((value) => (value === 0 ? '0' : format(value))),
@@ -63,12 +69,15 @@ export function Chart({ title, times, values, format, isStock, range }: Props) {
         },
         cursor: { y: false, drag: { x: false, y: false }, points: { size: 6, fill: color } },
         hooks: { setCursor: [(u) => setAt(u.cursor.idx ?? null)] },
-        series: [{}, { stroke: color, width: 1.5, fill: faint(color), points: { show: false } }],
+        series: [{}, { stroke: color, width: 1.5, fill: faint(color), points: { show: false, filter: isolated, size: 4, fill: color } }],
       },
       [times, values],
       box.current!,
     );
-    const observer = new ResizeObserver(() => plot.current?.setSize({ width: box.current!.clientWidth, height: HEIGHT }));
+    // The removal of the chart is reported as a resize too, after the ref was cleared and before the cleanup runs.
+    const observer = new ResizeObserver(
+      () => box.current && plot.current?.setSize({ width: box.current.clientWidth, height: HEIGHT }),
+    );
     observer.observe(box.current!);
     return () => {
       observer.disconnect();
@@ -91,8 +100,20 @@ export function Chart({ title, times, values, format, isStock, range }: Props) {
         </output>
       </figcaption>
       <div ref={box} role="img" aria-label={label} />
+      <div class="marks" aria-hidden="true" style={{ margin: `${TOP}px ${RIGHT}px ${BOTTOM}px ${LEFT}px` }}>
+        {events.map(({ at, kind, text }, i) => {
+          const share = Math.min(1, (at / 1_000 - range[0]) / (range[1] - range[0]));
+          return share >= 0 && <span key={i} data-kind={kind} title={`${time(at)} ${text}`} style={{ left: `${share * 100}%` }} />;
+        })}
+      </div>
     </figure>
   );
+}
+
+/** Returns the indexes of the values without a neighbor, which a line would not show. */
+function isolated(chart: uPlot): number[] {
+  const has = (i: number) => typeof chart.data[1]![i] === 'number';
+  return [...chart.data[0].keys()].filter((i) => has(i) && !has(i - 1) && !has(i + 1));
 }
 
 const faint = (rgb: string): string => rgb.replace('rgb(', 'rgba(').replace(')', ', 0.12)');

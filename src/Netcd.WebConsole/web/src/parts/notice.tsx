@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { ApiError } from '../api/client';
+import { Advice } from './advice';
 import { Icon, type IconName } from './icon';
 
 export interface Toast {
@@ -52,7 +53,7 @@ export const Failure = ({ error, retry }: { error: ApiError; retry?: () => void 
     <Icon name="critical" />
     <div>
       <strong>{error.message}</strong>
-      {error.remedy && <p>{error.remedy}</p>}
+      {error.remedy && <Advice text={error.remedy} />}
       {retry && (
         <button type="button" onClick={retry}>
           Try again

@@ -1,6 +1,7 @@
 import { computed, effect, signal } from '@preact/signals';
 import { ApiError, explain, get, post, remove, signedOut } from '../api/client';
 import type { Session } from '../api/types';
+import { overview } from './overview';
 
 export const session = signal<Session | null>(null);
 export const sessionError = signal<ApiError | null>(null);
@@ -34,6 +35,7 @@ export async function loadSession(): Promise<void> {
 
 export async function signIn(name: string, password: string): Promise<void> {
   session.value = await post<Session>('session', { name, password });
+  overview.value = null;
   signedOut.value = false;
 }
 
