@@ -17,6 +17,7 @@
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
 #   space      writes 20 times the quota through a real API server, with a member down for a while (needs root)
 #   undo       imports a deleted namespace's ConfigMaps from a backup, under a real API server (needs root)
+#   replay     replays a real API server's writes to etcd with `etcdutl replay`, also with planted bugs (needs root)
 #   tenants    checks for ten minutes that quotas protect one tenant from another
 #   vm         checks the deb, the image, power cuts and the chart in a virtual machine, for a release (needs root and
 #              x64); PARTS="deb image power chart" selects among them
@@ -111,6 +112,16 @@ soak_undo() {
   prepare_kubernetes && tests/chart/deleted_namespace.py
 }
 
+soak_replay() {
+  local copy status=0
+  copy=$(mktemp -d) || return
+  prepare_kubernetes && tools/Netcd.Simulation/Planted/replay_bugs.py "$copy" &&
+    UPSTREAM=$NETCD_REAL_ETCD/3.5.30 PLANTED=$copy/src/etcdutl/bin/Release/net10.0/etcdutl.dll \
+      xargs tests/chart/replayed_traffic.py <"$copy/bugs" || status=1
+  rm -rf "$copy"
+  return "$status"
+}
+
 # This test takes longer than the usual settings allow.
 soak_tenants() {
   prepare_interop_tests &&
@@ -134,7 +145,7 @@ size_of() {
     seeds) grep -E '^[0-9]+ seeds, ' ;;
     planted) sed -nE 's/^([0-9]+ of [0-9]+) found$/\1 bugs found/p' ;;
     threads) sed -n 's/^threads: //p' ;;
-    space | undo | vm) sed -n "s/^$1: //p" ;;
+    space | undo | replay | vm) sed -n "s/^$1: //p" ;;
     processes)
       awk '/^(held|FAILED) .* operations, / { faults += $5; operations += $7 }
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
@@ -150,7 +161,8 @@ size_of() {
 }
 
 stages=("$@")
-(($# > 0)) || stages=(seeds planted threads processes workloads clusters drills upgrade chart space undo tenants)
+(($# > 0)) ||
+  stages=(seeds planted threads processes workloads clusters drills upgrade chart space undo replay tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2

@@ -26,6 +26,7 @@ internal static class CommandTable
             DirectoryCommands.Verify,
             BackupCommands.Restore,
             RecoverCommand.Recover,
+            ReplayCommand.Replay,
             SnapshotCommands.Snapshot,
             SnapshotCommands.HashKv,
             VersionCommand.Of<ToolContext>(UtlMain.Tool),

@@ -31,4 +31,7 @@ public sealed record LessorOptions
     /// deadlines after an election.
     /// </summary>
     internal bool ExpiresInBulk { get; init; }
+
+    /// <summary>Returns the shortest TTL in seconds that outlasts an election.</summary>
+    internal static long MinTtlFor(TimeSpan electionTimeout) => (long)Math.Ceiling(1.5 * electionTimeout.TotalSeconds);
 }

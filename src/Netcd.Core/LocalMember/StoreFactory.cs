@@ -18,7 +18,7 @@ internal sealed class StoreFactory(MemberEnvironment environment)
         MemberOptions options = environment.Options;
         var limits = new LessorOptions
         {
-            MinTtlSeconds = (long)Math.Ceiling(1.5 * options.ElectionTimeout.TotalSeconds),
+            MinTtlSeconds = LessorOptions.MinTtlFor(options.ElectionTimeout),
             Checkpoints = options.LeaseCheckpoint,
         };
         limits = limits with { ExpiresInBulk = options.FairScheduling };

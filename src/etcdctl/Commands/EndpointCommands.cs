@@ -51,6 +51,11 @@ internal static class EndpointCommands
                 Usage = "hashkv",
                 UsedArguments = 0,
                 Summary = "Shows the hash of each endpoint's key-value history",
+                Description =
+                    """
+                    Without --rev, all members of a cluster are hashed at one revision, so equal data gives equal hashes
+                    even while clients write. Learners are skipped, because they do not serve hashes.
+                    """,
                 SharedFlags = [Flag.Number("rev", "last revision to include in the hash (0 includes all)")],
                 Run = HashKvAsync,
             },
@@ -59,7 +64,7 @@ internal static class EndpointCommands
 
     /// <summary>Returns the endpoints that a command is about.</summary>
     /// <exception cref="CommandException">The list of members cannot be had.</exception>
-    public static async Task<ClusterEndpoints> FindAsync(CtlSession session)
+    public static async Task<ClusterEndpoints> FindAsync(CtlSession session, bool skipsLearners = false)
     {
         if (!session.Flags.Bool(Cluster.Name))
         {
@@ -74,7 +79,14 @@ internal static class EndpointCommands
             session.Warn($"Warning: skipping member {member.ID:x}, which has not been started.");
         }
 
-        return ClusterEndpoints.Of(members.Members);
+        ClusterEndpoints all = ClusterEndpoints.Of(members.Members);
+        Member[] skipped = [.. members.Members.Where(m => skipsLearners && m.IsLearner && m.ClientURLs.Count > 0)];
+        foreach (Member learner in skipped)
+        {
+            session.Warn($"Warning: skipping member {learner.ID:x}, which is a learner.");
+        }
+
+        return all with { Urls = ClusterEndpoints.Of([.. members.Members.Except(skipped)]).Urls };
     }
 
     private static async Task<int> HealthAsync(CtlContext context, Invocation invocation)
@@ -163,9 +175,10 @@ internal static class EndpointCommands
     {
         long revision = invocation.Flags.Int64("rev");
         await using CtlSession session = CtlSession.Prepare(context, invocation);
-        ClusterEndpoints endpoints = await FindAsync(session);
-        (List<(string, HashKVResponse)> found, string? error) =
-            await AskEachAsync(session, endpoints, "hash", async client =>
+        ClusterEndpoints endpoints = await FindAsync(session, skipsLearners: true);
+        (List<(string, HashKVResponse)> found, string? error) = endpoints.Urls.Count > 1
+            ? await new CommonRevisionHashes(session).ReadAsync(endpoints.Urls, revision)
+            : await AskEachAsync(session, endpoints, "hash", async client =>
             {
                 HashKVResponse hash = await client.Maintenance.HashKvAsync(revision);
                 if (session.Printer.Format != OutputFormat.Json)

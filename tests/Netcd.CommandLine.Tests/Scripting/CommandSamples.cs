@@ -37,6 +37,7 @@ internal static class CommandSamples
         "v2 role grant: --path=/k --read r", "v2 role revoke: --path=/k --read r",
         "etcdutl backup: --data-dir=DATA --backup-dir=NEW", "etcdutl backup list: NEW", "etcdutl backup verify: NEW",
         "etcdutl restore: NEW --data-dir=NEW", "etcdutl recover: DATA", "etcdutl du: DB k", "etcdutl hashkv: DB",
+        "etcdutl replay: DB DB --data-dir=DATA",
         "etcdutl check v2store: --data-dir=DATA", "etcdutl defrag: --data-dir=DATA", "etcdutl verify: --data-dir=DATA",
         "etcdutl migrate: --data-dir=DATA --target-version=3.6", "etcdutl migrate04: --data-dir=DATA",
         "etcdutl snapshot status: DB", "etcdutl snapshot restore: DB --data-dir=NEW", "etcdutl bbolt buckets: DB",

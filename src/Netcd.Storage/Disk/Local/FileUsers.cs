@@ -13,7 +13,8 @@ internal static class FileUsers
     {
         try
         {
-            using SafeFileHandle own = File.OpenHandle(path);
+            // File.OpenHandle would take a shared lock, which fails for the database of a running member.
+            using SafeFileHandle own = LinuxDisk.OpenHandle(path, Libc.OpenReadOnly);
             string ownLink = string.Create(CultureInfo.InvariantCulture, $"/proc/{Environment.ProcessId}/fd/{own.DangerousGetHandle()}");
             return File.ResolveLinkTarget(ownLink, returnFinalTarget: false)?.FullName is { } target ? Find(target, ownLink) : null;
         }

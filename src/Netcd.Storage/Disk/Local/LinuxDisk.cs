@@ -142,7 +142,7 @@ internal sealed class LinuxDisk : IDisk
 
     public string? DescribeUser(string path) => FileUsers.Describe(path);
 
-    private static SafeFileHandle OpenHandle(string path, int flags)
+    internal static SafeFileHandle OpenHandle(string path, int flags)
     {
         while (true)
         {
