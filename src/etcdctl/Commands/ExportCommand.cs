@@ -14,8 +14,8 @@ using Netcd.Etcdctl.Transfer;
 using Netcd.Offline;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
+using Netcd.Restoring;
 using Netcd.Storage.Disk.Local;
-using Netcd.WebConsole.Restoring;
 
 namespace Netcd.Etcdctl.Commands;
 
@@ -156,6 +156,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
             {
                 BackupCatalog catalog = BackupSelection.CatalogOf(archive);
                 Chain chain = BackupSelection.Choose(catalog, archive, target, "etcdctl export", invocation);
+                BackupSelection.WarnOfOtherHistories(catalog, chain, context, invocation.Flags);
                 return new ChainReplay(archive, _disk, progress.Invoke).WriteTo(path, chain, target);
             });
             return await FromDatabaseAsync(path, 0);
