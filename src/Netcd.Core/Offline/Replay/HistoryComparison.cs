@@ -13,21 +13,29 @@ internal static class HistoryComparison
     public static ReplayDifference? Run(ReplaySnapshot replayed, ReplaySnapshot expected, Action<long, long> progress)
     {
         (BoltCursor ours, BoltCursor theirs) = (replayed.OpenHistory(), expected.OpenHistory());
-        (long compacted, long newest) = (expected.Compacted, expected.Revision);
-        while (true)
+        (long compacted, long newest) = (Math.Max(replayed.Compacted, expected.Compacted), expected.Revision);
+        int moreCompacted = replayed.Compacted.CompareTo(expected.Compacted);
+        (bool hasOurs, bool hasTheirs) = (true, true);
+        for (int order = 0; ;)
         {
-            (bool hasOurs, bool hasTheirs) = (Advance(ours, compacted), Advance(theirs, compacted));
+            hasOurs = order > 0 ? hasOurs : Advance(ours, compacted);
+            hasTheirs = order < 0 ? hasTheirs : Advance(theirs, compacted);
             if (!hasOurs && !hasTheirs)
             {
                 return null;
             }
 
-            int order = !hasOurs ? 1
+            order = !hasOurs ? 1
                 : !hasTheirs ? -1
                 : ours.Key[..RevisionKey.Length].SequenceCompareTo(theirs.Key[..RevisionKey.Length]);
             BoltCursor first = order < 0 ? ours : theirs;
             long revision = ReplaySnapshot.RevisionAt(first).Main;
-            if (order != 0 || ours.Key.Length != theirs.Key.Length || !ours.Value.SequenceEqual(theirs.Value))
+
+            // If an earlier difference has made a compaction fail, the records that it left behind are not the cause.
+            bool isSame = order == 0
+                ? ours.Key.Length == theirs.Key.Length && ours.Value.SequenceEqual(theirs.Value)
+                : revision <= compacted && Math.Sign(order) == moreCompacted;
+            if (!isSame)
             {
                 byte[] key = KeyValueView.TryParse(first.Value, out KeyValueView pair) ? pair.Key.ToArray() : [];
                 string subject = $"revision {revision}, key {GoQuote.Quote(key)}";
