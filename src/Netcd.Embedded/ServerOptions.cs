@@ -45,8 +45,37 @@ internal static class ServerOptions
         options = options with { Member = options.Member with { DirectoryPatience = DirectoryPatience } };
         options = given.Configure?.Invoke(options) ?? options;
         string error = OptionsCheck.FirstError(options);
-        return error.Length == 0 ? options : throw new MemberStartException(error);
+        return error.Length == 0 ? WithFullPaths(options) : throw new MemberStartException(error);
     }
+
+    /// <summary>The host may change its working directory while the member uses these paths.</summary>
+    private static EtcdOptions WithFullPaths(EtcdOptions options) => options with
+    {
+        DataDir = Full(options.DataDir),
+        WalDir = Full(options.WalDir),
+        Audit = options.Audit with { Path = Full(options.Audit.Path) },
+        Limits = options.Limits with { QuotaFile = Full(options.Limits.QuotaFile) },
+        Tls = options.Tls with { Client = WithFullPaths(options.Tls.Client), Peer = WithFullPaths(options.Tls.Peer) },
+        Backup = options.Backup with
+        {
+            // A URL stays as it is, and so does a mistyped one, which the server explains.
+            Location = options.Backup.Location is var location && (location.AsSpan().ContainsAny(":~$")
+                || location.Contains("//", StringComparison.Ordinal)) ? location : Full(location),
+            KeyFile = Full(options.Backup.KeyFile),
+        },
+    };
+
+    private static TlsEndpointOptions WithFullPaths(TlsEndpointOptions tls) => tls with
+    {
+        CertFile = Full(tls.CertFile),
+        KeyFile = Full(tls.KeyFile),
+        ClientCertFile = Full(tls.ClientCertFile),
+        ClientKeyFile = Full(tls.ClientKeyFile),
+        TrustedCaFile = Full(tls.TrustedCaFile),
+        CrlFile = Full(tls.CrlFile),
+    };
+
+    private static string Full(string path) => path.Length == 0 || Path.IsPathRooted(path) ? path : Path.GetFullPath(path);
 
     private static IReadOnlyList<EtcdUrl> Read(string setting, string text) =>
         EtcdUrlList.TryParse(text, out IReadOnlyList<EtcdUrl> urls, out string error) ? urls : throw new MemberStartException($"EmbeddedEtcdOptions.{setting}: {error}");

@@ -1,4 +1,5 @@
 using Netcd.CommandLine.Commands;
+using Netcd.Etcd.Check;
 using Netcd.Etcd.Configuration;
 using Netcd.Etcd.Heap;
 using Netcd.Etcd.Init;
@@ -42,6 +43,11 @@ internal sealed class EtcdCommand(
         if (arguments is [ListenerCommand.Name] && OperatingSystem.IsLinux())
         {
             return Task.FromResult(streams.Print(ListenerCommand.Describe("/proc", environment)));
+        }
+
+        if (arguments is [CheckCommand.Name, ..])
+        {
+            return Task.FromResult(new CheckCommand(streams, environment, clock).Run(program, [.. arguments.Skip(1)]));
         }
 
         if (InitCommand.Takes(arguments))

@@ -19,7 +19,7 @@ internal sealed partial class ClusterFormation
     /// </returns>
     public async Task<FormedCluster?> AutoJoinAsync(LostDataVerdict? verdict, CancellationToken cancellation)
     {
-        ImmutableArray<Member> listed = Listed(out Member self);
+        ImmutableArray<Member> listed = Listed(options, out Member self);
         bool mayBootstrap = options.IsNewCluster && verdict is null && listed.Contains(self);
         string[] urls = [.. OtherUrls(listed, self.Id).Union(verdict?.PeerUrls ?? [])];
         for (int attempt = 0; ; attempt++)

@@ -15,7 +15,7 @@ internal sealed partial class ClusterFormation
     // therefore no reason to fail while there are other peers to ask.
     private async Task<FormedCluster> JoinAsync(CancellationToken cancellation)
     {
-        ImmutableArray<Member> listed = Listed(out Member self);
+        ImmutableArray<Member> listed = Listed(options, out Member self);
         List<PeerMembers> responses = [];
         string? firstError = null;
         foreach (string url in OtherUrls(listed, self.Id))

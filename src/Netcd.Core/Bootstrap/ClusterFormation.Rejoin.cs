@@ -18,7 +18,7 @@ internal sealed partial class ClusterFormation
     /// <exception cref="BootstrapException">The others refuse.</exception>
     public async Task<FormedCluster?> RejoinAsync(LostDataVerdict? verdict, CancellationToken cancellation)
     {
-        string[] urls = [.. OtherUrls(Listed(out Member self), self.Id).Union(verdict?.PeerUrls ?? [])];
+        string[] urls = [.. OtherUrls(Listed(options, out Member self), self.Id).Union(verdict?.PeerUrls ?? [])];
         if (await FindOwnClusterAsync(urls, cancellation) is not { } running)
         {
             return null;
@@ -67,7 +67,8 @@ internal sealed partial class ClusterFormation
 
     /// <summary>Returns whether another member responds, and lists this one and at least two other voters.</summary>
     public async Task<bool> IsKnownToRunningClusterAsync(CancellationToken cancellation) =>
-        await FindOwnClusterAsync([.. OtherUrls(Listed(out Member self), self.Id)], cancellation) is { } running
+        await FindOwnClusterAsync([.. OtherUrls(Listed(options, out Member self), self.Id)], cancellation)
+            is { } running
         && Own(running.Members) is { } own
         && running.Members.Count(member => !member.IsLearner && member != own) >= 2;
 
@@ -99,7 +100,7 @@ internal sealed partial class ClusterFormation
     /// </summary>
     private bool IsOwnCluster(PeerMembers running) =>
         !options.IsNewCluster
-        || running.ClusterId == Describe().ClusterId
+        || running.ClusterId == Describe(options).ClusterId
         || running.Members.Any(member => member.Id == MemberIds.Compute(member.PeerUrls, options.InitialClusterToken));
 
     private Member? Own(ImmutableArray<Member> members) => members.FirstOrDefault(member => options.PeerUrlComparer.AreSame(member.PeerUrls, options.PeerUrls));

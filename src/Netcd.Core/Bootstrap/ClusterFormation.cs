@@ -22,15 +22,16 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
 
     /// <summary>The cluster that the settings describe, if this member founds it.</summary>
     /// <exception cref="BootstrapException">The settings are contradictory.</exception>
-    public FormedCluster Describe()
+    public static FormedCluster Describe(MemberOptions options)
     {
-        ImmutableArray<Member> members = Listed(out Member self);
-        return new FormedCluster(self.Id, MemberIds.ComputeCluster(members.Select(m => m.Id)), members, [], _releases.ForNewCluster);
+        ImmutableArray<Member> members = Listed(options, out Member self);
+        EtcdRelease release = new ReleaseChoice(options).ForNewCluster;
+        return new FormedCluster(self.Id, MemberIds.ComputeCluster(members.Select(m => m.Id)), members, [], release);
     }
 
     private async Task<FormedCluster> FoundAsync(CancellationToken cancellation)
     {
-        FormedCluster cluster = Describe();
+        FormedCluster cluster = Describe(options);
         PeerMembers? running = await AskAsync(OtherUrls(cluster.Members, cluster.SelfId), FoundingTimeout, cancellation);
         if (running is not null && await HasStartedBeforeAsync(running, cluster.Members.RemoveAll(m => m.Id == cluster.SelfId), cluster.SelfId, FoundingTimeout, cancellation))
         {
@@ -58,7 +59,7 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
             throw new BootstrapException($"discovery cluster {founders} has duplicate url");
         }
 
-        return new ClusterFormation(options with { InitialCluster = founders }, calls, clock, log).Describe();
+        return Describe(options with { InitialCluster = founders });
     }
 
     /// <summary>
@@ -67,11 +68,11 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
     /// </summary>
     public async Task<EtcdRelease> ChooseReleaseAgainAsync(ulong selfId, CancellationToken cancellation)
     {
-        ImmutableArray<Member> others = Listed(out _).RemoveAll(m => m.Id == selfId || m.Name == options.Name);
+        ImmutableArray<Member> others = Listed(options, out _).RemoveAll(m => m.Id == selfId || m.Name == options.Name);
         return _releases.For(Highest(await new PeerSurvey(calls, log).VersionsAsync(others, SurveyTimeout, cancellation)));
     }
 
-    private ImmutableArray<Member> Listed(out Member self)
+    private static ImmutableArray<Member> Listed(MemberOptions options, out Member self)
     {
         if (!InitialCluster.TryParse(options.InitialCluster, out InitialCluster? cluster, out string error)
             || !cluster!.TryFormMembers(options.InitialClusterToken, out ImmutableArray<Member> members, out error))

@@ -4,6 +4,7 @@ using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.Membership;
 using Netcd.Core.V2;
 using Netcd.Raft;
+using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -11,15 +12,55 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>Creates the files of a new member, or completes those of an interrupted first start.</summary>
-internal sealed class FirstStart(MemberFiles files, LegacyDirectory legacy, ILog log)
+internal sealed class FirstStart(MemberFiles files, MemberOptions options, IDisk disk, ILog log)
 {
+    /// <summary>Creates the WAL, or opens the empty one that an earlier start has created.</summary>
+    public WriteAheadLog OpenWal(StartFacts facts, FormedCluster cluster)
+    {
+        if (facts.Log is { } empty)
+        {
+            return files.OpenWal(empty);
+        }
+
+        files.Prepare();
+        if (facts.LostData is { HasActed: true } verdict)
+        {
+            // The operator has moved away the data that this flag protects.
+            (verdict with { HasActed = false }).Write(LostDataVerdict.FileIn(disk, options.DataDirectory));
+        }
+
+        StoredBootstrap.FileIn(disk, options.DataDirectory).Delete();
+        TakeoverRecord.FileIn(disk, options.DataDirectory).Delete();
+        return WriteAheadLog.Create(disk, files.WalPath, cluster.Identity, files.WalOptions, log);
+    }
+
+    /// <summary>Deletes the files of a first start that never took part in its cluster.</summary>
+    public void Discard()
+    {
+        log.Info("discarding files from an initial startup that never took part in Raft", [("path", files.WalPath)]);
+
+        // A database without its WAL would be refused after a crash, so the database goes first.
+        if (disk.FileExists(files.DatabasePath))
+        {
+            disk.Delete(files.DatabasePath);
+            disk.SyncDirectory(files.SnapshotPath);
+        }
+
+        foreach (string name in disk.List(files.WalPath).Reverse().Where(static n => Path.GetExtension(n) == ".wal"))
+        {
+            disk.Delete($"{files.WalPath}/{name}");
+        }
+
+        disk.SyncDirectory(files.WalPath);
+    }
+
     /// <summary>
     /// Bootstraps a cluster from the data of etcd 0.x, after which the member restarts. The snapshot record is written
     /// to the WAL last, so an interrupted import starts over.
     /// </summary>
     public void Import(WriteAheadLog wal, ImmutableArray<Member> members)
     {
-        V2Store v2 = legacy.Load();
+        V2Store v2 = new LegacyDirectory(disk, options.DataDirectory, log).Load();
         ClusterMembership membership = files.NewMembership(wal.Metadata, EtcdRelease.V35, v2);
         BackendStore backend = files.OpenBackend();
         ulong last = (ulong)members.Length;
@@ -69,7 +110,7 @@ internal sealed class FirstStart(MemberFiles files, LegacyDirectory legacy, ILog
 
     private BootstrappedMember Open(WriteAheadLog wal, MemoryStorage raftLog, EtcdRelease release, ImmutableArray<Member> members, ImmutableArray<Member> remotes)
     {
-        V2Store v2 = files.NewV2Store();
+        V2Store v2 = MemberFiles.NewV2Store(options);
         ClusterMembership membership = files.NewMembership(wal.Metadata, release, v2);
         membership.Announce(members);
         log.Info("starting local member", [("local-member-id", MemberIds.ToText(wal.Metadata.NodeId)), ("cluster-id", MemberIds.ToText(wal.Metadata.ClusterId))]);

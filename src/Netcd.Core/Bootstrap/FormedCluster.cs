@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Core.Membership;
+using Netcd.Storage.Wal;
 
 namespace Netcd.Core.Bootstrap;
 
@@ -9,4 +10,7 @@ namespace Netcd.Core.Bootstrap;
 /// <param name="Members">All members as this one was told, ascending.</param>
 /// <param name="Remotes">The members of a cluster that exists already; empty when it is founded now.</param>
 /// <param name="Release">What this member stands for there.</param>
-internal sealed record FormedCluster(ulong SelfId, ulong ClusterId, ImmutableArray<Member> Members, ImmutableArray<Member> Remotes, EtcdRelease Release);
+internal sealed record FormedCluster(ulong SelfId, ulong ClusterId, ImmutableArray<Member> Members, ImmutableArray<Member> Remotes, EtcdRelease Release)
+{
+    public WalMetadata Identity => new(SelfId, ClusterId);
+}

@@ -10,10 +10,11 @@ namespace Netcd.Core.Bootstrap;
 /// <param name="PeerUrls">The peer URLs of the other members, which the flags may not list.</param>
 internal sealed record LostDataVerdict(WalMetadata Owner, bool HasActed, string[] PeerUrls)
 {
+    private const string FileName = "lost-data";
     private const string Acted = "acted";
 
     /// <summary>Returns the file in a data directory.</summary>
-    public static SideFile FileIn(IDisk disk, string dataDirectory) => new(disk, dataDirectory, "lost-data");
+    public static SideFile FileIn(IDisk disk, string dataDirectory) => new(disk, dataDirectory, FileName);
 
     /// <summary>Reads the file. Returns null if there is no verdict.</summary>
     public static LostDataVerdict? Read(SideFile file) =>
@@ -28,16 +29,17 @@ internal sealed record LostDataVerdict(WalMetadata Owner, bool HasActed, string[
         [MemberIds.ToText(Owner.ClusterId), MemberIds.ToText(Owner.NodeId), HasActed ? Acted : "held", .. PeerUrls]);
 
     /// <summary>Returns the error with which the member stops or refuses to start.</summary>
-    public BootstrapException ToException(SideFile file, bool rejoins)
+    public BootstrapException ToException(MemberOptions options)
     {
+        string path = $"{options.DataDirectory}/member/{FileName}";
         string remedy = HasActed
             ? "It ran without its data in the meantime, so it may hold writes that its cluster lacks. "
                 + $"If this directory is the right one, stop the members at {string.Join(',', PeerUrls)} and delete "
-                + $"{file.Path}. Otherwise, {RecoveryAdvice.MoveAside}"
-            : rejoins
+                + $"{path}. Otherwise, {RecoveryAdvice.MoveAside}"
+            : options.AutoRejoin
                 ? "With --auto-rejoin, the member requests this replacement itself if it starts while the other "
                   + "members are running"
-            : $"If you are bootstrapping a new cluster, stop the members of the old one and delete {file.Path}";
+            : $"If you are bootstrapping a new cluster, stop the members of the old one and delete {path}";
         return new BootstrapException(
             $"member {MemberIds.ToText(Owner.NodeId)} has already been bootstrapped: "
             + $"{RecoveryAdvice.AfterLoss(Owner.NodeId)}. {remedy}");

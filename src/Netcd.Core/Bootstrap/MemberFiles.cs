@@ -32,8 +32,8 @@ internal sealed class MemberFiles
         _metrics = metrics;
         _log = log;
         _onFault = onFault;
-        WalPath = options.WalDirectory ?? options.DataDirectory + "/member/wal";
-        SnapshotPath = options.DataDirectory + "/member/snap";
+        WalPath = options.WalPath;
+        SnapshotPath = options.SnapshotPath;
         Snapshots = new SnapshotDirectory(world.Disk, SnapshotPath, world.Clock, log, new SnapshotMetrics(metrics));
         WalOptions = new WalOptions
         {
@@ -79,10 +79,14 @@ internal sealed class MemberFiles
     /// <summary>Where the page checksums of a received database are kept until it is installed.</summary>
     public static string ReceivedChecksumPath(MemberOptions options) => ChecksumPath(options) + ".received";
 
-    /// <summary>Reads what the database says about the member, without changing it.</summary>
-    /// <inheritdoc cref="StoredDatabase.Read"/>
-    public StoredDatabase ReadDatabase() =>
-        StoredDatabase.Read(_world.Disk, DatabasePath, _log, ChecksumPath(_options));
+    /// <summary>Opens the inspected WAL for appending, and removes what unfinished writes have left.</summary>
+    public WriteAheadLog OpenWal(InspectedLog log)
+    {
+        WriteAheadLog wal = WriteAheadLog.Open(_world.Disk, WalPath, log.Wal, WalOptions, _log);
+        Prepare();
+        Snapshots.TidyUp(log.Search);
+        return wal;
+    }
 
     /// <summary>Opens an empty temporary database, for a member whose own is damaged. Call it after Prepare.</summary>
     public BackendStore OpenPlaceholder()
@@ -101,10 +105,10 @@ internal sealed class MemberFiles
     }
 
     /// <summary>An empty v2 store.</summary>
-    public V2Store NewV2Store()
+    public static V2Store NewV2Store(MemberOptions options)
     {
         var store = new V2Store();
-        if (_options.V2Events is { } events)
+        if (options.V2Events is { } events)
         {
             store.KeepEvents(events);
         }

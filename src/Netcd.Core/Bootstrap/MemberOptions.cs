@@ -34,6 +34,12 @@ public sealed record MemberOptions
     /// <summary><c>--wal-dir</c>, or null for <c>member/wal</c> in the data directory.</summary>
     public string? WalDirectory { get; init; }
 
+    internal string WalPath => WalDirectory ?? DataDirectory + "/member/wal";
+
+    internal string SnapshotPath => DataDirectory + "/member/snap";
+
+    internal string DatabasePath => SnapshotPath + "/db";
+
     /// <summary><c>--initial-cluster</c>: name and peer URL of each member, as text.</summary>
     public required string InitialCluster { get; init; }
 

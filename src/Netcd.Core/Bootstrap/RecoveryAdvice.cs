@@ -16,6 +16,10 @@ internal sealed class RecoveryAdvice(string? databasePath)
         : "restore a backup, or create a new data directory from this database (`etcdutl snapshot restore "
           + $"{databasePath} --skip-hash-check --data-dir NEW`)";
 
+    /// <summary>Returns the advice for inspected files.</summary>
+    public static RecoveryAdvice For(StartFacts facts) =>
+        new(facts.Database.IsBlank ? null : facts.Options.DatabasePath);
+
     /// <summary>For a member of which nothing tells who else belongs to the cluster.</summary>
     public string Anywhere(string name) =>
         "Restore the missing files if you have them. Otherwise, if the cluster works without this member, "

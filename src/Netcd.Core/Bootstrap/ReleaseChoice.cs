@@ -1,5 +1,4 @@
 using Netcd.Core.Membership;
-using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Bootstrap;
 
@@ -15,9 +14,6 @@ internal sealed class ReleaseChoice(MemberOptions options)
 
     /// <summary>Whether the member has keys of the v2 API, which ended with 3.5.</summary>
     public bool HoldsV2Keys { get; init; }
-
-    /// <summary>Receives the warning about v2 keys that are no longer accessible.</summary>
-    public ILog Log { get; init; } = NullLog.Instance;
 
     /// <summary>The version for a new cluster, or for one whose version has not been decided yet.</summary>
     /// <exception cref="BootstrapException">
@@ -37,8 +33,9 @@ internal sealed class ReleaseChoice(MemberOptions options)
     /// <param name="version">The version that it follows, or null.</param>
     /// <param name="isDecided">Whether that is the cluster version.</param>
     /// <param name="holdsV2Keys">Returns whether it has v2 keys, in its Raft snapshot or in its WAL.</param>
+    /// <param name="warnings">Receives the warning about v2 keys that are no longer accessible.</param>
     /// <exception cref="BootstrapException">The member would lose the v2 API or its keys.</exception>
-    public EtcdRelease ForRestart(EtcdVersion? version, bool isDecided, Func<bool> holdsV2Keys)
+    public EtcdRelease ForRestart(EtcdVersion? version, bool isDecided, Func<bool> holdsV2Keys, List<string> warnings)
     {
         EtcdRelease release = For(version);
         if (!release.HasStorageVersion || !holdsV2Keys())
@@ -52,7 +49,7 @@ internal sealed class ReleaseChoice(MemberOptions options)
         }
 
         // The cluster version has risen already. A refusal would prevent the downgrade, which is the only way back.
-        Log.Warn(
+        warnings.Add(
             $"this member has v2 keys, which are not accessible in etcd {release.Line.MajorMinor}. To use them, lower "
             + "the cluster to 3.5 with `etcdctl downgrade enable`, and restart with --enable-v2");
         return release;

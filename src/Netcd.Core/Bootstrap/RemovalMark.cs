@@ -43,23 +43,12 @@ internal sealed class RemovalMark(IDisk disk, MemberOptions options, ILog log)
             ]);
     }
 
-    /// <summary>Moves the data aside if it is marked.</summary>
-    /// <exception cref="BootstrapException">The WAL is in a directory of its own.</exception>
-    public void MoveAside()
+    /// <summary>Returns the record of the removal, or null.</summary>
+    public LostDataVerdict? Read() => LostDataVerdict.Read(_mark);
+
+    /// <summary>Moves the marked data aside.</summary>
+    public void MoveAside(LostDataVerdict removal)
     {
-        if (LostDataVerdict.Read(_mark) is not { } removal)
-        {
-            return;
-        }
-
-        string id = MemberIds.ToText(removal.Owner.NodeId);
-        if (options.WalDirectory is { } wal)
-        {
-            throw new BootstrapException(
-                $"member {id} was removed from its cluster. To join as a new member, move the contents of "
-                + $"{options.DataDirectory} and {wal} elsewhere");
-        }
-
         _aside.DeleteRedundant(removal.Owner);
         _aside.MoveMember(walDirectory: null);
     }

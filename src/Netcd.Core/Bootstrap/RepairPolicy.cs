@@ -28,31 +28,20 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     private bool _isRestarting;
     private long _leaderSize;
 
-    /// <summary>The damage that an earlier start recorded, or null. It may no longer exist.</summary>
-    public string? EarlierCause => _found?.Cause;
-
     /// <summary>Whether the previous start decided that this one does not open the database.</summary>
-    public bool SkipsDatabase => _found?.Step is RepairStep.Fetch or RepairStep.FetchOrWait;
+    public bool SkipsDatabase => _found is { SkipsDatabase: true };
 
     /// <summary>Whether the database still served when the previous start gave it up.</summary>
     public bool CanTakeBack => _found?.Step is RepairStep.Fetch;
 
-    private string SnapshotPath => options.DataDirectory + "/member/snap";
+    private string SnapshotPath => options.SnapshotPath;
 
-    /// <summary>Reads the record, and installs a database that was accepted. Call it before any file is read.</summary>
+    /// <summary>Takes over the inspected record, whose decision to skip the database lasts for one start.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public void BeginStart(MemberFiles files)
+    public void BeginStart(RepairRecord? found)
     {
-        _found = RepairRecord.Read(disk, options.DataDirectory);
-        if (_found is not { Step: RepairStep.Install })
-        {
-            _leaderSize = (long)(_found?.Number ?? 0);
-        }
-        else if (disk.FileExists(files.Snapshots.DatabasePath(_found.Number)))
-        {
-            Install(files, _found.Number);
-        }
-
+        _found = found;
+        _leaderSize = found is { Step: not RepairStep.Install } ? (long)found.Number : 0;
         if (SkipsDatabase)
         {
             Record(_found!.Cause, RepairStep.Check);
@@ -185,7 +174,7 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     }
 
     /// <summary>After a crash in between, the next start continues or finds the new database in place.</summary>
-    private void Install(MemberFiles files, ulong index)
+    public void Install(MemberFiles files, ulong index)
     {
         string aside = disk.FileExists(files.DatabasePath)
             ? new SetAsideData(disk, options.DataDirectory, log).MoveDamaged(files.DatabasePath)

@@ -9,6 +9,9 @@ namespace Netcd.Core.Bootstrap;
 /// <param name="Number">The index of the database to install, or else the size of the leader's if it is known.</param>
 internal sealed record RepairRecord(string Cause, RepairStep Step, ulong Number = 0)
 {
+    /// <summary>Whether the next start does not open the database.</summary>
+    public bool SkipsDatabase => Step is RepairStep.Fetch or RepairStep.FetchOrWait;
+
     /// <summary>Returns the record, or null if there is none. A step that is not understood means a check.</summary>
     public static RepairRecord? Read(IDisk disk, string dataDirectory)
     {

@@ -1,177 +1,103 @@
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.Mvcc;
 using Netcd.Core.V2;
-using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>
-/// Opens a member that has a WAL. It reads the snapshot, the WAL, the database and the membership in that order, and
-/// writes nothing until <see cref="RestartCheck"/> has passed. Members of etcd 3.8 write no .snap files, so the
-/// database can take the place of one.
-/// </summary>
-internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld world, ILog log)
+/// <summary>Carries out the plans of a member whose Raft log is not empty.</summary>
+internal sealed class Restart(
+    MemberFiles files, StartFacts facts, StartPlan plan, RepairPolicy repair, IDisk disk, ILog log)
 {
-    private readonly RepairPolicy _repair = new(world.Disk, options, log);
-    private readonly SideFile _takeoverFile = TakeoverRecord.FileIn(world.Disk, options.DataDirectory);
-    private TakeoverRecord _takeover = TakeoverRecord.None;
-    private Entry[] _entries = [];
-    private EtcdRelease _release = EtcdRelease.Newest;
-    private WalSnapshotMark _start;
-    private ConfState _confState = new();
-    private bool _canBeRepaired;
-    private bool _inheritsVersion;
+    private readonly SideFile _takeoverFile = TakeoverRecord.FileIn(disk, files.DataDirectory);
+    private readonly InspectedLog _stored = facts.Log!;
+    private readonly WalSnapshotMark _start = facts.Log!.Start;
+    private readonly ConfState _confState = facts.Log.ConfState;
+    private Entry[] _entries = facts.Log.Entries;
+    private TakeoverRecord _takeover = facts.Takeover;
     private BackendStore? _backend;
 
-    /// <summary>Whether the data directory contains keys from etcd 0.x.</summary>
-    public required bool HasLegacyKeys { get; init; }
-
     /// <summary>Opens the member's files.</summary>
-    /// <param name="emptyLog">
-    /// The WAL if it has no entries, in which case the caller must finish the first start.
-    /// </param>
-    /// <returns>The member, or null when the log is empty.</returns>
-    /// <exception cref="BootstrapException">Files are missing, or do not belong together. Nothing was changed.</exception>
-    /// <exception cref="IncompatibleClusterException">The cluster is one of a newer release. Nothing was changed.</exception>
     /// <exception cref="InvalidDatabaseException">The database is damaged, and cannot be repaired.</exception>
     /// <exception cref="RepairRestartException">The database is damaged, and the next start repairs it.</exception>
-    public BootstrappedMember? Open(out WriteAheadLog? emptyLog)
+    public async Task<BootstrappedMember> OpenAsync()
     {
-        try
+        foreach (string warning in plan.Warnings)
         {
-            _takeover = TakeoverRecord.Read(_takeoverFile);
-            _repair.BeginStart(files);
-            return OpenFiles(out emptyLog);
+            log.Warn(warning);
         }
-        catch (InvalidDatabaseException e)
-        {
-            throw _repair.OnUnusable(e, _canBeRepaired);
-        }
-    }
 
-    private BootstrappedMember? OpenFiles(out WriteAheadLog? emptyLog)
-    {
-        emptyLog = null;
-        IReadOnlyList<WalSnapshotMark> marks = ReadLog(() => WalReader.ValidSnapshotMarks(world.Disk, files.WalPath, log));
-        SnapshotSearch found = files.Snapshots.Search(marks);
-        bool mayRepair = options.RepairsDatabase && !options.ForceNewCluster;
-        StoredDatabase database = ReadDatabase(mayRepair, out InvalidDatabaseException? damage);
-        if (damage is null && FindEarlierStart(marks, found.Snapshot, database) is { } earlier)
+        if (_stored.IsRewound)
         {
-            marks = [.. marks.Where(mark => mark.Index <= earlier.Index)];
-            found = files.Snapshots.Search(marks);
             log.Warn(
                 "the database is missing or older than the last snapshot, so the WAL is replayed from an earlier "
                 + "entry; check that the storage honors fsync",
-                [("path", files.DatabasePath), ("applied-index", database.AppliedIndex)]);
+                [("path", files.DatabasePath), ("applied-index", facts.Database.AppliedIndex)]);
         }
 
-        V2Store v2 = files.NewV2Store();
-        if (found.Snapshot is { } snapshot)
-        {
-            if (!RaftCodec.TryDecodeConfState(snapshot.ConfState.Span, out _confState))
-            {
-                throw new BootstrapException("the newest .snap file holds no valid raft configuration");
-            }
-
-            v2.Recover(snapshot.Data.Span);
-            _start = new WalSnapshotMark(snapshot.Index, snapshot.Term);
-        }
-        else if (marks.OrderBy(static mark => mark.Index).LastOrDefault() is { Index: > 0 } mark && database.IsComplete && database.AppliedIndex >= mark.Index)
-        {
-            _start = mark;
-            _confState = new ConfState { Voters = [.. database.Membership.Voters()], Learners = [.. database.Membership.Learners()] };
-        }
-
-        RestartCheck check = CheckOf(found, marks, database, v2);
-        (check.Damage, check.CanBeRepaired) = (damage, mayRepair);
-        WalContent content = null!;
-        WriteAheadLog wal = ReadLog(() => WriteAheadLog.Open(world.Disk, files.WalPath, _start, files.WalOptions, log, out content, seen =>
-        {
-            _entries = [.. seen.Entries.Select(ToEntry)];
-            _release = check.Run(seen, _entries);
-        }));
-        files.Prepare();
-        files.Snapshots.TidyUp(found);
-        if (_start.Index == 0 && content.LastIndex == 0)
-        {
-            emptyLog = wal;
-            return null;
-        }
-
+        WriteAheadLog wal = files.OpenWal(_stored);
+        BootstrappedMember member;
         try
         {
-            _canBeRepaired = check.CanBeRepaired;
-            _inheritsVersion = check.InheritsVersion;
-            return Build(wal, content, found.Snapshot, v2, check.Damage?.Message);
+            member = Build(wal, _stored.Wal.Content, _stored.Search.Snapshot, _stored.V2, plan.Cause?.Message);
         }
-        catch (InvalidDatabaseException)
+        catch (IOException e) when (e is InvalidDatabaseException or DatabaseLockedException)
         {
             _backend?.Discard();
             wal.Dispose();
-            throw;
+            throw e is InvalidDatabaseException damage ? repair.OnUnusable(damage, plan.CanBeRepaired) : e;
         }
+
+        await AdoptNewDatabaseAsync(member);
+        return _takeover.Stage == TakeoverStage.Skipping ? await SkipRevisionsAsync(member) : member;
     }
 
-    private WalSnapshotMark? FindEarlierStart(
-        IReadOnlyList<WalSnapshotMark> marks, RaftSnapshot? snapshot, StoredDatabase database)
+    /// <summary>
+    /// A directory from etcd 2.x has a snapshot but no database. Its new database must record the snapshot's position
+    /// before a v3 request is logged, because after a crash an empty database would then look like a lost one.
+    /// </summary>
+    private static async Task AdoptNewDatabaseAsync(BootstrappedMember member)
     {
-        ulong newest = snapshot?.Index ?? marks.Select(static mark => mark.Index).DefaultIfEmpty().Max();
-        return database.AppliedIndex >= newest || world.Disk.FileExists(files.Snapshots.DatabasePath(newest))
-            || HasLegacyKeys || _repair.EarlierCause is not null
-                ? null
-                : new ReplayStart(world.Disk, options.DataDirectory, files.WalPath).Find(marks, database);
-    }
-
-    private StoredDatabase ReadDatabase(bool mayRepair, out InvalidDatabaseException? damage)
-    {
-        try
+        if (member.Backend.ConsistentIndex >= member.SnapshotIndex)
         {
-            damage = mayRepair && _repair.SkipsDatabase ? new InvalidDatabaseException(_repair.EarlierCause!) : null;
-            return damage is null ? files.ReadDatabase() : StoredDatabase.Blank;
+            return;
         }
-        catch (InvalidDatabaseException e)
+
+        using (BackendEntry local = member.Backend.BeginLocal())
         {
-            damage = e;
-            return StoredDatabase.Blank;
+            member.Backend.SetAppliedPosition(member.SnapshotIndex, member.SnapshotTerm);
+            local.Complete();
         }
+
+        await member.Backend.ForceCommitAsync();
     }
 
-    private RestartCheck CheckOf(
-        SnapshotSearch found, IReadOnlyList<WalSnapshotMark> marks, StoredDatabase database, V2Store v2)
+    /// <summary>A store continues at the revision of its last compaction if it has no later record.</summary>
+    private async Task<BootstrappedMember> SkipRevisionsAsync(BootstrappedMember member)
     {
-        RaftSnapshot? snapshot = found.Snapshot;
-        ulong newestFile = files.Snapshots.NewestReadableIndex(found);
-        return new RestartCheck
+        long revision = member.Takeover.Revision;
+        using (BackendEntry local = member.Backend.BeginLocal())
         {
-            Snapshot = snapshot,
-            Start = _start.Index,
-            ConfState = _confState,
-            Stored = IsFromDatabase(snapshot) ? database.Membership : MembershipReader.FromStore(v2.View),
-            V2 = v2,
-            Marks = marks,
-            Database = database,
-            HasDatabaseOfSnapshot = snapshot is not null && world.Disk.FileExists(files.Snapshots.DatabasePath(snapshot.Index)),
-            NewestSnapshotFile = newestFile,
-            HasDatabaseOfNewestFile = world.Disk.FileExists(files.Snapshots.DatabasePath(newestFile)),
-            DatabasePath = files.DatabasePath,
-            LogPath = files.WalPath,
-            ForcesNewCluster = options.ForceNewCluster || _takeover.HasWon,
-            EarlierDamage = _repair.EarlierCause,
-            HasLegacyKeys = HasLegacyKeys,
-            Releases = new ReleaseChoice(options) { Log = log },
-        };
-    }
+            member.Backend.Put(BucketId.Meta, CompactionMeta.Scheduled, CompactionMeta.Encode(revision));
+            local.Complete();
+        }
 
-    /// <summary>Whether the WAL begins after a snapshot record whose .snap file is missing.</summary>
-    private bool IsFromDatabase(RaftSnapshot? snapshot) => snapshot is null && _start.Index > 0;
+        await member.Backend.ForceCommitAsync();
+        var done = new TakeoverRecord(member.Takeover.Lost, TakeoverStage.Fenced);
+        done.Write(_takeoverFile);
+        log.Warn(
+            "raised the revision and marked the history as compacted, because writes may have been lost",
+            [("revision", revision)]);
+        return member with { Takeover = done };
+    }
 
     private BootstrappedMember Build(
         WriteAheadLog wal, WalContent content, RaftSnapshot? snapshot, V2Store v2, string? repairCause)
@@ -197,7 +123,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
 
         // Everything in the database was committed, even if a crash lost the commit index that says so.
         ulong commit = Math.Max(state.Commit, backend.ConsistentIndex);
-        if (options.ForceNewCluster)
+        if (plan.Kind == StartKind.ForceNewCluster)
         {
             commit = StandAlone(wal, content, state.Term);
         }
@@ -212,9 +138,9 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             wal.Flush(sync: true);
         }
 
-        ClusterMembership membership = files.NewMembership(content.Metadata, _release, v2);
+        ClusterMembership membership = files.NewMembership(content.Metadata, plan.Release!, v2);
         (ulong Index, ulong Term) applied = (_start.Index, _start.Term);
-        if (IsFromDatabase(snapshot))
+        if (_stored.IsFromDatabase)
         {
             membership.RestoreFromBackend(backend);
             Invariant.That(raftLog.Term(backend.ConsistentIndex, out ulong term) == RaftError.None,
@@ -224,7 +150,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
         else
         {
             membership.RestoreFromStore(backend);
-            if (_inheritsVersion)
+            if (plan.InheritsVersion)
             {
                 membership.InheritVersion(backend);
             }
@@ -261,9 +187,9 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
             ConfState = _confState,
             IsRestart = true,
             Takeover = _takeover,
-            Repairs = _repair,
+            Repairs = repair,
             RepairCause = repairCause,
-            CanBeRepaired = _canBeRepaired && repairCause is null,
+            CanBeRepaired = plan.CanBeRepaired && repairCause is null,
             CommitIndex = commit,
         };
     }
@@ -275,13 +201,6 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     /// <returns>The new commit index.</returns>
     private ulong StandAlone(WriteAheadLog wal, WalContent content, ulong term)
     {
-        if (new LogConfiguration(_confState, _entries).Voters.Count > 2)
-        {
-            log.Warn(
-                "--force-new-cluster keeps only this member's log, which may lack acknowledged writes. If other "
-                + "members have survived, use --take-over-from instead, which picks the most complete log");
-        }
-
         ulong commit = AppendRemovals(wal, content, term, lost: null);
         log.Info("forcing restart member", [("cluster-id", MemberIds.ToText(content.Metadata.ClusterId)), ("local-member-id", MemberIds.ToText(content.Metadata.NodeId)), ("commit-index", commit)]);
         return commit;
@@ -321,7 +240,7 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
 
     private BackendStore OpenPlaceholder(string cause)
     {
-        _repair.OnStartWithoutDatabase(cause);
+        repair.OnStartWithoutDatabase(cause);
         return files.OpenPlaceholder();
     }
 
@@ -329,29 +248,13 @@ internal sealed class Restart(MemberFiles files, MemberOptions options, IWorld w
     {
         BackendStore backend = _backend = files.OpenBackend();
         string? received = snapshot is null || backend.ConsistentIndex >= snapshot.Index ? null : files.Snapshots.DatabasePath(snapshot.Index);
-        if (received is not null && world.Disk.FileExists(received))
+        if (received is not null && disk.FileExists(received))
         {
             backend.ReplaceWith(received);
             log.Info("Recovering from snapshot backend", [("path", received)]);
         }
 
-        _repair.OnOpened(backend);
+        repair.OnOpened(backend);
         return backend;
     }
-
-    /// <summary>Adds recovery advice to a WAL error.</summary>
-    private T ReadLog<T>(Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (WalException e) when (e.Failure != WalFailure.Locked)
-        {
-            throw new WalException(e.Failure, $"{e.Message}: the write-ahead log in {files.WalPath} is damaged, or parts of it or the snapshot before it are missing. {new RecoveryAdvice(BoltDatabase.IsBlank(world.Disk, files.DatabasePath) ? null : files.DatabasePath).Anywhere(options.Name)}", e);
-        }
-    }
-
-    private static Entry ToEntry(WalEntry entry) =>
-        new() { Type = (EntryType)entry.Type, Term = entry.Term, Index = entry.Index, Data = entry.Data };
 }

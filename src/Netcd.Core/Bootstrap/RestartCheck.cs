@@ -1,10 +1,8 @@
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Raft;
 using Netcd.Storage;
 using Netcd.Storage.Snapshots;
-using Netcd.Storage.Wal;
 
 namespace Netcd.Core.Bootstrap;
 
@@ -18,130 +16,92 @@ namespace Netcd.Core.Bootstrap;
 /// entries, but they still count on this member's earlier votes and acknowledgments, which were lost with those
 /// entries.
 /// </remarks>
-internal sealed class RestartCheck
+internal sealed class RestartCheck(StartFacts facts, InspectedLog log)
 {
-    /// <summary>The newest snapshot that the WAL records, or null.</summary>
-    public required RaftSnapshot? Snapshot { get; init; }
+    private readonly LogConfiguration _configuration = new(log.ConfState, log.Entries);
+    private readonly RecoveryAdvice _advice = RecoveryAdvice.For(facts);
 
-    /// <summary>
-    /// The index after which the WAL is read: that of <see cref="Snapshot"/>, or of a snapshot record whose file is not
-    /// needed.
-    /// </summary>
-    public required ulong Start { get; init; }
+    private RaftSnapshot? Snapshot => log.Search.Snapshot;
 
-    /// <summary>Configuration that the member starts from.</summary>
-    public required ConfState ConfState { get; init; }
+    private StoredDatabase Database => facts.Database;
 
-    /// <summary>Members and versions that the member starts from.</summary>
-    public required MembershipView Stored { get; init; }
+    private string DatabasePath => facts.Options.DatabasePath;
 
-    /// <summary>The v2 store in <see cref="Snapshot"/>.</summary>
-    public required V2Store V2 { get; init; }
+    private string LogPath => facts.Options.WalPath;
 
-    /// <summary>The snapshots that the WAL records, whether or not their files exist.</summary>
-    public required IReadOnlyList<WalSnapshotMark> Marks { get; init; }
-
-    /// <summary>The state read from the database.</summary>
-    public required StoredDatabase Database { get; init; }
-
-    /// <summary>Whether the database that another member sent with <see cref="Snapshot"/> is there, and not yet in its place.</summary>
-    public required bool HasDatabaseOfSnapshot { get; init; }
-
-    /// <summary>Index of the newest readable snapshot file, whether the log knows it or not.</summary>
-    public required ulong NewestSnapshotFile { get; init; }
-
-    /// <summary>Whether the database that another member sent with <see cref="NewestSnapshotFile"/> is there, and not yet in its place.</summary>
-    public required bool HasDatabaseOfNewestFile { get; init; }
-
-    /// <summary>Path of the database.</summary>
-    public required string DatabasePath { get; init; }
-
-    /// <summary>Path of the log.</summary>
-    public required string LogPath { get; init; }
-
-    /// <summary>Whether <c>--force-new-cluster</c> is set.</summary>
-    public bool ForcesNewCluster { get; init; }
-
-    /// <summary>Chooses the etcd version to emulate.</summary>
-    public required ReleaseChoice Releases { get; init; }
-
-    /// <summary>Whether the directory contains keys from etcd 0.x, which only the first snapshot holds.</summary>
-    public bool HasLegacyKeys { get; init; }
-
-    /// <summary>The damage that keeps the database from being used, if any.</summary>
-    public InvalidDatabaseException? Damage { get; set; }
-
-    /// <summary>The cause of a repair that an earlier start did not finish, or null.</summary>
-    public string? EarlierDamage { get; init; }
-
-    /// <summary>Whether a repair is allowed. <see cref="Run"/> clears it if the log names no other voter.</summary>
-    public bool CanBeRepaired { get; set; }
-
-    /// <summary>Whether the database has its cluster version from before the WAL. <see cref="Run"/> sets it.</summary>
-    public bool InheritsVersion { get; private set; }
-
-    private bool _holdsRequestsOfV3;
-
-    private RecoveryAdvice RecoveryAdvice => new(Database.IsBlank ? null : DatabasePath);
-
-    /// <summary>Runs all checks.</summary>
-    /// <param name="content">The WAL after <see cref="Snapshot"/>.</param>
-    /// <param name="entries">Its entries.</param>
-    /// <returns>The etcd version to emulate.</returns>
-    /// <exception cref="BootstrapException">Something is missing that was acknowledged.</exception>
-    /// <exception cref="IncompatibleClusterException">The cluster is one of a newer release.</exception>
-    public EtcdRelease Run(WalContent content, Entry[] entries)
+    /// <summary>Returns the plan for files that belong together, and throws the refusal otherwise.</summary>
+    public StartPlan Run()
     {
-        ulong end = entries.Length > 0 ? entries[^1].Index : Start;
-        var configuration = new LogConfiguration(ConfState, entries);
-        bool isAlone = configuration.Voters.Count <= 1;
-        string wayOn = RecoveryAdvice.Of(content.Metadata.NodeId, isAlone);
-        CheckEnd(content.State.Commit, end, wayOn);
-        _holdsRequestsOfV3 = entries.Any(static entry => entry.Type == EntryType.Normal && InternalRequestView.TryParse(entry.Data.Span, out _));
-        CanBeRepaired &= configuration.Voters.Any(id => id != content.Metadata.NodeId);
-        if (CanBeRepaired && !Database.IsBlank && Database.AppliedIndex < Snapshot?.Index && !HasDatabaseOfSnapshot)
+        (ulong self, bool isAlone) = (log.Owner.NodeId, _configuration.Voters.Count <= 1);
+        if (ForeignDatabase.FindEvidence(Database, log) is { } evidence)
         {
-            // This is what a lost write or a damaged meta page leaves behind.
-            Damage = new InvalidDatabaseException(
-                $"{DatabasePath} has applied entry {Database.AppliedIndex}, but the snapshot next to it is at entry "
-                + $"{Snapshot!.Index}");
+            throw new BootstrapException(
+                $"the database {DatabasePath} belongs to another cluster or history than the write-ahead log of member "
+                + $"{self:x} in {LogPath}: {evidence}. Move that database aside. "
+                + new RecoveryAdvice(null).Of(self, isAlone));
         }
 
-        if (CanBeRepaired && EarlierDamage is not null && (Database.IsBlank || Database.AppliedIndex < Snapshot?.Index))
-        {
-            // A database that arrived during that repair has not been verified, so it must not fill the gap.
-            Damage ??= new InvalidDatabaseException(EarlierDamage);
-        }
-
-        if (Damage is null)
+        string wayOn = _advice.Of(self, isAlone);
+        CheckEnd(log.Wal.Content.State.Commit, log.End, wayOn);
+        bool canBeRepaired = facts.MayRepair && _configuration.Voters.Any(id => id != self);
+        InvalidDatabaseException? damage = facts.DatabaseDamage ?? (canBeRepaired ? FindGap() : null);
+        if (damage is null)
         {
             CheckDatabase(wayOn);
         }
-        else if (!CanBeRepaired)
+        else if (!canBeRepaired)
         {
-            CheckEntries(end > 0, $"{Damage.Message}, and the write-ahead log in {LogPath} is empty. {wayOn}");
-            throw Damage;
+            CheckEntries(log.End > 0, $"{damage.Message}, and the write-ahead log in {LogPath} is empty. {wayOn}");
+            throw RecoveryAdvice.ForDamage(damage, facts.Options);
         }
 
-        if (ForcesNewCluster && (Stored.IsRemoved(content.Metadata.NodeId) || configuration.HasLeft(content.Metadata.NodeId)))
-        {
-            throw new BootstrapException(
-                "this member was removed from its cluster, and its ID cannot be used again, even with "
-                + $"--force-new-cluster. To keep using its data, {RecoveryAdvice.AsNewCluster}");
-        }
+        bool isForced = facts.Options.ForceNewCluster || facts.Takeover.HasWon;
+        Check(
+            !isForced || !(log.Membership.IsRemoved(self) || _configuration.HasLeft(self)),
+            "this member was removed from its cluster, and its ID cannot be used again, even with "
+            + $"--force-new-cluster. To keep using its data, {_advice.AsNewCluster}");
+        StartKind kind = damage is not null ? StartKind.Repair
+            : facts.Options.ForceNewCluster ? StartKind.ForceNewCluster
+            : facts.Takeover.Stage is not (TakeoverStage.Fenced or TakeoverStage.Extended) ? StartKind.TakeOver
+            : log.IsRewound ? StartKind.Rebuild
+            : StartKind.Restart;
+        ulong committed = isAlone || isForced ? log.End : Math.Max(log.Wal.Content.State.Commit, Database.AppliedIndex);
+        return WithRelease(new StartPlan(kind, damage) { CanBeRepaired = canBeRepaired }, committed);
+    }
 
-        ulong committed = isAlone || ForcesNewCluster ? end : Math.Max(content.State.Commit, Database.AppliedIndex);
+    /// <summary>
+    /// A lost write or a damaged meta page leaves a database behind its snapshot. One that arrived during an unfinished
+    /// repair has not been verified, so it must not fill the gap.
+    /// </summary>
+    private InvalidDatabaseException? FindGap() =>
+        !Database.IsBlank && Database.AppliedIndex < Snapshot?.Index && !log.HasReceivedDatabase
+            ? new($"{DatabasePath} has applied entry {Database.AppliedIndex}, but the snapshot next to it is at entry "
+                + $"{Snapshot!.Index}")
+        : facts.Repair is { } repair && (Database.IsBlank || Database.AppliedIndex < Snapshot?.Index) ? new(repair.Cause)
+        : null;
 
+    private StartPlan WithRelease(StartPlan plan, ulong committed)
+    {
         // A member that starts from its database does not replay the entries that the database already holds.
-        Entry[] replayed = Snapshot is null && Start > 0 ? [.. entries.Where(entry => entry.Index > Database.AppliedIndex)] : entries;
-        var check = new ReleaseCheck(Stored.With(downgrade: Database.Membership.Downgrade), replayed, committed);
-        EtcdRelease release = Releases.ForRestart(
+        Entry[] replayed =
+            log.IsFromDatabase ? [.. log.Entries.Where(entry => entry.Index > Database.AppliedIndex)] : log.Entries;
+        var check = new ReleaseCheck(log.Membership.With(downgrade: Database.Membership.Downgrade), replayed, committed);
+        List<string> warnings = [];
+        EtcdRelease release = new ReleaseChoice(facts.Options).ForRestart(
             check.VersionToFollow(Database),
             isDecided: check.Highest > EtcdVersion.MinCluster,
-            () => PendingV2Keys.Exist(V2, replayed, committed));
-        InheritsVersion = Database.AppliedIndex < check.FirstVersionIndex;
+            () => PendingV2Keys.Exist(log.V2, replayed, committed),
+            warnings);
         check.Check(release);
-        return release;
+        if (facts.Options.ForceNewCluster && _configuration.Voters.Count > 2)
+        {
+            warnings.Add(
+                "--force-new-cluster keeps only this member's log, which may lack acknowledged writes. If other "
+                + "members have survived, use --take-over-from instead, which picks the most complete log");
+        }
+
+        bool inherits = Database.AppliedIndex < check.FirstVersionIndex;
+        return plan with { Release = release, InheritsVersion = inherits, Warnings = warnings };
     }
 
     private void CheckEnd(ulong committed, ulong end, string wayOn)
@@ -155,8 +115,8 @@ internal sealed class RestartCheck
             $"the write-ahead log in {LogPath} records that entry {committed} was committed, but ends at entry {end}: "
             + $"part of the WAL, or the snapshot that replaces that part, is missing. {wayOn}");
         CheckEntries(
-            NewestSnapshotFile <= end || HasDatabaseOfNewestFile,
-            $"there is a snapshot at entry {NewestSnapshotFile} next to {DatabasePath}, but the write-ahead log in "
+            log.RequiredEnd <= end,
+            $"there is a snapshot at entry {log.RequiredEnd} next to {DatabasePath}, but the write-ahead log in "
             + $"{LogPath} ends at entry {end}: entries were lost, or the WAL and the snapshots were copied at "
             + $"different times. {wayOn}");
     }
@@ -165,9 +125,9 @@ internal sealed class RestartCheck
     {
         if (Snapshot is null)
         {
-            ulong marked = Marks.Count > 0 ? Marks.Max(static mark => mark.Index) : 0;
+            ulong marked = log.Marks.Count > 0 ? log.Marks.Max(static mark => mark.Index) : 0;
             Check(
-                marked == 0 || !(Database.IsBlank || HasLegacyKeys),
+                marked == 0 || !(Database.IsBlank || facts.HasLegacyKeys),
                 "failed to find database snapshot file (snap: snapshot file doesn't exist): the write-ahead log refers "
                 + $"to a snapshot at entry {marked}, but neither that snapshot nor the database {DatabasePath} is "
                 + $"present. {wayOn}");
@@ -175,7 +135,8 @@ internal sealed class RestartCheck
         }
 
         Check(
-            Database.AppliedIndex >= Snapshot.Index || HasDatabaseOfSnapshot || (Database.IsBlank && IsFromBeforeDatabases()),
+            Database.AppliedIndex >= Snapshot.Index || log.HasReceivedDatabase
+                || (Database.IsBlank && IsFromBeforeDatabases()),
             Database.IsBlank
                 ? $"failed to find database snapshot file (snap: snapshot file doesn't exist): {DatabasePath} is "
                   + $"missing or empty, but the snapshot next to it is at entry {Snapshot.Index} and the WAL does not "
@@ -193,7 +154,10 @@ internal sealed class RestartCheck
     /// holds v3 requests.
     /// </summary>
     private bool IsFromBeforeDatabases() =>
-        !_holdsRequestsOfV3 && (Stored.ClusterVersion is { } version ? version < EtcdVersion.MinCluster : V2.Index > (ulong)ConfState.Voters.Length);
+        !log.Entries.Any(static e => e.Type == EntryType.Normal && InternalRequestView.TryParse(e.Data.Span, out _))
+        && (log.Membership.ClusterVersion is { } version
+            ? version < EtcdVersion.MinCluster
+            : log.V2.Index > (ulong)log.ConfState.Voters.Length);
 
     private static void CheckEntries(bool condition, string message)
     {

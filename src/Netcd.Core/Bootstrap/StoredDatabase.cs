@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Protocol.Codec;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -23,6 +24,12 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
     /// <summary>The version that its member emulated while the cluster version was 3.0, or null.</summary>
     public EtcdRelease? Emulated { get; private init; }
 
+    /// <summary>The term of the last applied entry, or 0 if the file does not record it.</summary>
+    public ulong AppliedTerm { get; init; }
+
+    /// <summary>The key that was changed last, or null if there is none or its page is damaged.</summary>
+    public byte[]? NewestKey { get; init; }
+
     /// <summary>Whether nothing that a client was promised can be in it.</summary>
     public bool IsBlank => AppliedIndex == 0 && !HoldsKeys;
 
@@ -34,7 +41,8 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
     /// <summary>Reads a file and changes nothing, whether it is there or not.</summary>
     /// <exception cref="DatabaseLockedException">Another process has it open.</exception>
     /// <exception cref="InvalidDatabaseException">It is no sound database.</exception>
-    public static StoredDatabase Read(IDisk disk, string path, ILog log, string? checksumPath = null)
+    public static StoredDatabase Read(
+        IDisk disk, string path, ILog log, string? checksumPath = null, Action<BoltReader>? examine = null)
     {
         if (BoltDatabase.IsBlank(disk, path))
         {
@@ -51,15 +59,32 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
         using BoltDatabase database = BoltDatabase.Open(disk, path, options, log);
         using ReadTransaction read = database.BeginRead();
         var reader = new BoltReader(read);
+        examine?.Invoke(reader);
         return new StoredDatabase(
             reader.Number(BucketNames.ConsistentIndex),
             HoldsKeysIn(reader),
             MembershipReader.FromBackend(reader),
             reader.Get(BucketId.Meta, BucketNames.StorageVersion) is { Length: > 0 })
         {
+            AppliedTerm = reader.Number(BucketNames.Term),
+            NewestKey = NewestKeyIn(reader),
             Emulated = EtcdRelease.Parse(
                 Encoding.UTF8.GetString(reader.Get(BucketId.Meta, MembershipPaths.EmulatedVersionKey) ?? [])),
         };
+    }
+
+    private static byte[]? NewestKeyIn(BoltReader reader)
+    {
+        try
+        {
+            return reader.Last(BucketId.Key) is { } last && KeyValueView.TryParse(last.Value, out KeyValueView pair)
+                ? pair.Key.ToArray()
+                : null;
+        }
+        catch (InvalidDatabaseException)
+        {
+            return null;
+        }
     }
 
     private static bool HoldsKeysIn(BoltReader reader)

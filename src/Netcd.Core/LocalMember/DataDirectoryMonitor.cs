@@ -1,5 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
+using Netcd.Storage.Disk;
+using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
@@ -32,10 +34,13 @@ internal sealed class DataDirectoryMonitor : IDisposable
             () => _loss is null ? 0 : 1);
     }
 
+    /// <summary>Called when the files that the member has open are back at their paths.</summary>
+    public required Action OnReturn { get; init; }
+
     /// <summary>Starts the periodic checks.</summary>
     public void Start() => _timer.Change(Interval, Interval);
 
-    /// <summary>Checks the files now, and returns a sentence about the loss or null. A loss is final.</summary>
+    /// <summary>Checks the files now, and returns a sentence about the loss or null.</summary>
     public string? FindLoss()
     {
         BootstrappedMember files = _environment.Files;
@@ -57,7 +62,12 @@ internal sealed class DataDirectoryMonitor : IDisposable
             return;
         }
 
-        if (FindLoss() is { } loss && _checksSinceLoss++ % ChecksPerReport == 0)
+        if (_loss is not null && AreFilesBack())
+        {
+            _loss = null;
+            OnReturn();
+        }
+        else if (FindLoss() is { } loss && _checksSinceLoss++ % ChecksPerReport == 0)
         {
             Report(loss);
             if (_checksSinceLoss == 1)
@@ -67,6 +77,24 @@ internal sealed class DataDirectoryMonitor : IDisposable
         }
 
         Volatile.Write(ref _isChecking, 0);
+    }
+
+    /// <summary>
+    /// A restart gives up the open files, so it is not enough that they are not known to be missing. The member's own
+    /// locks must be found at both paths.
+    /// </summary>
+    private bool AreFilesBack()
+    {
+        (BootstrappedMember files, IDisk disk) = (_environment.Files, _environment.World.Disk);
+        try
+        {
+            return !files.Wal.IsMissing && !files.Backend.IsMissing() && WriteAheadLog.IsInUse(disk, files.WalPath)
+                && DirectoryLockWait.IsLocked(disk, _environment.Options.DatabasePath);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     private void Report(string loss)
@@ -80,6 +108,7 @@ internal sealed class DataDirectoryMonitor : IDisposable
             + "as long as this process, so save a snapshot before you stop it",
             [
                 ("error", loss),
+                ("if-moved", "move the directory back, and the member resumes by itself"),
                 ("save-command", $"etcdctl --endpoints={endpoint} snapshot save rescued-{files.MemberId:x}.db"),
                 ("then", files.Membership.HasOtherVoters
                     ? "if the other members serve, stop this one and run `etcdctl member replace "

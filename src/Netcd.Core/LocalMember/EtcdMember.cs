@@ -75,7 +75,10 @@ public sealed partial class EtcdMember
             HasJoined = () => Announcer.HasPublished,
         };
         faults.Explain = _integrity.Explain;
-        _directory = new DataDirectoryMonitor(environment, Withdraw);
+        _directory = new DataDirectoryMonitor(environment, Withdraw)
+        {
+            OnReturn = () => Fault(new RepairRestartException("the data directory is back")),
+        };
         faults.HoldsLastCopy = () => Announcer.HasPublished && _directory.FindLoss() is not null;
         _peerHandler = NewPeerHandler(_integrity.Repair);
     }
@@ -212,6 +215,9 @@ public sealed partial class EtcdMember
     /// <inheritdoc cref="BootstrapGuard.BeganEmpty"/>
     internal bool BeganEmpty => _bootstrap.BeganEmpty;
 
+    /// <inheritdoc cref="BootstrappedMember.IsRestart"/>
+    internal bool IsRestart => _environment.Files.IsRestart;
+
     /// <summary>Canceled when the member stops.</summary>
     internal CancellationToken Stopping => _stop.Token;
 
@@ -258,7 +264,8 @@ public sealed partial class EtcdMember
     /// <summary>Returns a path next to the database. The next start deletes a file that is left there.</summary>
     internal string TemporaryPath(string name) => $"{_environment.Files.SnapshotPath}/tmp-{name}";
 
-    private void Fault(Exception reason) => _faults.Report(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
+    /// <summary>Asks the host to stop the member.</summary>
+    internal void Fault(Exception reason) => _faults.Report(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
 
     private InvariantViolationException ExplainLoss(Exception reason) =>
         new($"{reason.Message}: {RecoveryAdvice.AfterConflict(MemberId)}", reason);

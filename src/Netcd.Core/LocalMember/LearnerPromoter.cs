@@ -12,13 +12,16 @@ internal sealed class LearnerPromoter(ClusterApi cluster, TimeProvider clock, IL
     /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        try
+        while (true)
         {
-            await PromoteAllAsync(cancellation);
-        }
-        catch (Exception e) when (!cancellation.IsCancellationRequested)
-        {
-            BackgroundTasks.Report(e, log, "learner promoter");
+            try
+            {
+                await PromoteAllAsync(cancellation);
+            }
+            catch (Exception e) when (!cancellation.IsCancellationRequested)
+            {
+                BackgroundTasks.Report(e, log, "learner promoter");
+            }
         }
     }
 

@@ -279,6 +279,6 @@ internal sealed class LostDataCheck
             ? new BootstrapException(
                 $"this member has no data, and its cluster already runs at {string.Join(',', urls)}. Start it again "
                 + "and it joins as a new member")
-            : verdict.ToException(file, Options.AutoRejoin);
+            : verdict.ToException(Options);
     }
 }

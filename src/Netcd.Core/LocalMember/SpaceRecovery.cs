@@ -29,6 +29,7 @@ internal sealed class SpaceRecovery(
     private TaskCompletionSource? _raised;
     private volatile bool _isFromEarlierRun = true;
     private (long Revision, long Bytes) _tombstones;
+    private bool _wasFull;
 
     private bool IsSound => !alarms.IsActive(AlarmType.Corrupt) && !store.Backend.Damage.IsFound;
 
@@ -58,34 +59,48 @@ internal sealed class SpaceRecovery(
             {
                 var raised = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 Interlocked.Exchange(ref _raised, raised);
-                await RecoverAsync(compacted, cancellation);
+                while (!await TryRecoverAsync(compacted, cancellation))
+                {
+                    await Task.Delay(Grace, _clock, cancellation);
+                }
 
                 // This wait holds nothing, so a member that stops simply abandons it.
                 await raised.Task;
             }
         }
-        catch (Exception e)
+        catch (Exception) when (cancellation.IsCancellationRequested)
         {
-            if (!cancellation.IsCancellationRequested)
-            {
-                BackgroundTasks.Report(e, environment.Log, "space recovery");
-            }
+            // The member is stopping.
+        }
+    }
+
+    private async Task<bool> TryRecoverAsync(long compactedBefore, CancellationToken cancellation)
+    {
+        try
+        {
+            await RecoverAsync(compactedBefore, cancellation);
+            _wasFull = false;
+            return true;
+        }
+        catch (Exception e) when (!cancellation.IsCancellationRequested)
+        {
+            BackgroundTasks.Report(e, environment.Log, "space recovery");
+            return false;
         }
     }
 
     private async Task RecoverAsync(long compactedBefore, CancellationToken cancellation)
     {
-        bool wasFull = false;
         while (alarms.IsActive(AlarmType.Nospace))
         {
             long inUse = store.Backend.SizeInUse;
-            wasFull |= store.Backend.Size > levels.Roomy;
+            _wasFull |= store.Backend.Size > levels.Roomy;
             await Task.Delay(Interval, _clock, cancellation);
 
             // An alarm that was raised by hand, while there was room, stays until the next compaction.
             bool discardsHistory = store.CompactedRevision > 0 || environment.Options.HasRetention;
             bool mayClear = store.CompactedRevision > compactedBefore
-                || (discardsHistory && (wasFull || alarms.Get(AlarmType.Nospace).Any(IsOfAbsentMember)))
+                || (discardsHistory && (_wasFull || alarms.Get(AlarmType.Nospace).Any(IsOfAbsentMember)))
                 || alarms.Get(AlarmType.Nospace).All(IsOfRemovedMember);
             bool isCompacting = store.Backend.SizeInUse < inUse;
             if (IsSound && !isCompacting && (IsObsolete || (mayClear && Fits(inUse, levels.Roomy))))

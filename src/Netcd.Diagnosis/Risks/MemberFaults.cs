@@ -27,7 +27,8 @@ internal static class MemberFaults
         return new(
             Severity.Critical,
             $"The data directory of {member.Name} was deleted or replaced",
-            "It no longer votes, and its data lasts only as long as its process. Save a snapshot before you stop it. "
+            "It no longer votes, and its data lasts only as long as its process. If the directory was moved, move it "
+            + "back, and the member resumes. Otherwise, save a snapshot before you stop it. "
             + (sample.IsDown
                 ? "If too few members with their data remain for a quorum, stop all members and restore the newest "
                     + "snapshot with etcdutl snapshot restore."

@@ -28,6 +28,7 @@ internal static class RiskList
             .Concat(sample.Members.Where(static member => member.Answers).SelectMany(member => OfMember(sample, member)))
             .Concat(CoverageRisks.Of(sample))
             .Concat(Connections(sample))
+            .Concat(DescriptorRisks.Of(sample))
             .Concat(Clocks(sample))
             .Concat(BackupRisks.Of(sample))
             .Concat(SettingRisks.Of(sample))

@@ -120,6 +120,9 @@ public sealed record MemberFigures
     /// <summary>Whether its files were deleted or replaced, so that it no longer votes.</summary>
     internal bool HasLostDirectory { get; init; }
 
+    /// <summary>The connections to its client and peer ports, and how many its file descriptors allow.</summary>
+    internal IReadOnlyList<(string Name, long Open, long Limit)> Connections { get; init; } = [];
+
     /// <summary>The newest revision in its continuous backup, or null if it has no such backup.</summary>
     internal long? BackupRevision { get; init; }
 
@@ -140,6 +143,11 @@ public sealed record MemberFigures
             Settings = SettingsReport.Of(page),
             Members = [.. MembersOf(page)],
             HasLostDirectory = page.Sum("netcd_data_directory_lost") > 0,
+            Connections =
+            [
+                .. page.Values("netcd_connections_limit").Select(port => (LabelOf(port.Labels, "port"),
+                    (long)(page.Sum("netcd_connections", labels => labels == port.Labels) ?? 0), (long)port.Value)),
+            ],
             BackupRevision = (long?)page.Sum("netcd_backup_revision"),
             Keys = (long?)page.Sum("etcd_debugging_mvcc_keys_total"),
             Quota = page.Sum("etcd_server_quota_backend_bytes") is > 0 and var quota ? (long)quota : null,

@@ -36,7 +36,7 @@ public sealed class RpcServer : IAsyncDisposable
         Date = new DateHeader(options.Clock);
         Connections = new ConnectionManager(options.Clock);
         InProcessConnections = new ConnectionManager(options.Clock);
-        Limiter = new ConnectionLimiter(options.MaxConnections);
+        Limiter = new ConnectionLimiter(options.MaxConnections, options.MaxVisitors, options.Clock, options.Log);
         KestrelServerOptions settings = KestrelSettings();
         _kestrel = options.Listeners.Any(static listener => listener.EndPoint is not InProcessEndPoint)
             ? new KestrelServer(Microsoft.Extensions.Options.Options.Create(settings), new KestrelListenerFactory(), new KestrelLog(options.Log))

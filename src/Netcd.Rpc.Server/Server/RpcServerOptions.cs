@@ -38,6 +38,9 @@ public sealed class RpcServerOptions : HttpServerOptions
     /// <summary>Open connections of all listeners; more are closed at once. Null: no limit.</summary>
     public long? MaxConnections { get; init; }
 
+    /// <summary>The number of connections beyond <see cref="MaxConnections"/> that later ones may replace.</summary>
+    internal int MaxVisitors { get; init; }
+
     /// <summary>How long a TLS handshake may take. Default: 10 s, etcd's.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -188,7 +188,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             try
             {
                 Socket socket = await PollingThread.LeaveIfReadyAsync(_socket!.AcceptAsync(CancellationToken.None));
-                if (server.Limiter.TryEnter())
+                if (server.Limiter.TryEnter(socket))
                 {
                     _ = ServeAsync(socket).Observe(_options.Log, "connection");
                 }

@@ -37,6 +37,7 @@ internal static class InitialClusterSource
         : options.Cluster.DiscoveryV3.Token.Length > 0 ? new V3Discovery(options.Cluster.DiscoveryV3, log, TimeProvider.System)
         : null;
 
-    private static string OwnEntries(EtcdOptions options) =>
+    /// <summary>Returns an initial cluster of this member alone.</summary>
+    public static string OwnEntries(EtcdOptions options) =>
         InitialCluster.ForName(options.Name, options.Urls.AdvertisePeer.Select(static url => url.Text));
 }

@@ -25,6 +25,10 @@ public static class DataDirCheck
     /// </summary>
     public static bool IsOfProxy(EtcdOptions options) => Directory.Exists(Path.Join(options.DataDir, ProxyFolder));
 
+    /// <summary>Returns whether the directory or the flags make the server a v2 proxy.</summary>
+    internal static bool RunsAsProxy(EtcdOptions options) =>
+        IsOfProxy(options) || (options.V2.ProxyMode != "off" && !Directory.Exists(options.MemberDir));
+
     /// <summary>Checks the contents of the data directory, if it exists.</summary>
     /// <param name="options">The settings that name the directory.</param>
     /// <param name="isInitialized">As <see cref="IsMemberInitialized"/>.</param>

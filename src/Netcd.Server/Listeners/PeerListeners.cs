@@ -33,7 +33,8 @@ internal static class PeerListeners
         }
     }
 
-    private static void Check(EtcdUrl url, EtcdOptions options, TlsEndpoint? tls, ILog log)
+    /// <summary>Checks that a URL fits the TLS settings.</summary>
+    public static void Check(EtcdUrl url, EtcdOptions options, TlsEndpoint? tls, ILog log)
     {
         if (url.IsSecure)
         {

@@ -70,12 +70,21 @@ internal static class LibC
     [DllImport("libc", EntryPoint = "geteuid")]
     public static extern uint EffectiveUser();
 
+    /// <summary>Returns why the user may not access a path, or null. Pass the mode bits for other users.</summary>
+    public static string? FindAccessError(string path, UnixFileMode access) =>
+        Access(System.Text.Encoding.UTF8.GetBytes(path + '\0'), (int)access) == 0
+            ? null
+            : Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError()).ToLowerInvariant();
+
     private static nint EffectOf(int number)
     {
         // Larger than the structure on any system; the handler is its first field.
         byte[] action = new byte[512];
         return SignalAction(number, 0, action) == 0 ? MemoryMarshal.Read<nint>(action) : -1;
     }
+
+    [DllImport("libc", EntryPoint = "access", SetLastError = true)]
+    private static extern int Access(byte[] path, int mode);
 
     [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static extern int Control(SafeFileHandle file, int command, int value);

@@ -43,6 +43,8 @@ public sealed class HttpPeerTransport(PeerHttpClient http, PeerMetrics metrics, 
 
     internal ILog Log => log;
 
+    internal string InstanceId => http.InstanceId;
+
     internal PeerTransportOptions Options => http.Options;
 
     internal TimeProvider Clock => Options.Clock;

@@ -174,6 +174,11 @@ public sealed class EtcdServer : IAsyncDisposable
     /// </exception>
     public async Task StartAsync(CancellationToken cancellation)
     {
+        if (_peers.Http is { } http)
+        {
+            await new RunningOriginalCheck(_options, Member, http, _log).RunAsync(cancellation);
+        }
+
         await _listeners.Peers.StartAsync(cancellation);
         foreach (RpcListener listener in _listeners.Peers.Listeners)
         {

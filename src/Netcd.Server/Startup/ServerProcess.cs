@@ -49,7 +49,7 @@ public sealed class ServerProcess(
             return Failed;
         }
 
-        if (DataDirCheck.IsOfProxy(options) || (options.V2.ProxyMode != "off" && !Directory.Exists(options.MemberDir)))
+        if (DataDirCheck.RunsAsProxy(options))
         {
             return await RunAsync(new HostedProxy(options, log, metrics));
         }

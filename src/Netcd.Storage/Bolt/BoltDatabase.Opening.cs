@@ -49,6 +49,13 @@ public sealed partial class BoltDatabase
         return InitialPages.IsUnfinished(file, new BoltOptions().PageSize);
     }
 
+    /// <summary>Returns whether netcd made the last commit. It reads only the meta pages, and needs no lock.</summary>
+    internal static bool IsOfNetcd(IDisk disk, string path)
+    {
+        using IDiskFile file = disk.Open(path, OpenMode.Read);
+        return MetaPages.Choose(file) is { Digest: not null } or { Stamp: not 0 };
+    }
+
     /// <summary>Maps a file with room to grow, or with less room if the address space is limited (ulimit -v).</summary>
     private static RefCounted<IFileMapping> Map(IDiskFile file, long length, long reserve, int pageSize)
     {

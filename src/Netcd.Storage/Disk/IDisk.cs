@@ -54,4 +54,7 @@ public interface IDisk
     /// file. Returns null if that cannot be determined.
     /// </summary>
     string? DescribeUser(string path) => null;
+
+    /// <summary>Returns whether a WAL segment is known to be locked, without taking its lock.</summary>
+    internal bool IsLocked(string path) => false;
 }

@@ -37,6 +37,8 @@ public sealed class WindowsDisk(IDisk disk) : IDisk
 
     bool IDisk.DirectoryExists(string path) => disk.DirectoryExists(path);
 
+    bool IDisk.IsLocked(string path) => disk.IsLocked(path);
+
     void IDisk.CreateDirectory(string path) => disk.CreateDirectory(path);
 
     void IDisk.DeleteDirectory(string path) => disk.DeleteDirectory(path);

@@ -20,12 +20,21 @@ public sealed partial class WriteAheadLog
     /// </param>
     /// <exception cref="WalException">The WAL is locked, is damaged, or does not contain the mark.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static WriteAheadLog Open(IDisk disk, string directory, WalSnapshotMark start, WalOptions options, ILog log, out WalContent content, Action<WalContent>? examine = null)
+    public static WriteAheadLog Open(IDisk disk, string directory, WalSnapshotMark start, WalOptions options, ILog log, out WalContent content, Action<WalContent>? examine = null) =>
+        Open(disk, directory, start, options, log, examine, known: null, out content);
+
+    /// <summary>Opens an inspected WAL for appending. If it has changed since then, it counts as locked.</summary>
+    internal static WriteAheadLog Open(IDisk disk, string directory, WalInspection known, WalOptions options, ILog log) =>
+        Open(disk, directory, known.Start, options, log, known.RequireSame, known, out _);
+
+    private static WriteAheadLog Open(
+        IDisk disk, string directory, WalSnapshotMark start, WalOptions options, ILog log, Action<WalContent>? examine,
+        WalInspection? known, out WalContent content)
     {
         directory = Path.TrimEndingDirectorySeparator(directory);
         try
         {
-            return OpenOnce(disk, directory, start, options, log, examine, out content);
+            return OpenOnce(disk, directory, start, options, log, examine, known, out content);
         }
         catch (WalException e) when (e.Failure == WalFailure.UnexpectedEof)
         {
@@ -37,10 +46,12 @@ public sealed partial class WriteAheadLog
             log.Info("repaired WAL", [("error", e.Message)]);
         }
 
-        return OpenOnce(disk, directory, start, options, log, examine, out content);
+        return OpenOnce(disk, directory, start, options, log, examine, known: null, out content);
     }
 
-    private static WriteAheadLog OpenOnce(IDisk disk, string directory, WalSnapshotMark start, WalOptions options, ILog log, Action<WalContent>? examine, out WalContent content)
+    private static WriteAheadLog OpenOnce(
+        IDisk disk, string directory, WalSnapshotMark start, WalOptions options, ILog log, Action<WalContent>? examine,
+        WalInspection? known, out WalContent content)
     {
         var segments = new List<WalSegment>();
         try
@@ -50,20 +61,28 @@ public sealed partial class WriteAheadLog
                 segments.Add(WalSegment.OpenLocked(disk, directory, name));
             }
 
-            var replay = new WalReplay(start);
-            var decoder = new RecordDecoder(segments.ConvertAll(s => s.File), reuseBlocks: true);
-            content = Read(decoder, replay, examine);
-            PrepareTail(segments[^1].File, decoder.ValidEnd, options);
+            bool isClean = known?.IsCurrent(segments) == true;
+            WalInspection found = isClean ? known! : WalInspection.Read(segments, start);
+            content = found.Content;
+
+            // The caller can reject a WAL with a torn tail before it is repaired.
+            examine?.Invoke(content);
+            if (found.Tear is { } tear)
+            {
+                throw tear;
+            }
+
+            PrepareTail(segments[^1].File, found.End, isClean, options);
             MakeDurable(disk, directory, segments[^1].File, options);
-            var wal = new WriteAheadLog(disk, directory, options, log, replay.EncodedMetadata.ToArray(), segments)
+            var wal = new WriteAheadLog(disk, directory, options, log, found.Metadata, segments)
             {
                 LastIndex = content.LastIndex,
                 State = content.State,
-                _offset = decoder.ValidEnd,
+                _offset = found.End,
                 _newestMark = start,
                 _durableSnapshot = new(start),
             };
-            wal._encoder.Crc = decoder.Crc;
+            wal._encoder.Crc = found.Crc;
             return wal;
         }
         catch
@@ -74,43 +93,13 @@ public sealed partial class WriteAheadLog
     }
 
     /// <summary>
-    /// Reads all records. A WAL with a torn tail is also passed to <paramref name="examine"/>, without the torn record,
-    /// so that the caller can reject it before it is repaired.
-    /// </summary>
-    private static WalContent Read(RecordDecoder decoder, WalReplay replay, Action<WalContent>? examine)
-    {
-        try
-        {
-            while (decoder.Next(out WalRecord record))
-            {
-                replay.Add(record);
-
-                // Up to a whole segment precedes the mark, and reading it needs no memory.
-                if (replay.HoldsData)
-                {
-                    decoder.KeepData();
-                }
-            }
-        }
-        catch (WalException e) when (e.Failure == WalFailure.UnexpectedEof && decoder.IsLastFile)
-        {
-            examine?.Invoke(replay.Finish());
-            throw;
-        }
-
-        WalContent content = replay.Finish();
-        examine?.Invoke(content);
-        return content;
-    }
-
-    /// <summary>
     /// Ensures that only zeros follow the last record. The remains of an unfinished write were never acknowledged, but
     /// if new records overwrote part of them, the rest would look like damage.
     /// </summary>
-    private static void PrepareTail(IDiskFile file, long end, WalOptions options)
+    private static void PrepareTail(IDiskFile file, long end, bool isClean, WalOptions options)
     {
         long length = file.Length;
-        bool dirty = !file.IsZeroFrom(end);
+        bool dirty = !isClean && !file.IsZeroFrom(end);
         if (dirty)
         {
             file.SetLength(end);

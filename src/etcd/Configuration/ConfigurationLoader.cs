@@ -19,10 +19,12 @@ namespace Netcd.Etcd.Configuration;
 /// <param name="streams">Standard output and error.</param>
 /// <param name="environment">Environment variables.</param>
 /// <param name="clock">Time of log lines.</param>
-internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDictionary<string, string> environment, TimeProvider clock)
+/// <param name="dryRun">The log of a dry run, which opens no output and no socket, or null for a real start.</param>
+internal sealed class ConfigurationLoader(
+    StandardStreams streams, IReadOnlyDictionary<string, string> environment, TimeProvider clock, ILog? dryRun = null)
 {
     private readonly List<(string Setting, string Key)> _ignored = [];
-    private ILog _defaultLog = LogSetup.Default(streams, clock);
+    private ILog _defaultLog = dryRun ?? LogSetup.Default(streams, clock);
 
     /// <summary>Whether the output goes to a terminal and no logging setting was given.</summary>
     private bool _isWatched;
@@ -171,12 +173,13 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
             return Refuse(_defaultLog, words, logError);
         }
 
-        if (!LogSetup.TryCreate(options.Log, streams, clock, level, out ZapJsonLog? chosen, out logError))
+        ZapJsonLog? chosen = null;
+        if (dryRun is null && !LogSetup.TryCreate(options.Log, streams, clock, level, out chosen, out logError))
         {
             return Refuse(_defaultLog, words, logError);
         }
 
-        ILog log = _isWatched ? new TerminalLog(streams, level) : chosen!;
+        ILog log = _isWatched ? new TerminalLog(streams, level) : dryRun ?? chosen!;
         log = path is null ? log : new ConfigKeyLog(log, path);
 
         if (options.Urls.ListenClientHttp.Count == 0 && OptionsCheck.BindingError(options.Urls).Length == 0)
@@ -208,9 +211,10 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
 
     private static bool AsksForLog(FlagSettings settings) => settings.All.Any(static s => s.Spec.Group == FlagGroup.Logging || s.Spec.Target == "log-level");
 
-    private static EtcdOptions WithDefaults(EtcdOptions options, ILog log)
+    private EtcdOptions WithDefaults(EtcdOptions options, ILog log)
     {
-        bool isFound = DefaultHost.TryFind(out string host, out string error);
+        (string host, string error) = ("", "");
+        bool isFound = dryRun is null && DefaultHost.TryFind(out host, out error);
         options = DefaultHost.Apply(options, host, out bool isUsed);
         if (isUsed)
         {
@@ -244,18 +248,22 @@ internal sealed class ConfigurationLoader(StandardStreams streams, IReadOnlyDict
         }
     }
 
-    private static void WarnOfDeprecated(FlagSettings settings, EtcdOptions options, ILog log)
+    private void WarnOfDeprecated(FlagSettings settings, EtcdOptions options, ILog log)
     {
         if (options.Leases is { Checkpoint: true, CheckpointPersist: false })
         {
             log.Warn("Detected that checkpointing is enabled without persistence. Consider enabling experimental-enable-lease-checkpoint-persist");
         }
 
-        foreach (FlagSetting setting in settings.FromFile ? [] : settings.All)
+        foreach (FlagSetting setting in settings.FromFile && dryRun is null ? [] : settings.All)
         {
             if (setting.Spec.IsDeprecated)
             {
                 log.Warn($"--{setting.Spec.Name} is deprecated in 3.5 and will be decommissioned in 3.6.");
+            }
+            else if (setting.Spec is { AliasOf: { } current, ReplacedBy: "" })
+            {
+                dryRun?.Warn("this name is deprecated", [("setting", setting.Origin), ("replacement", current)]);
             }
         }
     }

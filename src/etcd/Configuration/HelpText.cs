@@ -17,6 +17,9 @@ internal static class HelpText
           etcd --config-file FILE
             Run a server with settings from a YAML or JSON file. Other flags and environment variables are ignored.
 
+          etcd check [-w json] [flags]
+            Check the settings and the data directory, and show how the server would start. Changes nothing.
+
           etcd init [--dir DIR] [NAME=ADDRESS ...]
             Generate the configuration, certificates and systemd units for a secured cluster. See etcd init --help.
 

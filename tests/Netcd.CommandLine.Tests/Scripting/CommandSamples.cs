@@ -11,6 +11,7 @@ internal static class CommandSamples
     /// </summary>
     private static readonly string[] Arguments =
     [
+        "etcd check: --data-dir=DATA",
         "etcd init: --dir NEW a=127.0.0.1", "etcd gateway start: --listen-addr=127.0.0.1:0 --endpoints=SERVER",
         "etcd grpc-proxy start: --listen-addr=127.0.0.1:0 --endpoints=SERVER --data-dir=NEW",
         "etcdctl get: a z", "etcdctl put: k v", "etcdctl del: x y --range", "etcdctl compaction: 1", "etcdctl du: k",
@@ -49,7 +50,8 @@ internal static class CommandSamples
 
     private static readonly (string Name, bool IsGroup)[] All =
     [
-        ("etcd --version", false), ("etcd init", false), ("etcd gateway", true), ("etcd gateway start", false),
+        ("etcd --version", false), ("etcd init", false),
+        ("etcd check", false), ("etcd gateway", true), ("etcd gateway start", false),
         ("etcd grpc-proxy", true), ("etcd grpc-proxy start", false),
         .. Below(Etcdctl.CommandTable.Root, "etcdctl"),
         .. Below(Etcdctl.Classic.ClassicTable.Root, "v2"),

@@ -93,7 +93,7 @@ public sealed class EveryCommandTests(SharedServer server)
         };
 
         ToolRun plain = await RunAsync(command, url, directory.Path, Unreachable());
-        bool needsNothing = command == "etcd init" || Services.Contains(command)
+        bool needsNothing = command is "etcd init" or "etcd check" || Services.Contains(command)
             || command.Split(' ')[1] is "version" or "--version" or "options" or "completion";
         bool hasExplained = plain.ExitCode != 0 && (plain.Error + plain.Output).Length > 0;
         Expect(needsNothing || hasExplained, command, "an unreachable server", plain);
@@ -103,7 +103,7 @@ public sealed class EveryCommandTests(SharedServer server)
             // A different error shows that the command has noticed the argument.
             ToolRun surplus = await RunAsync(command, url, directory.Path, Unreachable(), Surplus);
             bool isRefused = surplus.ExitCode > 0 && LastError(surplus) != LastError(plain);
-            Expect(isRefused || surplus.Error.Contains(Surplus), command, "a surplus argument", surplus);
+            Expect(isRefused || (surplus.Error + surplus.Output).Contains(Surplus), command, "a surplus argument", surplus);
         }
     }
 

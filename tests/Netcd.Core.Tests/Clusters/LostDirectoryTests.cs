@@ -1,4 +1,5 @@
 using Netcd.Core.Backend;
+using Netcd.Core.Bootstrap;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Tests.Clusters;
@@ -32,6 +33,27 @@ public sealed class LostDirectoryTests
             (BackendImage)cluster.Do(async () => await member.Member!.Maintenance.OpenSnapshotAsync(default)).Response!;
         Assert.Equal(member.Member!.AppliedIndex.Value, image.ConsistentIndex);
         Assert.True(member.Log.Has("snapshot save"));
+    }
+
+    [Fact]
+    public void Member_asks_for_a_restart_when_its_own_files_are_back_but_not_for_a_copy()
+    {
+        TestCluster cluster = new TestCluster(3, 1).Start();
+        TestMember member = cluster.Members[0];
+        cluster.Do(() => member.PutAsync("k", "v"));
+        member.Disk.Rename(Database, Database + ".moved");
+        cluster.RunFor(TimeSpan.FromSeconds(3));
+        member.Disk.WriteFile(Database, member.Disk.ReadFile(Database + ".moved"));
+        cluster.RunFor(TimeSpan.FromSeconds(3));
+        Assert.False(member.Member!.Faulted.IsCompleted);
+
+        member.Disk.Rename(Database + ".moved", Database);
+        cluster.Schedule.Run(() => member.Member.Faulted.IsCompleted, TimeSpan.FromSeconds(3));
+        Assert.True(member.Member.Faulted is { IsCompleted: true, Result: RepairRestartException });
+        member.Stop();
+        member.Start();
+        cluster.Run(() => member.IsAnnounced);
+        Assert.Equal("v", cluster.Do(() => member.GetAsync("k")));
     }
 
     [Fact]

@@ -26,6 +26,26 @@ public sealed class SpaceRecoveryTests
     }
 
     [Fact]
+    public void Recovery_continues_after_an_unexpected_exception()
+    {
+        TestCluster cluster = Start(isEnabled: true);
+        TestMember member = cluster.Members[0];
+        member.Log.OnMessage = message =>
+        {
+            if (message.StartsWith("defragmenting to recover", StringComparison.Ordinal))
+            {
+                member.Log.OnMessage = null;
+                throw new InvalidOperationException("unexpected");
+            }
+        };
+        Fill(cluster);
+        Compact(cluster);
+
+        Assert.False(HasAlarmAfter(cluster, 30));
+        Assert.True(member.Log.Has("task=space recovery"));
+    }
+
+    [Fact]
     public void An_alarm_that_returns_is_cleared_again()
     {
         TestCluster cluster = Start(isEnabled: true);

@@ -2,11 +2,12 @@ using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.LocalMember;
+using Netcd.Core.Tests.Bootstrap;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
-using Netcd.Storage.Disk.Memory;
 using Netcd.Simulation.World;
 using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -123,7 +124,8 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
     private async Task OpenAsync(SimWorld world)
     {
         var transport = new TestTransport(Url, cluster.Network, world);
-        EtcdMember member = await EtcdMember.OpenAsync(Options, world, transport, transport, new MetricRegistry(), Log);
+        EtcdMember member = await StartPrediction.VerifyAsync(
+            Options, Disk, () => EtcdMember.OpenAsync(Options, world, transport, transport, new MetricRegistry(), Log));
         Member = member;
         member.Start();
         _announced = member.IsRepairing ? null : member.Announcer.PublishAttributesAsync(default);

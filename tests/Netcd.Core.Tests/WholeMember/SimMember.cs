@@ -4,13 +4,14 @@ using Netcd.Core.Bootstrap;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Core.Requests;
+using Netcd.Core.Tests.Bootstrap;
 using Netcd.Core.Tests.World;
 using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
-using Netcd.Storage.Disk.Memory;
 using Netcd.Simulation.World;
+using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -62,7 +63,8 @@ internal sealed class SimMember
     {
         _world = new SimWorld(_schedule, _disk);
         var alone = new NoPeers();
-        Member = EtcdMember.OpenAsync(_options, Wrap(_world), alone, alone, new MetricRegistry(), NullLog.Instance).GetAwaiter().GetResult();
+        Member = StartPrediction.VerifyAsync(_options, _disk, () => EtcdMember.OpenAsync(
+            _options, Wrap(_world), alone, alone, new MetricRegistry(), NullLog.Instance)).GetAwaiter().GetResult();
         Task? announced = null;
         _schedule.Add(TimeSpan.Zero, () =>
         {

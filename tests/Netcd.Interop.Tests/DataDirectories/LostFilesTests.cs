@@ -66,6 +66,7 @@ public sealed class LostFilesTests
     private static async Task CheckAsync(string directory, bool forceNewCluster, string loss)
     {
         string[] before = DirectoryDigest.Of(directory);
+        bool isOk = OwnCheck.Run(directory, $"--force-new-cluster={forceNewCluster}").GetProperty("ok").GetBoolean();
         EtcdProcess server;
         try
         {
@@ -74,12 +75,14 @@ public sealed class LostFilesTests
         catch (IOException refused)
         {
             Assert.True(refused.Message.Contains("etcdutl snapshot restore", StringComparison.Ordinal), $"{loss}: {refused.Message}");
+            Assert.False(isOk, loss);
             Assert.Equal(before, DirectoryDigest.Of(directory));
             return;
         }
 
         await using (server)
         {
+            Assert.True(isOk, loss);
             string keys = server.Ctl(RealEtcd.V35, "get", "k", "--prefix", "--count-only", "-w", "fields").StdoutText;
             Assert.True(keys.Contains($"\"Count\" : {Late}", StringComparison.Ordinal), $"{loss}: {keys}");
             Assert.Equal(0, server.Ctl(RealEtcd.V35, "put", "new", "value").ExitCode);

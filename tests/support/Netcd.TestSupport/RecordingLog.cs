@@ -22,12 +22,16 @@ public sealed class RecordingLog : ILog
     /// <summary>The same as texts: <c>level message key=value</c>.</summary>
     public IReadOnlyList<string> Texts => [.. Lines.Select(static line => $"{line.Level} {line.Message} {line.Fields}".TrimEnd())];
 
+    /// <summary>Called with each message, so that a test can make the code that logs it fail.</summary>
+    public Action<string>? OnMessage { get; set; }
+
     /// <inheritdoc/>
     public bool IsEnabled(LogLevel level) => true;
 
     /// <inheritdoc/>
     public void Write(LogLevel level, string message, ReadOnlySpan<LogField> fields, string caller)
     {
+        OnMessage?.Invoke(message);
         string text = string.Join(' ', fields.ToArray().Select(static field => $"{field.Key}={field.Value}"));
         lock (_lines)
         {

@@ -49,6 +49,15 @@ public static class BootstrapCheck
             && resolvedLeft.SequenceEqual(resolvedRight);
     }
 
+    /// <summary>Returns whether <see cref="FirstError"/> would resolve a host name.</summary>
+    internal static bool NeedsLookup(EtcdOptions options) =>
+        options.Cluster.IsNew
+        && Core.Membership.InitialCluster.TryParse(options.Cluster.InitialCluster, out var members, out _)
+        && EtcdUrlList.Of(members!.UrlsOf(options.Name) ?? []) is [_, ..] own
+        && !own.ToHashSet().SetEquals(options.Urls.AdvertisePeer)
+        && own.Concat(options.Urls.AdvertisePeer)
+            .Any(static url => !url.IsUnixSocket && url.HostName != "localhost" && !url.TryGetIPAddress(out _));
+
     private static string AdvertiseError(EtcdOptions options, EtcdUrl[] own)
     {
         string[] listed = [.. own.Select(u => u.Text).Order(StringComparer.Ordinal)];

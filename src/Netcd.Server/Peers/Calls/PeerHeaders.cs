@@ -43,6 +43,9 @@ internal static class PeerHeaders
     /// <summary>The <see cref="TakeoverReport"/> that accompanies a member list. Only netcd sends it.</summary>
     internal const string Takeover = "X-Netcd-Takeover";
 
+    /// <summary>Lets a server recognize a request that it has sent to its own peer URL.</summary>
+    internal const string Instance = "X-Netcd-Instance";
+
     /// <summary>Says who sends a raft request.</summary>
     public static void AddSender(HttpRequestHeaders headers, IPeerHandler sender)
     {

@@ -46,6 +46,9 @@ public sealed class PeerHttpClient : IDisposable
     /// <summary>The settings it was made with.</summary>
     public PeerTransportOptions Options { get; }
 
+    /// <summary>Tells this server from another one with the same member ID.</summary>
+    internal string InstanceId { get; } = Guid.NewGuid().ToString();
+
     /// <summary>A request for a path of a peer URL.</summary>
     /// <exception cref="UriFormatException">The URL cannot be used.</exception>
     public static HttpRequestMessage Request(HttpMethod method, string peerUrl, string path)

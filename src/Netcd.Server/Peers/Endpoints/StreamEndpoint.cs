@@ -71,6 +71,12 @@ internal sealed class StreamEndpoint(HttpPeerTransport transport) : IHttpHandler
             return null;
         }
 
+        if (exchange.RequestHeaders[PeerHeaders.Instance] == transport.InstanceId)
+        {
+            (status, error) = (409, "request from this server itself");
+            return null;
+        }
+
         PeerLink? peer = transport.FindPeer(from);
         if (peer is null)
         {

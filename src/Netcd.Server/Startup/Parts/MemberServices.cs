@@ -32,7 +32,7 @@ internal static class MemberServices
         CallAudit? audit)
     {
         var large = new LargeResponseSender(member.Header, member.Kv, scheduling, inflight);
-        var responses = new ResponseWriter(member.Header, new CallErrors(member.Members.Release), large);
+        var responses = new Grpc.ResponseWriter(member.Header, new CallErrors(member.Members.Release), large);
         new KvService(member.Kv, callers, responses, scheduling).Register(table);
         new WatchService(member.Watches, callers, member.Members.Release.IsSince(EtcdRelease.V37.Line) ? new WatchSendMetrics(metrics, TimeProvider.System) : null)
         {

@@ -23,6 +23,7 @@ internal sealed class ServerListeners : IAsyncDisposable
     private static readonly TimeSpan GrpcMinPingInterval = TimeSpan.FromMinutes(5);
 
     private readonly ILog _log;
+    private readonly DescriptorBudget? _budget = DescriptorBudget.OfProcess();
 
     /// <summary>Creates the listeners without binding them.</summary>
     /// <param name="options">The server's settings.</param>
@@ -41,12 +42,27 @@ internal sealed class ServerListeners : IAsyncDisposable
         PeerHttp = new StartingHandler(new PathRouter([]), []);
 
         // Peer ports serve the gRPC API too, so they must not accept calls before a requested password is set.
-        PeerOptions = new RpcServerOptions { Log = log, OpensLater = options.Auth.RootPassword is not null };
+        PeerOptions = new RpcServerOptions
+        {
+            Log = log,
+            OpensLater = options.Auth.RootPassword is not null,
+            MaxConnections = _budget?.Peers,
+            MaxVisitors = DescriptorBudget.Visitors,
+        };
         PeerListeners.Add(PeerOptions.Listeners, options, peerTls, Services, PeerHttp, log);
         ClientOptions = OptionsOfClients(options, log);
         AddClientListeners(options, new ClientListeners(options, clientTls, log));
         Peers = new RpcServer(PeerOptions);
         Clients = new RpcServer(ClientOptions);
+        metrics.GaugesFrom(
+            "netcd_connections", "The number of open connections to the client or the peer ports.", ["port"],
+            () => [new(["client"], Clients.Limiter.Count), new(["peer"], Peers.Limiter.Count)]);
+        metrics.GaugesFrom(
+            "netcd_connections_limit", "The number of connections that the limit of open files allows.", ["port"],
+            () => _budget is null ? [] : [new(["client"], _budget.Clients), new(["peer"], _budget.Peers)]);
+        metrics.CounterFrom(
+            "netcd_connections_refused_total", "The number of connections that were closed because of their limit.",
+            () => Clients.Limiter.Refused + Peers.Limiter.Refused);
     }
 
     /// <summary>The gRPC methods. Register them before the ports accept calls.</summary>
@@ -103,12 +119,14 @@ internal sealed class ServerListeners : IAsyncDisposable
         await Peers.DisposeAsync();
     }
 
-    private static RpcServerOptions OptionsOfClients(EtcdOptions options, ILog log)
+    private RpcServerOptions OptionsOfClients(EtcdOptions options, ILog log)
     {
         GrpcOptions grpc = options.Grpc;
         return new RpcServerOptions
         {
             OpensLater = true,
+            MaxConnections = _budget?.Clients,
+            MaxVisitors = DescriptorBudget.Visitors,
             ShutdownStatus = new RpcStatus((RpcStatusCode)EtcdError.Stopped.Code(), EtcdError.Stopped.Message()),
             Log = log,
             MaxReceiveMessageSize = MemberSettings.Of(options).MaxRequestBytes + GrpcOverhead,

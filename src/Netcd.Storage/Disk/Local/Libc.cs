@@ -25,6 +25,7 @@ internal static unsafe partial class Libc
     public const int ErrorNotImplemented = 38;
     public const int ErrorNotSupported = 95;
 
+    public const int GetOpenFileDescriptionLock = 36;
     public const int SetOpenFileDescriptionLock = 37;
     public const short ReadLock = 0;
     public const short WriteLock = 1;

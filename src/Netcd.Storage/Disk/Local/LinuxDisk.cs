@@ -142,6 +142,16 @@ internal sealed class LinuxDisk : IDisk
 
     public string? DescribeUser(string path) => FileUsers.Describe(path);
 
+    unsafe bool IDisk.IsLocked(string path)
+    {
+        int descriptor = Libc.Open(path, Libc.OpenReadOnly | Libc.OpenCloseOnExec, 0);
+        using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+        var range = new Libc.LockRange { Kind = Libc.ReadLock };
+        return descriptor >= 0 && (Libc.Control(handle, Libc.GetOpenFileDescriptionLock, &range) == 0
+            ? range.Kind != Libc.NoLock
+            : DescribeUser(path) is not null);
+    }
+
     internal static SafeFileHandle OpenHandle(string path, int flags)
     {
         while (true)

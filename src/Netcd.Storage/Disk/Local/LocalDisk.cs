@@ -42,6 +42,8 @@ public sealed class LocalDisk : IDisk
     /// <inheritdoc/>
     public string? DescribeUser(string path) => _system.DescribeUser(path);
 
+    bool IDisk.IsLocked(string path) => _system.IsLocked(path);
+
     /// <inheritdoc/>
     public long? FreeBytes(string directory)
     {

@@ -27,6 +27,8 @@ internal sealed class PortableDisk : IDisk
 
     public bool FileExists(string path) => File.Exists(path);
 
+    bool IDisk.IsLocked(string path) => PortableLock.IsHeld(path);
+
     public bool DirectoryExists(string path) => Directory.Exists(path);
 
     public IReadOnlyList<string> List(string directory) => !Directory.Exists(directory) ? [] : Try("open", directory, () =>

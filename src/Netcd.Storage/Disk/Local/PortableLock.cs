@@ -19,6 +19,14 @@ internal sealed class PortableLock : IDisposable
     /// <summary>Whether a file of this name is a lock.</summary>
     public static bool Is(string name) => name.StartsWith('.') && name.EndsWith(Suffix, StringComparison.Ordinal);
 
+    /// <summary>Returns whether the lock is held. It creates no file, but holds a free lock for a moment.</summary>
+    public static bool IsHeld(string path)
+    {
+        bool exists = File.Exists(NameFor(path));
+        using PortableLock? free = exists ? TryTake(path, isExclusive: false) : null;
+        return exists && free is null;
+    }
+
     /// <summary>Takes the lock, or returns null if another process or open file holds it.</summary>
     public static PortableLock? TryTake(string path, bool isExclusive)
     {

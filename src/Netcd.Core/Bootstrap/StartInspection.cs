@@ -1,0 +1,114 @@
+using Netcd.Core.Bootstrap.Legacy;
+using Netcd.Core.Membership;
+using Netcd.Core.V2;
+using Netcd.Raft;
+using Netcd.Storage;
+using Netcd.Storage.Disk;
+using Netcd.Storage.Snapshots;
+using Netcd.Storage.Wal;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Bootstrap;
+
+/// <summary>The first step of a start, which reads the member's files and writes nothing.</summary>
+internal sealed class StartInspection(MemberOptions options, IDisk disk, TimeProvider clock, ILog log)
+{
+    private readonly SnapshotDirectory _snapshots = new(disk, options.SnapshotPath, clock, log);
+
+    /// <summary>Reads the database. A dry run reads more of it, or nothing while a member writes to it.</summary>
+    public Func<StoredDatabase> ReadDatabase { get; init; } =
+        () => StoredDatabase.Read(disk, options.DatabasePath, log, MemberFiles.ChecksumPath(options));
+
+    /// <exception cref="BootstrapException">A side file or a snapshot is malformed.</exception>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public StartFacts Run()
+    {
+        // Files that the next plan moves away are not read, so their damage does not matter.
+        if (options.AutoJoin && new RemovalMark(disk, options, log).Read() is { } removal)
+        {
+            return new StartFacts(options) { Removal = removal };
+        }
+
+        (string directory, bool hasWal) = (options.DataDirectory, WriteAheadLog.Exists(disk, options.WalPath));
+        RepairRecord? repair = hasWal ? RepairRecord.Read(disk, directory) : null;
+        var facts = new StartFacts(options)
+        {
+            LostData = LostDataVerdict.Read(LostDataVerdict.FileIn(disk, directory)),
+            Takeover = hasWal ? TakeoverRecord.Read(TakeoverRecord.FileIn(disk, directory)) : TakeoverRecord.None,
+            Repair = repair,
+            HasReplacement = repair is { Step: RepairStep.Install } && HasReceived(repair.Number),
+            HasLegacyKeys = new LegacyDirectory(disk, directory, log).Exists,
+            NewestSnapshotName = _snapshots.NewestIndex(),
+        };
+        if (facts.HasReplacement)
+        {
+            return facts;
+        }
+
+        try
+        {
+            facts = facts.MayRepair && repair is { SkipsDatabase: true }
+                ? facts with { DatabaseDamage = new InvalidDatabaseException(repair.Cause) }
+                : facts with { Database = ReadDatabase() };
+        }
+        catch (InvalidDatabaseException e)
+        {
+            facts = facts with { DatabaseDamage = e };
+        }
+
+        try
+        {
+            return hasWal ? facts with { Log = ReadLog(facts) } : facts;
+        }
+        catch (WalException e)
+        {
+            return facts with { LogDamage = e };
+        }
+    }
+
+    private bool HasReceived(ulong index) => disk.FileExists(_snapshots.DatabasePath(index));
+
+    private InspectedLog ReadLog(StartFacts facts)
+    {
+        StoredDatabase database = facts.Database;
+        IReadOnlyList<WalSnapshotMark> marks = WalReader.ValidSnapshotMarks(disk, options.WalPath, log);
+        SnapshotSearch found = _snapshots.Search(marks);
+        ulong newest = found.Snapshot?.Index ?? marks.Select(static mark => mark.Index).DefaultIfEmpty().Max();
+        WalSnapshotMark? earlier = facts is { DatabaseDamage: null, Repair: null, HasLegacyKeys: false }
+            && database.AppliedIndex < newest && !HasReceived(newest)
+                ? new ReplayStart(disk, options.DataDirectory, options.WalPath).Find(marks, database)
+                : null;
+        if (earlier is not null)
+        {
+            marks = [.. marks.Where(mark => mark.Index <= earlier.Value.Index)];
+            found = _snapshots.Search(marks);
+        }
+
+        V2Store v2 = MemberFiles.NewV2Store(options);
+        (WalSnapshotMark start, ConfState raft, MembershipView members) = (default, new(), MembershipView.Empty);
+        if (found.Snapshot is { } snapshot)
+        {
+            if (!RaftCodec.TryDecodeConfState(snapshot.ConfState.Span, out raft))
+            {
+                throw new BootstrapException("the newest .snap file holds no valid raft configuration");
+            }
+
+            v2.Recover(snapshot.Data.Span);
+            (start, members) = (new(snapshot.Index, snapshot.Term), MembershipReader.FromStore(v2.View));
+        }
+        else if (marks.OrderBy(static mark => mark.Index).LastOrDefault() is { Index: > 0 } mark
+            && database.IsComplete && database.AppliedIndex >= mark.Index)
+        {
+            (start, members) = (mark, database.Membership);
+            raft = new ConfState { Voters = [.. members.Voters()], Learners = [.. members.Learners()] };
+        }
+
+        ulong newestFile = _snapshots.NewestReadableIndex(found);
+        return new InspectedLog(WalInspection.Read(disk, options.WalPath, start, log), marks, found, v2, raft, members)
+        {
+            IsRewound = earlier is not null,
+            HasReceivedDatabase = found.Snapshot is not null && HasReceived(start.Index),
+            RequiredEnd = HasReceived(newestFile) ? 0 : newestFile,
+        };
+    }
+}

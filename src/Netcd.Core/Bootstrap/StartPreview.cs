@@ -1,0 +1,126 @@
+using Netcd.Core.Backend;
+using Netcd.Core.Bootstrap.Legacy;
+using Netcd.Core.Membership;
+using Netcd.Protocol.Codec;
+using Netcd.Storage;
+using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
+using Netcd.Storage.Wal;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Bootstrap;
+
+/// <summary>A dry run of a start, which inspects and decides without taking a lock.</summary>
+internal sealed class StartPreview
+{
+    private const int Attempts = 3;
+
+    private readonly ReadOnlyDisk _disk;
+    private readonly MemberOptions _options;
+
+    /// <inheritdoc cref="StartInspection.Run"/>
+    public StartPreview(MemberOptions options, IDisk disk, TimeProvider clock)
+    {
+        (_options, _disk) = (options, new ReadOnlyDisk(disk));
+        IsInUse = disk.List(options.WalPath).Any(name => disk.IsLocked($"{options.WalPath}/{name}"));
+        var inspection = new StartInspection(options, _disk, clock, NullLog.Instance)
+        {
+            ReadDatabase = IsInUse ? AssumeCurrentDatabase : ReadWholeDatabase,
+        };
+        int attempt = 0;
+        do
+        {
+            // A record that a running member is writing looks like damage.
+            Facts = inspection.Run();
+            Plan = StartDecision.Decide(Facts);
+        }
+        while (IsInUse && Plan.Cause is not null && ++attempt < Attempts);
+
+        if (Plan.Kind == StartKind.DiscardUnused
+            && StartDecision.Decide(Facts with { Log = null, Database = StoredDatabase.Blank }) is
+                { Kind: StartKind.Refuse } next)
+        {
+            Plan = next;
+        }
+        else if (Plan.Kind == StartKind.ImportLegacy)
+        {
+            bool holdsKeys = new LegacyDirectory(_disk, options.DataDirectory, NullLog.Instance).Load().View.HoldsKeys;
+            Plan = Plan with { Release = new ReleaseChoice(options) { HoldsV2Keys = holdsKeys }.ForNewCluster };
+        }
+
+        if (Facts.Log is { } log && Plan.Kind != StartKind.Refuse)
+        {
+            ulong commit = Math.Max(log.Wal.Content.State.Commit, Facts.Database.AppliedIndex);
+            Members = new LogConfiguration(log.ConfState, [.. log.Entries.Where(entry => entry.Index <= commit)]);
+            IsRemoved = Members.HasLeft(log.Owner.NodeId) || log.Membership.IsRemoved(log.Owner.NodeId);
+            ClusterVersion = new ReleaseCheck(log.Membership, log.Entries, commit).Highest;
+            IsOfEtcd = log.Wal.Content.State.Term > StoredBootstrap.Term && Facts.DatabaseDamage is null
+                && !BoltDatabase.IsBlank(_disk, options.DatabasePath)
+                && !BoltDatabase.IsOfNetcd(_disk, options.DatabasePath);
+        }
+    }
+
+    public StartFacts Facts { get; }
+
+    public StartPlan Plan { get; }
+
+    /// <summary>Whether a member is running on the files. Its database was then assumed to be intact.</summary>
+    public bool IsInUse { get; }
+
+    /// <summary>Whether another program than netcd wrote the database last.</summary>
+    public bool IsOfEtcd { get; }
+
+    /// <summary>Whether the member would stop as soon as it has replayed its own removal.</summary>
+    public bool IsRemoved { get; }
+
+    public LogConfiguration? Members { get; }
+
+    public EtcdVersion? ClusterVersion { get; }
+
+    /// <summary>Whether authentication is enabled, or null if the database was not read.</summary>
+    public bool? HasAuthentication { get; private set; }
+
+    public bool HasAlarm { get; private set; }
+
+    /// <summary>Damage in keys that a start may not read, because it has a saved key index.</summary>
+    public string? LatentDamage { get; private set; }
+
+    private StoredDatabase AssumeCurrentDatabase()
+    {
+        try
+        {
+            var marks = WalReader.ValidSnapshotMarks(_disk, _options.WalPath, NullLog.Instance);
+            ulong newest = marks.Select(static mark => mark.Index).DefaultIfEmpty().Max();
+            return StoredDatabase.Blank with { AppliedIndex = newest, NamesRelease = true };
+        }
+        catch (WalException)
+        {
+            // The inspection reads the WAL next, and reports this.
+            return StoredDatabase.Blank;
+        }
+    }
+
+    /// <summary>A real start finds damaged records only when it loads them, and then decides again.</summary>
+    private StoredDatabase ReadWholeDatabase() =>
+        StoredDatabase.Read(_disk, _options.DatabasePath, NullLog.Instance, MemberFiles.ChecksumPath(_options), Scan);
+
+    private void Scan(BoltReader reader)
+    {
+        HasAuthentication = reader.Get(BucketId.Auth, "authEnabled"u8) is [1];
+        reader.ForEach(BucketId.Alarm, (_, _) => HasAlarm = true);
+        foreach (BucketId bucket in Enum.GetValues<BucketId>())
+        {
+            try
+            {
+                reader.ForEach(bucket, (_, value) => bucket != BucketId.Key || KeyValueView.TryParse(value, out var _)
+                    ? true
+                    : throw new InvalidDataException($"{_options.DatabasePath} has a malformed key-value pair"));
+            }
+            catch (InvalidDatabaseException e)
+                when (bucket == BucketId.Key && _disk.FileExists(MemberFiles.KeyIndexPath(_options)))
+            {
+                LatentDamage = e.Message;
+            }
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using Netcd.Backup.Format;
+using Netcd.Backup.Stores;
+using Netcd.Classic.Standby;
+using Netcd.Core.Bootstrap;
+using Netcd.Network.Discovery;
+using Netcd.Network.Settings;
+using Netcd.Network.Startup;
+using Netcd.Server.Sharing;
+using Netcd.Server.Startup.Parts;
+using Netcd.Storage.Disk;
+using EtcdOptions = Netcd.Server.Hosting.EtcdOptions;
+
+namespace Netcd.Server.Preflight;
+
+/// <summary>Goes through the start of a server without writing a file or opening a socket.</summary>
+internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider clock, CheckReport report)
+{
+    public void Run()
+    {
+        report.Add(FindingKind.Unchecked, "whether the ports are free, and whether the peers accept this member");
+        report.Try(new PathCheck(options, report).Run);
+        bool canUsePaths = report.Errors == 0;
+        new CertificateCheck(options, clock.GetUtcNow(), report).Run();
+        report.Try(() => AuthTokenSettings.Build(options.Auth, clock, report));
+        report.Try(() => QuotaFile.Read(options.Limits.QuotaFile), "--quota-file: ");
+        if (options.Backup.Location.Length > 0)
+        {
+            report.Add(FindingKind.Unchecked, "whether the backup location accepts writes");
+            report.Try(() => BackupKey.Read(disk, options.Backup.KeyFile), "--backup-key-file: ");
+            report.Try(
+                () => BackupLocation.Open(options.Backup.Location, Environment.GetEnvironmentVariable, disk, clock),
+                "--backup-to: ");
+        }
+
+        if (DataDirCheck.Inspect(options, out bool isInitialized, report) && (canUsePaths || isInitialized))
+        {
+            report.Try(() => CheckStart(isInitialized));
+        }
+    }
+
+    private static string Describe(StartKind kind) => kind switch
+    {
+        StartKind.Refuse => "the member would refuse to start",
+        StartKind.SetAsideRemoved or StartKind.AbandonId =>
+            "the member was removed, so it would move its data aside and join under a new ID",
+        StartKind.DiscardUnused => "the member would discard an unused first start, and begin again",
+        StartKind.InstallDatabase => "the member would install the database that its repair has received, and restart",
+        StartKind.SetAsideDamaged =>
+            "the member would move its damaged data aside and rejoin, or refuse to start if no peer knows it",
+        StartKind.Rejoin => "the member has no data, and would ask a running cluster for a place, if it finds one",
+        StartKind.Bootstrap => "the member has no data, and would bootstrap a new, empty cluster",
+        StartKind.ImportLegacy => "the member would import the data of etcd 0.x",
+        StartKind.Join => "the member has no data, and would join an existing cluster",
+        StartKind.ResumeJoin => "the member would continue to join its cluster",
+        StartKind.Repair => "the member would fetch a new database from the leader before it serves clients",
+        StartKind.ForceNewCluster => "the member would remove all other members and continue alone",
+        StartKind.TakeOver => "the member would complete the takeover that it has won",
+        StartKind.Rebuild => "the member would rebuild its missing or outdated database from the WAL",
+        _ => "the member would restart from its data",
+    };
+
+    private void CheckStart(bool isInitialized)
+    {
+        report.Plan = FindOtherPlan(isInitialized);
+        if (report.Plan is not null)
+        {
+            return;
+        }
+
+        EtcdOptions complete = isInitialized ? options : CheckInitialCluster();
+        var preview = new StartPreview(MemberSettings.Of(complete), disk, clock);
+        StartPlan plan = preview.Plan;
+        report.Plan = (plan.Name, Describe(plan.Kind));
+        report.Version = (plan.Release ?? plan.Cluster?.Release ?? options.Member.Release)?.Line.MajorMinor;
+
+        // Discovery and the default route change the IDs of a new cluster.
+        DefaultHost.Apply(options, "default-route", out bool usesRoute);
+        bool hasFinalIds = ReferenceEquals(complete.Cluster, options.Cluster) && !usesRoute;
+        report.Identity = preview.Facts.Log?.Owner ?? (hasFinalIds ? plan.Cluster?.Identity : null);
+        AddIf(usesRoute, FindingKind.Unchecked, "the advertised URLs, which a start takes from the default route");
+        Report(preview);
+    }
+
+    /// <summary>Returns what a server does that does not simply open its files as a member.</summary>
+    private (string, string)? FindOtherPlan(bool isInitialized) =>
+        DataDirCheck.RunsAsProxy(options) ? ("proxy", "the server would run as a v2 proxy")
+        : options.Classic.DropData ? ("start-over", "the server would move its data aside and start without it")
+        : options.Classic.IsUsed && StandbyFile.Read(options.DataDir) is { IsRunning: true }
+            ? ("standby", "the server would run as a standby")
+        : !isInitialized && options.Classic.Peers.Count > 0 ? ("join", Describe(StartKind.Join))
+        : null;
+
+    private EtcdOptions CheckInitialCluster()
+    {
+        if (options.Cluster.DiscoverySrv.Length > 0)
+        {
+            report.Add(FindingKind.Unchecked, "the SRV records that list the initial members");
+            string alone = InitialClusterSource.OwnEntries(options);
+            return options with { Cluster = options.Cluster with { InitialCluster = alone } };
+        }
+
+        EtcdOptions complete = InitialClusterSource.Complete(options, report, out _);
+        if (BootstrapCheck.NeedsLookup(complete))
+        {
+            report.Add(
+                FindingKind.Warning,
+                "--initial-advertise-peer-urls differs from this member's URLs in --initial-cluster. It starts only "
+                + "if they resolve to the same addresses, which was not checked");
+            return complete;
+        }
+
+        return BootstrapCheck.FirstError(complete) is [_, ..] error ? throw new BootstrapException(error) : complete;
+    }
+
+    private void Report(StartPreview preview)
+    {
+        StartPlan plan = preview.Plan;
+        AddIf(
+            preview.IsInUse, FindingKind.Unchecked,
+            $"the database {preview.Facts.Options.DatabasePath}, which a running member has in use. The plan assumes "
+            + "that it is intact and that this member is stopped first");
+        FindingKind severity = plan.Kind == StartKind.Refuse ? FindingKind.Error : FindingKind.Warning;
+        AddIf(plan.Cause is not null, severity, plan.Cause?.Message);
+        AddIf(preview.IsRemoved, FindingKind.Error, StartAdvice.AfterRemoval(options));
+        AddIf(preview.LatentDamage is not null, FindingKind.Error, $"{preview.LatentDamage}; run `etcdutl verify`");
+        AddIf(
+            options.Member.TakeOverFrom.Length > 0 && plan.Kind != StartKind.TakeOver, FindingKind.Unchecked,
+            "the outcome of --take-over-from, which the surviving members negotiate after their restart");
+        AddAll(FindingKind.Warning, plan.Warnings);
+        if (preview.IsOfEtcd)
+        {
+            AddAll(FindingKind.Precaution, MigrationNotes.Precautions(preview));
+            AddAll(FindingKind.Enables, MigrationNotes.Features(options, preview.Facts.Options));
+        }
+
+        if (plan.Release is { } release && preview.Facts.Log is { } log)
+        {
+            V2ContentCheck.Check(ReleaseDefaults.V2Deprecation(options, release), log.V2);
+        }
+    }
+
+    private void AddIf(bool applies, FindingKind kind, string? text) => AddAll(kind, applies ? [text!] : []);
+
+    private void AddAll(FindingKind kind, IEnumerable<string> texts)
+    {
+        foreach (string text in texts)
+        {
+            report.Add(kind, text);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using System.Text;
+using Netcd.Etcd.Check;
+using Netcd.Server.Logging;
+using Netcd.Server.Tests.Tls;
+using Netcd.TestSupport;
+
+namespace Netcd.Server.Tests.Hosting;
+
+/// <summary><c>etcd check</c> on settings, certificates and paths. An <c>@</c> stands for an empty directory.</summary>
+public sealed class CheckCommandTests
+{
+    private const string Secure = "--listen-client-urls=https://127.0.0.1:1 --advertise-client-urls=https://127.0.0.1:1";
+
+    [Theory]
+    [InlineData("--name=default", 0, "8e9e05c52164694d of cluster cdf818194e3a8c32")]
+    [InlineData("-w json --emulated-version=3.6", 0, "\"emulatedVersion\":\"3.6\"")]
+    [InlineData("--initial-cluster-state=existing", 0, "would join")]
+    [InlineData("--proxy=on", 0, "v2 proxy")]
+    [InlineData("--discovery-srv=example.invalid", 0, "SRV records")]
+    [InlineData("--experimental-memory-mlock", 0, "deprecated")]
+    [InlineData("--name=a", 0, "ETCD_TYPO")]
+    [InlineData(Secure + " --auto-tls --log-outputs=@/log --audit-log-path=@/a/log --backup-to=@/b", 0, "OK")]
+    [InlineData(Secure, 1, "--cert-file")]
+    [InlineData("--nmae=a --write-out=json", 1, "did you mean --name?\"}")]
+    [InlineData("--election-timeout=100", 1, "--heartbeat-interval")]
+    [InlineData("--initial-cluster=other=http://localhost:2380", 1, "couldn't find local name")]
+    [InlineData("--config-file=@/missing", 1, "no such file")]
+    [InlineData("--quota-file=@/missing", 1, "--quota-file")]
+    [InlineData("--auth-token=other", 1, "simple or jwt")]
+    public void Settings_are_judged_without_creating_a_file(string flags, int status, string text) =>
+        Check(flags, status, text);
+
+    [UnixFact]
+    public void Paths_that_cannot_be_written_are_errors()
+    {
+        Check("--log-outputs=@/missing/log", 1, "cannot write");
+        Check("--wal-dir=/dev/null/wal", 1, "/dev/null is not a directory");
+        Check("--audit-log-path=@", 1, "is a directory");
+    }
+
+    [Theory]
+    [InlineData("client", "")]
+    [InlineData("peer", "peer-")]
+    public void Certificates_must_match_their_key_CA_URL_and_the_date(string port, string prefix)
+    {
+        using var root = new TestAuthority();
+        using var other = new TestAuthority("other");
+        using TestAuthority issuer = root.Intermediate("issuer");
+        issuer.Issue("good", address: IPAddress.Loopback, validToDays: 90).Dispose();
+        issuer.Issue("elsewhere", dns: "example.invalid").Dispose();
+        issuer.Issue("old", address: IPAddress.Loopback, validFromDays: -9, validToDays: -1).Dispose();
+        issuer.Issue("early", address: IPAddress.Loopback, validFromDays: 1).Dispose();
+        string urls = port == "client" ? Secure
+            : "--name=a --listen-peer-urls=https://127.0.0.1:1 --initial-advertise-peer-urls=https://127.0.0.1:1";
+        string Flags(string name, string? key = null, TestAuthority? trusted = null) =>
+            $"{urls} --{prefix}cert-file={issuer.CertFile(name)} --{prefix}key-file={issuer.KeyFile(key ?? name)} "
+            + $"--{prefix}trusted-ca-file={(trusted ?? root).CaFile}";
+
+        Assert.DoesNotContain("x509", Check(Flags("good"), 0, "OK"));
+        Assert.DoesNotContain("x509", Check(Flags("good", trusted: issuer), 0, "OK"));
+        Check(Flags("good", key: "old"), 1, "private key does not match");
+        Check(Flags("good", trusted: other), port == "peer" ? 1 : 0, "unknown authority");
+        Check(Flags("elsewhere"), 1, "does not match the advertised URL");
+        Check(Flags("old"), 1, "has expired");
+        Check(Flags("early"), 1, "is not valid until");
+    }
+
+    private static string Check(string flags, int status, string text)
+    {
+        using var directory = new TempFolder();
+        using var output = new MemoryStream();
+        var variables = new Dictionary<string, string> { ["ETCD_DATA_DIR"] = directory["data"], ["ETCD_TYPO"] = "1" };
+        int actual = new CheckCommand(new StandardStreams(output, output), variables, TimeProvider.System)
+            .Run("etcd", [.. flags.Split(' ').Select(word => word.Replace("@", directory.Path))]);
+
+        string report = Encoding.UTF8.GetString(output.ToArray());
+        Assert.True(actual == status && report.Contains(text, StringComparison.Ordinal), report);
+        Assert.Empty(Directory.GetFileSystemEntries(directory.Path));
+        return report;
+    }
+}
