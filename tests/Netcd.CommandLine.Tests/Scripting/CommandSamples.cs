@@ -11,6 +11,7 @@ internal static class CommandSamples
     /// </summary>
     private static readonly string[] Arguments =
     [
+        "etcd check: --data-dir=DATA",
         "etcd init: --dir NEW a=127.0.0.1", "etcd gateway start: --listen-addr=127.0.0.1:0 --endpoints=SERVER",
         "etcd grpc-proxy start: --listen-addr=127.0.0.1:0 --endpoints=SERVER --data-dir=NEW",
         "etcdctl get: a z", "etcdctl put: k v", "etcdctl del: x y --range", "etcdctl compaction: 1", "etcdctl du: k",
@@ -37,6 +38,7 @@ internal static class CommandSamples
         "v2 role grant: --path=/k --read r", "v2 role revoke: --path=/k --read r",
         "etcdutl backup: --data-dir=DATA --backup-dir=NEW", "etcdutl backup list: NEW", "etcdutl backup verify: NEW",
         "etcdutl restore: NEW --data-dir=NEW", "etcdutl recover: DATA", "etcdutl du: DB k", "etcdutl hashkv: DB",
+        "etcdutl replay: DB DB --data-dir=DATA",
         "etcdutl check v2store: --data-dir=DATA", "etcdutl defrag: --data-dir=DATA", "etcdutl verify: --data-dir=DATA",
         "etcdutl migrate: --data-dir=DATA --target-version=3.6", "etcdutl migrate04: --data-dir=DATA",
         "etcdutl snapshot status: DB", "etcdutl snapshot restore: DB --data-dir=NEW", "etcdutl bbolt buckets: DB",
@@ -48,7 +50,8 @@ internal static class CommandSamples
 
     private static readonly (string Name, bool IsGroup)[] All =
     [
-        ("etcd --version", false), ("etcd init", false), ("etcd gateway", true), ("etcd gateway start", false),
+        ("etcd --version", false), ("etcd init", false),
+        ("etcd check", false), ("etcd gateway", true), ("etcd gateway start", false),
         ("etcd grpc-proxy", true), ("etcd grpc-proxy start", false),
         .. Below(Etcdctl.CommandTable.Root, "etcdctl"),
         .. Below(Etcdctl.Classic.ClassicTable.Root, "v2"),
