@@ -3,16 +3,17 @@
 #
 #   scripts/etcd-tests.sh e2e BIN [REGEX]
 #       End-to-end tests. BIN holds etcd, etcdctl and etcdutl, for example artifacts/netcd, or netcd's etcd beside real tools; the tests of
-#       upgrades and mixed clusters want an older release as BIN/etcd-last-release. Default: all but three that hang, see docs/reference/compatibility.md.
+#       upgrades and mixed clusters want an older release as BIN/etcd-last-release. By default, all run but those that hang.
+#       Any result other than the one in etcd-tests-expected.txt fails the run. JOBS=N runs N tests at a time.
 #   scripts/etcd-tests.sh functional BIN [CASE...]
 #       The functional tester: three members under load, one fault after another, then the members' hashes are compared. CASE: names of
 #       tests/functional/functional.yaml; default: its list. FAILPOINTS wants a server from scripts/failpoints.sh in BIN.
 #
 # Nothing is installed: packages, the Go compiler among them, are unpacked into a cache of 2 GB (NETCD_CACHE). Needs root, for networks of
-# its own in which the tests' fixed ports are free. Exit code 1 when a test fails.
+# its own in which the tests' fixed ports are free. The exit status is 1 after a failure.
 set -euo pipefail
 usage() {
-  sed -n '2,14p' "$0" | sed 's/^# \?//' >&2
+  sed -n '2,13p' "$0" | sed 's/^# \?//' >&2
   exit 2
 }
 [[ $# -ge 2 && $1 =~ ^(e2e|functional)$ && -x $2/etcd ]] || usage
@@ -20,7 +21,7 @@ suite=$1
 bin=$(realpath "$2")
 here=$(realpath "$(dirname "$0")")
 shift 2
-cache=${NETCD_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/netcd}/etcd-tests
+cache=${NETCD_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/netcd}/etcd-tests-3.5.30
 export GOROOT=$cache/root/usr/lib/go GOPATH=$cache/root/usr/share/gocode GOCACHE=$cache/build GO111MODULE=off GOTOOLCHAIN=local GOFLAGS=
 tests=$GOPATH/src/go.etcd.io/etcd/tests
 work=$(mktemp -d)
@@ -47,31 +48,37 @@ alone() {
   unshare -n sh -c 'ip link set lo up && exec "$@"' sh "$@"
 }
 
+# After a failure that leaves a goroutine behind, etcd's tests skip all that follow, so each gets its own process. Some
+# also leave files in their working directory, which must be beside the fixtures.
+run_test() {
+  local name=$1 subtests=$2 log=$work/logs/$1 directory
+  directory=$(mktemp -d -p "$tests")
+  (cd "$directory" && TMPDIR=$work/tmp alone "$work/e2e.test" -test.v -test.timeout 5m -bin-dir="$bin" \
+    -cert-dir="$tests/fixtures" -test.run "^$name\$$subtests") >"$log" 2>&1 ||
+    echo "--- FAIL: $name (exit status $?)" >>"$log"
+  rm -rf "$directory"
+  echo "$name $(sed -nE "s/^--- (PASS|FAIL|SKIP): $name .*/\1/p" "$log" | tail -1)" | tee -a "$work/results" >&2
+}
+
 e2e() {
-  local regex=${1:-} log=$work/log name
-  local hanging='^Test(EtcdPeer(Multi)?CNAuth|CompactHashCheckDetectCorruptionInterrupt)$'
+  local regex=${1:-.} expected=$here/etcd-tests-expected.txt name
   # The tests expect the output of 3.5, and a new cluster would emulate the newest release.
   export ETCD_EMULATED_VERSION=${ETCD_EMULATED_VERSION:-3.5}
   echo "building the tests" >&2
   (cd "$tests/e2e" && "$GOROOT/bin/go" test -c -o "$work/e2e.test" .)
-  [[ -n $regex ]] || regex="^($("$work/e2e.test" -test.list . | grep ^Test | grep -vE "$hanging" | paste -sd'|'))\$"
-  mkdir "$work/tmp"
-  : >"$log"
-  # Some tests leave their data in the default directory, where the next run would find it.
-  rm -rf "$tests"/e2e/*.etcd
-  # After a failure that leaves a goroutine behind, etcd's tests skip all that follow in the same process.
+  mkdir "$work/tmp" "$work/logs"
+  : >"$work/results"
   for name in $("$work/e2e.test" -test.list "${regex%%/*}" | grep ^Test); do
-    echo "$name" >&2
-    (cd "$tests/e2e" && TMPDIR=$work/tmp alone "$work/e2e.test" -test.v -test.timeout 15m -bin-dir="$bin" \
-      -cert-dir="$tests/fixtures" -test.run "^$name\$${regex#"${regex%%/*}"}") >>"$log" 2>&1 ||
-      grep -q "^--- FAIL: $name " "$log" || echo "--- FAIL: $name (crashed or timed out)" >>"$log"
+    if [[ $# == 0 ]] && grep -qx "$name HANG" "$expected"; then
+      continue
+    fi
+    while (($(jobs -pr | wc -l) >= ${JOBS:-1})); do wait -n; done
+    run_test "$name" "${regex#"${regex%%/*}"}" &
   done
-  grep -E '^--- (FAIL|SKIP)' "$log" || true
-  local passed failed skipped
-  passed=$(grep -c '^--- PASS' "$log" || true) failed=$(grep -c '^--- FAIL' "$log" || true) skipped=$(grep -c '^--- SKIP' "$log" || true)
-  cp "$log" "$cache/e2e.log"
-  echo "$passed passed, $failed failed, $skipped skipped; see $cache/e2e.log"
-  [[ $failed == 0 && $passed != 0 ]]
+  wait
+  find "$work/logs" -type f -exec cat {} + >"$cache/e2e.log"
+  echo "The output is in $cache/e2e.log." >&2
+  awk -f "$here/etcd-tests-verdict.awk" "$expected" "$work/results"
 }
 
 # The tester's parts are libraries in the package; these are their commands.

@@ -196,6 +196,17 @@ public sealed class InitTests : IDisposable
         Assert.False(Directory.Exists(Out));
     }
 
+    [Fact]
+    public void A_changed_address_gets_the_advice_to_keep_the_directory()
+    {
+        Run("a=127.0.0.1");
+
+        string error = Run(["a=127.0.0.2"], expected: 1);
+
+        Assert.Contains($"move {Path.Join(Out, "a")} aside", error);
+        Assert.DoesNotContain("remove", error);
+    }
+
     private Dictionary<string, string> Files() =>
         Directory.GetFiles(Out, "*", SearchOption.AllDirectories).ToDictionary(path => Path.GetRelativePath(Out, path), File.ReadAllText);
 
