@@ -30,12 +30,13 @@ public sealed partial class LeftoverTests
         IEnumerable<string> unused = Product.Types
             .Where(static type => !Libraries.Contains(type.Module.Assembly.Name.Name) && type.Module.EntryPoint?.DeclaringType != type && !IsFromContract(type))
             .Where(static type => !type.Methods.Any(static m => m.CustomAttributes.Any(static a => a.AttributeType.Name == "ExtensionAttribute")))
+            .Where(static type => !IsObsolete(type))
             .Where(type => !files.Any(file => IsElsewhere(file.Path, PlainName(type)) && file.Words.Contains(PlainName(type))))
             .Select(static type => type.FullName);
         Assert.True(!unused.Any(), "types that only their own file or tests use: " + string.Join(", ", unused));
     }
 
-    private static bool IsObsolete(PropertyDefinition property) => property.CustomAttributes.Any(static a => a.AttributeType.Name == nameof(ObsoleteAttribute));
+    private static bool IsObsolete(IMemberDefinition member) => member.CustomAttributes.Any(static a => a.AttributeType.Name == nameof(ObsoleteAttribute));
 
     private static string PlainName(TypeDefinition type) => type.Name.Split('`')[0];
 

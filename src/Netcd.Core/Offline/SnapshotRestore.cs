@@ -4,7 +4,6 @@ using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
-using Netcd.Core.Offline;
 using Netcd.Core.V2;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;

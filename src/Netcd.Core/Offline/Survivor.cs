@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
-using Netcd.Core.Offline;
 using Netcd.Raft;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;

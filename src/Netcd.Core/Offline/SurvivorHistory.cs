@@ -1,14 +1,13 @@
 using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Mvcc;
-using Netcd.Offline;
 using Netcd.Primitives.Checksums;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Offline;
+namespace Netcd.Offline;
 
 /// <summary>Compares the histories of data directories, which can differ after a rollback or a takeover.</summary>
 /// <remarks>

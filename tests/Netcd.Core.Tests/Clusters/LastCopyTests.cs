@@ -1,5 +1,4 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Offline;
 using Netcd.Offline;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;

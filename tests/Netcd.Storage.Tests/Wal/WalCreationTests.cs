@@ -24,7 +24,7 @@ public sealed class WalCreationTests
     }
 
     [Fact]
-    public void A_new_log_replaces_left_overs()
+    public void A_new_log_replaces_an_unfinished_one_and_keeps_other_files()
     {
         _disk.WriteFile("/data/member/wal.tmp/0000000000000000-0000000000000000.wal", "half a log"u8);
         _disk.WriteFile("/data/member/wal/notes.txt", "no log"u8);
@@ -32,7 +32,7 @@ public sealed class WalCreationTests
         Create().Close();
         Assert.True(WriteAheadLog.Exists(_disk, WalPath));
         Assert.Equal(["wal"], _disk.List("/data/member"));
-        Assert.Equal(["0000000000000000-0000000000000000.wal"], _disk.List(WalPath));
+        Assert.Equal(["0000000000000000-0000000000000000.wal", "notes.txt"], _disk.List(WalPath));
     }
 
     [Fact]
