@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Time.Testing;
 using Netcd.Server.Events;
+using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Events;
 
@@ -8,7 +8,7 @@ public sealed class EventJournalTests
     [Fact]
     public void A_full_journal_drops_its_oldest_event_and_says_how_far_it_reaches()
     {
-        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch);
+        var clock = new ManualTimeProvider(DateTimeOffset.UnixEpoch);
         var journal = new EventJournal(clock);
         for (int i = 0; i < EventJournal.Capacity + 10; i++)
         {

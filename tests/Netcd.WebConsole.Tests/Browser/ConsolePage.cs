@@ -16,7 +16,8 @@ internal sealed class ConsolePage : IAsyncDisposable
         page.Console += (_, message) =>
         {
             // The browser logs each request that fails, and many tests make one fail on purpose.
-            if (message.Type == "error" && !message.Text.StartsWith("Failed to load resource", StringComparison.Ordinal))
+            if (message.Type == "error"
+                && !message.Text.StartsWith("Failed to load resource", StringComparison.Ordinal))
             {
                 _errors.Enqueue(message.Text);
             }

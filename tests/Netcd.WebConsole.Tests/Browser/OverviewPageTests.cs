@@ -28,7 +28,7 @@ public sealed class OverviewPageTests(Chromium browser)
 
         await etcd.Members[2].RestartAsync();
         await Expect(console.Headline).ToContainTextAsync("3 of 3 members up");
-        await Expect(console.Page.Locator(".events")).ToContainTextAsync("m3 returned, as seen by m1");
+        await Expect(console.Page.Locator(".recent")).ToContainTextAsync("m3 returned, as seen by m1");
         foreach (string title in (string[])["Request latency", "Errors per second"])
         {
             ILocator chart = console.Page.Locator(".chart", new() { HasText = title });

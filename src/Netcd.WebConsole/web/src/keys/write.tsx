@@ -35,6 +35,7 @@ export function WriteDialog({ current, next, title, close, done }: Props) {
   const [error, setError] = useState<ApiError | null>(null);
   const [isBusy, setBusy] = useState(false);
   const breaksJson = useMemo(() => holdsJson(against?.value ?? '') && !holdsJson(next.value), [against, next.value]);
+  const isRisky = isOvertaken || breaksJson;
 
   const write = async () => {
     setBusy(true);
@@ -95,7 +96,7 @@ export function WriteDialog({ current, next, title, close, done }: Props) {
         <button type="button" onClick={close}>
           Back
         </button>
-        <button type="button" class={isOvertaken || breaksJson ? 'danger' : 'primary'} disabled={isBusy} onClick={write}>
+        <button type="button" class={isRisky ? 'danger' : 'primary'} disabled={isBusy} onClick={write}>
           {isOvertaken ? 'Overwrite' : 'Write'}
         </button>
       </footer>

@@ -16,9 +16,10 @@ const rate = (value: number): string => (value < 10 ? value.toFixed(1) : compact
 /** A member knows its own requests at all times, but those of the others only while a page is open. */
 function figuresOf(isMember: boolean): Figure[] {
   const scope = isMember ? ' (this member)' : '';
+  const reads = isMember ? 'memberReadsPerSecond' : 'readsPerSecond';
   return [
     { title: 'Writes per second', of: (p) => p.putsPerSecond, format: rate },
-    { title: `Reads per second${scope}`, of: (p) => (isMember ? p.memberReadsPerSecond : p.readsPerSecond), format: rate },
+    { title: `Reads per second${scope}`, of: (p) => p[reads], format: rate },
     { title: `Request latency, p99${scope}`, of: (p) => p.latencyMs, format: milliseconds },
     { title: `Errors per second${scope}`, of: (p) => p.errorsPerSecond, format: rate },
     { title: 'Round trip', of: (p) => p.roundTripMs, format: milliseconds },
@@ -56,6 +57,7 @@ export function Charts() {
     return null;
   }
   const end = Math.max(times.at(-1)!, (overview.value?.at ?? 0) / 1_000);
+  const range: [number, number] = [end - seconds, end];
   return (
     <section class="charts" aria-label="Charts">
       <div class="toolbar">
@@ -78,7 +80,7 @@ export function Charts() {
       {figures.map(
         ({ title, format, isStock }, i) =>
           (isMember || lines[i]!.some((v) => v !== null)) && (
-            <Chart key={title} {...{ title, format, isStock, times, events }} values={lines[i]!} range={[end - seconds, end]} />
+            <Chart key={title} {...{ title, format, isStock, times, events, range }} values={lines[i]!} />
           ),
       )}
     </section>

@@ -9,7 +9,7 @@ const FEW = 8;
 export function Events({ of: { events, eventsSince } }: { of: Overview }) {
   const [showsAll, setShowsAll] = useState(false);
   return (
-    <section class="panel events" aria-labelledby="events">
+    <section class="panel recent" aria-labelledby="events">
       <header>
         <h2 id="events">Recent events</h2>
         {eventsSince && <small>since {time(eventsSince)}</small>}

@@ -47,6 +47,7 @@ export function Chart({ title, times, values, format, isStock, range, events }: 
       ticks: { show: false },
       grid: { stroke: faint(muted), width: 1 },
     };
+    const points = { show: false, filter: isolated, size: 4, fill: color };
     plot.current = new uPlot(
       {
         width: box.current!.clientWidth,
@@ -69,7 +70,7 @@ export function Chart({ title, times, values, format, isStock, range, events }: 
         },
         cursor: { y: false, drag: { x: false, y: false }, points: { size: 6, fill: color } },
         hooks: { setCursor: [(u) => setAt(u.cursor.idx ?? null)] },
-        series: [{}, { stroke: color, width: 1.5, fill: faint(color), points: { show: false, filter: isolated, size: 4, fill: color } }],
+        series: [{}, { stroke: color, width: 1.5, fill: faint(color), points }],
       },
       [times, values],
       box.current!,
@@ -103,7 +104,8 @@ export function Chart({ title, times, values, format, isStock, range, events }: 
       <div class="marks" aria-hidden="true" style={{ margin: `${TOP}px ${RIGHT}px ${BOTTOM}px ${LEFT}px` }}>
         {events.map(({ at, kind, text }, i) => {
           const share = Math.min(1, (at / 1_000 - range[0]) / (range[1] - range[0]));
-          return share >= 0 && <span key={i} data-kind={kind} title={`${time(at)} ${text}`} style={{ left: `${share * 100}%` }} />;
+          const style = { left: `${share * 100}%` };
+          return share >= 0 && <span key={i} data-kind={kind} title={`${time(at)} ${text}`} style={style} />;
         })}
       </div>
     </figure>
