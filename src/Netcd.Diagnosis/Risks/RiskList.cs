@@ -27,6 +27,7 @@ internal static class RiskList
             .Concat(CoverageRisks.Of(sample))
             .Concat(Connections(sample))
             .Concat(ClockRisks.Of(sample))
+            .Concat(DescriptorRisks.Of(sample))
             .Concat(BackupRisks.Of(sample))
             .Concat(SettingRisks.Of(sample))
             .Concat(sample.Members.SelectMany(Records))
