@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Client;
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sampling;
+using Netcd.Processes;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
@@ -35,6 +36,12 @@ public sealed class EventTests
 
         await using var sampler = new ClusterSampler(new ClientSource(client), TimeProvider.System);
         ClusterSample sample = await sampler.LookAsync();
+
+        // On a busy machine, the requests of a sample can time out.
+        await Poll.UntilAsync(
+            "a sample with events",
+            TimeSpan.FromMinutes(1),
+            async () => (sample = await sampler.LookAsync()).Members[0].Events is not null);
 
         Assert.Equal(
             [

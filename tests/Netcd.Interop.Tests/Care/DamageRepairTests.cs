@@ -37,7 +37,9 @@ public sealed class DamageRepairTests
             Assert.Equal((id, "amount=1"), (answer.Header.MemberId, answer.Kvs[0].Value.ToStringUtf8()));
             Assert.Equal(1, damaged.Process.Runs);
             await cluster.EqualAsync();
-            Assert.Contains("has repaired damaged data", damaged.Process.Ctl(NetcdServer.Tools, "doctor").StdoutText);
+            Assert.Matches(
+                "has repaired damaged data.*repaired its database.*began to repair",
+                damaged.Process.Ctl(NetcdServer.Tools, "doctor", "-w", "json").StdoutText);
         });
     }
 

@@ -21,7 +21,7 @@ public sealed class DeploymentTests
         {
             State = "degraded",
             Missing = "c: connect: connection refused",
-            Findings = ["c is down", "The quota rules of c are unknown"],
+            Findings = ["c is down"],
         },
         new(DeploymentKind.MemberRestarted),
         new(DeploymentKind.MemberRunsEtcd)

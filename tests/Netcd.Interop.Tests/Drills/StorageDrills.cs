@@ -11,7 +11,7 @@ internal static class StorageDrills
     public static async Task HistoryWithRetentionAsync(Operator person)
     {
         await FillAsync(person, static _ => "big");
-        await person.DiagnoseAsync("healthy", "compacted early");
+        await person.DiagnoseAsync("healthy", "(?s)compacted early.*compacted the history early to free space");
     }
 
     public static async Task HistoryWithoutRetentionAsync(Operator person)
