@@ -75,7 +75,8 @@ internal static class ServerOptions
         CrlFile = Full(tls.CrlFile),
     };
 
-    private static string Full(string path) => path.Length == 0 || Path.IsPathRooted(path) ? path : Path.GetFullPath(path);
+    private static string Full(string path) =>
+        path.Length == 0 || Path.IsPathRooted(path) ? path : Path.GetFullPath(path);
 
     private static IReadOnlyList<EtcdUrl> Read(string setting, string text) =>
         EtcdUrlList.TryParse(text, out IReadOnlyList<EtcdUrl> urls, out string error) ? urls : throw new MemberStartException($"EmbeddedEtcdOptions.{setting}: {error}");

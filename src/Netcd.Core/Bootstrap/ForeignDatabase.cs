@@ -23,7 +23,8 @@ internal static class ForeignDatabase
 
         // A cluster that was bootstrapped with the same flags has the same IDs, so only its history differs.
         if (database.AppliedTerm > 0 && database.AppliedIndex > log.Start.Index && database.AppliedIndex <= log.End
-            && log.Entries[database.AppliedIndex - log.Start.Index - 1].Term is var term && term != database.AppliedTerm)
+            && log.Entries[database.AppliedIndex - log.Start.Index - 1].Term is var term
+            && term != database.AppliedTerm)
         {
             return $"its entry {database.AppliedIndex} has term {database.AppliedTerm} instead of {term}";
         }

@@ -10,7 +10,8 @@ namespace Netcd.Core.Bootstrap;
 /// <param name="Members">All members as this one was told, ascending.</param>
 /// <param name="Remotes">The members of a cluster that exists already; empty when it is founded now.</param>
 /// <param name="Release">What this member stands for there.</param>
-internal sealed record FormedCluster(ulong SelfId, ulong ClusterId, ImmutableArray<Member> Members, ImmutableArray<Member> Remotes, EtcdRelease Release)
+internal sealed record FormedCluster(
+    ulong SelfId, ulong ClusterId, ImmutableArray<Member> Members, ImmutableArray<Member> Remotes, EtcdRelease Release)
 {
     public WalMetadata Identity => new(SelfId, ClusterId);
 }

@@ -20,7 +20,7 @@ internal sealed record InspectedLog(
     public Entry[] Entries { get; } = [.. Wal.Content.Entries.Select(
         static e => new Entry { Type = (EntryType)e.Type, Term = e.Term, Index = e.Index, Data = e.Data })];
 
-    /// <summary>Whether the log begins at an earlier snapshot than the newest, because the database is behind.</summary>
+    /// <summary>Whether the log begins before the newest snapshot, because the database is behind.</summary>
     public bool IsRewound { get; init; }
 
     /// <summary>Whether the database that was received with the snapshot is not in its place yet.</summary>

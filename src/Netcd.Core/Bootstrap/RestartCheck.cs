@@ -77,7 +77,8 @@ internal sealed class RestartCheck(StartFacts facts, InspectedLog log)
         !Database.IsBlank && Database.AppliedIndex < Snapshot?.Index && !log.HasReceivedDatabase
             ? new($"{DatabasePath} has applied entry {Database.AppliedIndex}, but the snapshot next to it is at entry "
                 + $"{Snapshot!.Index}")
-        : facts.Repair is { } repair && (Database.IsBlank || Database.AppliedIndex < Snapshot?.Index) ? new(repair.Cause)
+        : facts.Repair is { } repair && (Database.IsBlank || Database.AppliedIndex < Snapshot?.Index)
+            ? new(repair.Cause)
         : null;
 
     private StartPlan WithRelease(StartPlan plan, ulong committed)
@@ -85,7 +86,8 @@ internal sealed class RestartCheck(StartFacts facts, InspectedLog log)
         // A member that starts from its database does not replay the entries that the database already holds.
         Entry[] replayed =
             log.IsFromDatabase ? [.. log.Entries.Where(entry => entry.Index > Database.AppliedIndex)] : log.Entries;
-        var check = new ReleaseCheck(log.Membership.With(downgrade: Database.Membership.Downgrade), replayed, committed);
+        var check =
+            new ReleaseCheck(log.Membership.With(downgrade: Database.Membership.Downgrade), replayed, committed);
         List<string> warnings = [];
         EtcdRelease release = new ReleaseChoice(facts.Options).ForRestart(
             check.VersionToFollow(Database),

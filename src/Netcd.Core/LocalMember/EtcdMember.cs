@@ -265,7 +265,8 @@ public sealed partial class EtcdMember
     internal string TemporaryPath(string name) => $"{_environment.Files.SnapshotPath}/tmp-{name}";
 
     /// <summary>Asks the host to stop the member.</summary>
-    internal void Fault(Exception reason) => _faults.Report(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
+    internal void Fault(Exception reason) =>
+        _faults.Report(reason is RaftContractException { IsOfLostEntries: true } ? ExplainLoss(reason) : reason);
 
     private InvariantViolationException ExplainLoss(Exception reason) =>
         new($"{reason.Message}: {RecoveryAdvice.AfterConflict(MemberId)}", reason);

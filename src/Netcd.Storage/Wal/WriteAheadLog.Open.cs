@@ -20,11 +20,14 @@ public sealed partial class WriteAheadLog
     /// </param>
     /// <exception cref="WalException">The WAL is locked, is damaged, or does not contain the mark.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static WriteAheadLog Open(IDisk disk, string directory, WalSnapshotMark start, WalOptions options, ILog log, out WalContent content, Action<WalContent>? examine = null) =>
+    public static WriteAheadLog Open(
+        IDisk disk, string directory, WalSnapshotMark start, WalOptions options, ILog log, out WalContent content,
+        Action<WalContent>? examine = null) =>
         Open(disk, directory, start, options, log, examine, known: null, out content);
 
     /// <summary>Opens an inspected WAL for appending. If it has changed since then, it counts as locked.</summary>
-    internal static WriteAheadLog Open(IDisk disk, string directory, WalInspection known, WalOptions options, ILog log) =>
+    internal static WriteAheadLog Open(
+        IDisk disk, string directory, WalInspection known, WalOptions options, ILog log) =>
         Open(disk, directory, known.Start, options, log, known.RequireSame, known, out _);
 
     private static WriteAheadLog Open(

@@ -103,7 +103,8 @@ public sealed class EveryCommandTests(SharedServer server)
             // A different error shows that the command has noticed the argument.
             ToolRun surplus = await RunAsync(command, url, directory.Path, Unreachable(), Surplus);
             bool isRefused = surplus.ExitCode > 0 && LastError(surplus) != LastError(plain);
-            Expect(isRefused || (surplus.Error + surplus.Output).Contains(Surplus), command, "a surplus argument", surplus);
+            bool isNamed = (surplus.Error + surplus.Output).Contains(Surplus);
+            Expect(isRefused || isNamed, command, "a surplus argument", surplus);
         }
     }
 

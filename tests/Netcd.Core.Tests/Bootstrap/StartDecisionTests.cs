@@ -2,7 +2,6 @@ using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Core.Tests.WholeMember;
 using Netcd.Raft;
-using Netcd.Storage;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -28,7 +27,7 @@ public sealed class StartDecisionTests
     private static readonly StartFacts Used = Empty with { Log = LogOf(New.Identity, 1, 1, 2) };
     private static readonly StartFacts Added = Empty with { Log = LogOf(Running.Identity) };
     private static readonly StartFacts BadWal = Empty with { LogDamage = new(WalFailure.CrcMismatch, "crc") };
-    private static readonly StartFacts BadDatabase = Used with { DatabaseDamage = new InvalidDatabaseException("page") };
+    private static readonly StartFacts BadDatabase = Used with { DatabaseDamage = new("page") };
     private static readonly MemberOptions Existing = Options with { IsNewCluster = false };
     private static readonly MemberOptions Rejoining = Options with { AutoRejoin = true };
     private static readonly MemberOptions Joining = Options with { AutoJoin = true };
@@ -78,7 +77,8 @@ public sealed class StartDecisionTests
 
     [Fact]
     public void Every_plan_has_a_row() =>
-        Assert.Empty(Enum.GetValues<StartKind>().Except(Rows.Values.Select(static f => StartDecision.Decide(f[0]).Kind)));
+        Assert.Empty(Enum.GetValues<StartKind>()
+            .Except(Rows.Values.Select(static f => StartDecision.Decide(f[0]).Kind)));
 
     [Theory]
     [InlineData("staging", 10, 20, "unknown members")]
@@ -98,7 +98,8 @@ public sealed class StartDecisionTests
         SimMember Write(string cluster, string prefix, int count)
         {
             var member = new SimMember(
-                1, o => o with { InitialClusterToken = cluster, SnapshotCount = snapshotCount, WalSegmentBytes = 9000 });
+                1,
+                o => o with { InitialClusterToken = cluster, SnapshotCount = snapshotCount, WalSegmentBytes = 9000 });
             member.Start();
             foreach (int key in Enumerable.Range(0, count))
             {

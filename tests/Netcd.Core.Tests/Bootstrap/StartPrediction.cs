@@ -7,7 +7,8 @@ namespace Netcd.Core.Tests.Bootstrap;
 /// <summary>Compares a start with its dry run, so that every test of damaged files also tests the prediction.</summary>
 internal static class StartPrediction
 {
-    public static async Task<EtcdMember> VerifyAsync(MemberOptions options, MemoryDisk disk, Func<Task<EtcdMember>> open)
+    public static async Task<EtcdMember> VerifyAsync(
+        MemberOptions options, MemoryDisk disk, Func<Task<EtcdMember>> open)
     {
         // A dry run cannot foresee the faults that a test injects during the start.
         if (disk is not { Faults: null, CrashAtEffect: long.MaxValue, Capacity: long.MaxValue })

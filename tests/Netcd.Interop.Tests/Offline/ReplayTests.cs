@@ -157,9 +157,9 @@ public sealed class ReplayTests : IDisposable
     private void Alter(string from, string to, string bucket, Action<WriteBucket> change)
     {
         File.WriteAllBytes(_files[to], File.ReadAllBytes(_files[from])[..^32]);
-        using (var database = BoltDatabase.Open(new LocalDisk(), _files[to], new() { GrowthStep = 0 }, NullLog.Instance))
+        using (var file = BoltDatabase.Open(new LocalDisk(), _files[to], new() { GrowthStep = 0 }, NullLog.Instance))
         {
-            using WriteTransaction write = database.BeginWrite();
+            using WriteTransaction write = file.BeginWrite();
             change(write.GetOrCreateBucket(Encoding.ASCII.GetBytes(bucket)));
             write.Commit();
         }

@@ -10,7 +10,8 @@ namespace Netcd.Server.Tests.Hosting;
 /// <summary><c>etcd check</c> on settings, certificates and paths. An <c>@</c> stands for an empty directory.</summary>
 public sealed class CheckCommandTests
 {
-    private const string Secure = "--listen-client-urls=https://127.0.0.1:1 --advertise-client-urls=https://127.0.0.1:1";
+    private const string Secure =
+        "--listen-client-urls=https://127.0.0.1:1 --advertise-client-urls=https://127.0.0.1:1";
 
     [Theory]
     [InlineData("--name=default", 0, "8e9e05c52164694d of cluster cdf818194e3a8c32")]

@@ -247,10 +247,11 @@ public sealed class ReleaseJudge(SimCluster cluster)
             return; // The cluster rises.
         }
 
-        // The upgrade can also be part of a snapshot that the member has received but not yet applied.
+        // The upgrade can also be part of a snapshot that the member has received but not yet applied. One that
+        // rebuilds its database passes through earlier versions, but serves no client until it has caught up.
         string received = SnapshotDirectory.DatabasePath("/data/member/snap", log.SnapshotIndex);
-        if (log.SnapshotIndex > applied && files.FileExists(received)
-            && StoredVersion.Read(files, received).Cluster > stored)
+        if (log.SnapshotIndex > applied
+            && (!files.FileExists(received) || StoredVersion.Read(files, received).Cluster > stored))
         {
             return;
         }

@@ -18,7 +18,7 @@ internal sealed class RecordComparison
 
     private readonly HashSet<(string User, string Password)> _passwords = [];
 
-    /// <summary>Remembers a password that etcd 3.4 has logged, because each member hashes it with its own salt.</summary>
+    /// <summary>Remembers a password that etcd 3.4 has logged, because each member salts it differently.</summary>
     public void Observe(ReadOnlySpan<byte> entry)
     {
         InternalRequestView.TryParse(entry, out InternalRequestView request);

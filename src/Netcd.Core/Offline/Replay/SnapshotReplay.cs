@@ -72,7 +72,8 @@ internal sealed class SnapshotReplay(IToolWorld world)
     private static bool StoresCheckpoints(ReplaySnapshot snapshot)
     {
         bool found = false;
-        snapshot.Reader.ForEach(BucketId.Lease, (_, lease) => !(found = Lease.Parser.ParseFrom(lease).RemainingTTL > 0));
+        snapshot.Reader.ForEach(
+            BucketId.Lease, (_, lease) => !(found = Lease.Parser.ParseFrom(lease).RemainingTTL > 0));
         return found;
     }
 
@@ -127,7 +128,8 @@ internal sealed class SnapshotReplay(IToolWorld world)
     private void RequireRoom(long bytes)
     {
         const long Margin = 128 << 20;
-        if (!world.Disk.DirectoryExists(TemporaryDirectory) || world.Disk.FreeBytes(TemporaryDirectory) < bytes + Margin)
+        if (!world.Disk.DirectoryExists(TemporaryDirectory)
+            || world.Disk.FreeBytes(TemporaryDirectory) < bytes + Margin)
         {
             throw new OfflineException(
                 $"{TemporaryDirectory} is not a directory with {(bytes + Margin) >> 20} MiB of free space for the "
