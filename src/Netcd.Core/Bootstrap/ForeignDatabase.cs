@@ -29,8 +29,9 @@ internal static class ForeignDatabase
             return $"its entry {database.AppliedIndex} has term {database.AppliedTerm} instead of {term}";
         }
 
+        // In a current database, an unknown key is more likely corruption, which the comparison with the peers reports.
         bool isWholeHistory = log.Start.Index == 0 && log.Marks.All(static mark => mark.Index == 0);
-        return isWholeHistory && database.AppliedIndex <= log.End && database.NewestKey is { } key
+        return log.IsRewound && isWholeHistory && database.NewestKey is { } key
             && !applied.Any(entry => entry.Data.Span.IndexOf(key) >= 0)
                 ? "no entry has written its newest key"
                 : null;
