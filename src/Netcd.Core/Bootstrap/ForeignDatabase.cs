@@ -23,13 +23,15 @@ internal static class ForeignDatabase
 
         // A cluster that was bootstrapped with the same flags has the same IDs, so only its history differs.
         if (database.AppliedTerm > 0 && database.AppliedIndex > log.Start.Index && database.AppliedIndex <= log.End
-            && log.Entries[database.AppliedIndex - log.Start.Index - 1].Term is var term && term != database.AppliedTerm)
+            && log.Entries[database.AppliedIndex - log.Start.Index - 1].Term is var term
+            && term != database.AppliedTerm)
         {
             return $"its entry {database.AppliedIndex} has term {database.AppliedTerm} instead of {term}";
         }
 
+        // In a current database, an unknown key is more likely corruption, which the comparison with the peers reports.
         bool isWholeHistory = log.Start.Index == 0 && log.Marks.All(static mark => mark.Index == 0);
-        return isWholeHistory && database.AppliedIndex <= log.End && database.NewestKey is { } key
+        return log.IsRewound && isWholeHistory && database.NewestKey is { } key
             && !applied.Any(entry => entry.Data.Span.IndexOf(key) >= 0)
                 ? "no entry has written its newest key"
                 : null;
