@@ -80,7 +80,7 @@ public sealed class ArchiveTests(ReleaseFiles release)
         Assert.Contains("Google.Protobuf", parts);
         Assert.Contains("AWSSDK.S3", parts);
         Assert.Contains("Netcd.Private.AWSSDK.S3", parts);
-        string notices = File.ReadAllText(Path.Join(Netcd.TestSupport.RepositoryPaths.Root, "THIRD-PARTY-NOTICES"));
+        string notices = File.ReadAllText(Path.Join(RepositoryPaths.Root, "THIRD-PARTY-NOTICES"));
         Assert.All(
             bill.RootElement.GetProperty("components").EnumerateArray()
                 .Select(static c => $"{c.GetProperty("name")} {(c.TryGetProperty("version", out var v) ? v : "")}")
