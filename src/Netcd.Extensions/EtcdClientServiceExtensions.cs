@@ -5,7 +5,6 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Netcd.Client;
-using Netcd.Extensions;
 using Netcd.Extensions.Clients;
 using Netcd.Extensions.Configuration;
 
@@ -80,12 +79,7 @@ public static class EtcdClientServiceExtensions
             new ConnectionSources(provider.GetService<IConfiguration>(), added.Name).FindFailure));
         services.AddHealthChecks();
         services.AddOptions<HealthCheckServiceOptions>().Configure<IOptionsMonitor<EtcdHealthCheckOptions>>(
-            (checks, options) => checks.Registrations.Add(new(
-                added.Name,
-                provider => provider.GetRequiredKeyedService<EtcdHealthCheck>(added.Name),
-                failureStatus: null,
-                options.Get(added.Name).Tags,
-                options.Get(added.Name).Timeout)));
+            (all, options) => all.Registrations.Add(EtcdHealthCheck.Describe(added.Name, options.Get(added.Name))));
         return services;
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Netcd.Client;
 using Netcd.Protocol.Rpc;
@@ -19,6 +20,14 @@ internal sealed class EtcdHealthCheck(IEtcdClient etcd, Func<string?> findSettin
 
     /// <summary>Returns whether the current call is a probe that was denied, as is normal for a limited user.</summary>
     public static bool Expects(RpcStatus failure) => IsProbing.Value && IsDenial(failure.Message);
+
+    /// <summary>Returns the registration of the check whose service key is the connection's name.</summary>
+    public static HealthCheckRegistration Describe(string name, EtcdHealthCheckOptions options) => new(
+        name,
+        services => services.GetRequiredKeyedService<EtcdHealthCheck>(name),
+        failureStatus: null,
+        options.Tags,
+        options.Timeout);
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {

@@ -1,4 +1,4 @@
-namespace Netcd.Extensions;
+namespace Netcd.Extensions.Clients;
 
 /// <summary>The options of the health check that <c>AddEtcdClient</c> registers.</summary>
 public sealed class EtcdHealthCheckOptions
