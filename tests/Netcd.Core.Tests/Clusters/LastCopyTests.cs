@@ -197,7 +197,10 @@ public sealed class LastCopyTests
         Pass(10);
         Put("a");
         Put("b");
-        Pass(400);
+        for (int minute = 0; minute < 7; minute++)
+        {
+            Pass(60);
+        }
 
         Assert.InRange(First.Member!.Store.CompactedRevision, -1, 0);
     }
