@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Netcd.Client;
+using Netcd.Client.Concurrency;
 using Netcd.Extensions.Tests.Support;
 using Netcd.Testing;
 using Netcd.TestSupport;
@@ -149,10 +150,11 @@ public sealed class HostFaultTests(RunningMember member) : IClassFixture<Running
     private static async Task<HealthReportEntry> CheckAsync(IHost host) =>
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["etcd"];
 
-    private sealed class Job(TaskCompletionSource<CancellationToken> leading) : BackgroundService
+    private sealed class Job(TaskCompletionSource<CancellationToken> leading, Leadership term) : BackgroundService
     {
         protected override Task ExecuteAsync(CancellationToken stoppingToken)
         {
+            Assert.False(term.Lost.IsCancellationRequested);
             leading.TrySetResult(stoppingToken);
             return Task.Delay(Timeout.Infinite, stoppingToken);
         }

@@ -63,7 +63,11 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
             Task danger = EndInTimeAsync(session, leadership, clock, end);
             try
             {
-                await ServeAsync(leadership, session, end.Token).ConfigureAwait(false);
+                // The service's scope resigns when it is disposed. At shutdown, ending the session does that instead.
+                var scoped = new Leadership(
+                    leadership.Key, leadership.Revision, leadership.Lost, leadership.ProclaimAsync,
+                    () => stopping.IsCancellationRequested ? default : leadership.DisposeAsync());
+                await ServeAsync(scoped, session, end.Token).ConfigureAwait(false);
                 return true;
             }
             catch (Exception e)
