@@ -37,8 +37,8 @@ internal sealed class StartPreview
         while (IsInUse && Plan.Cause is not null && ++attempt < Attempts);
 
         if (Plan.Kind == StartKind.DiscardUnused
-            && StartDecision.Decide(Facts with { Log = null, Database = StoredDatabase.Blank }) is
-                { Kind: StartKind.Refuse } next)
+            && StartDecision.Decide(Facts with { Log = null, Database = StoredDatabase.Blank }) is var next
+            && next.Kind == StartKind.Refuse)
         {
             Plan = next;
         }

@@ -265,6 +265,12 @@ internal sealed class ConfigurationLoader(
             {
                 dryRun?.Warn("this name is deprecated", [("setting", setting.Origin), ("replacement", current)]);
             }
+            else if (setting.Spec.Gate.Length > 0
+                && setting.Origin.Contains("experimental", StringComparison.OrdinalIgnoreCase))
+            {
+                string gate = $"--feature-gates={setting.Spec.Gate}={setting.Value.Text}";
+                dryRun?.Warn("this name is deprecated", [("setting", setting.Origin), ("replacement", gate)]);
+            }
         }
     }
 

@@ -20,6 +20,7 @@ public sealed class CheckCommandTests
     [InlineData("--proxy=on", 0, "v2 proxy")]
     [InlineData("--discovery-srv=example.invalid", 0, "SRV records")]
     [InlineData("--experimental-memory-mlock", 0, "deprecated")]
+    [InlineData("--experimental-initial-corrupt-check", 0, "--feature-gates=InitialCorruptCheck=true")]
     [InlineData("--name=a", 0, "ETCD_TYPO")]
     [InlineData(Secure + " --auto-tls --log-outputs=@/log --audit-log-path=@/a/log --backup-to=@/b", 0, "OK")]
     [InlineData(Secure, 1, "--cert-file")]
