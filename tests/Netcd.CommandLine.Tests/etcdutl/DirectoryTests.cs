@@ -41,7 +41,8 @@ public sealed class DirectoryTests
         {
             string[] line = [.. words.Select(word => word.Replace("DATA", folder.Data, StringComparison.Ordinal).Replace("OTHER", folder["other"], StringComparison.Ordinal))];
             string error = await UtlRun.FailureOfAsync(1, [.. line, "--timeout", "1ms"]);
-            Assert.Contains("another process has the database open; stop the member first", error, StringComparison.Ordinal);
+            string holder = OperatingSystem.IsLinux() ? $"{Environment.ProcessId}" : "another process";
+            Assert.Matches($"is locked: .*{holder}.* has the database open; stop the member first", error);
         }
 
         Assert.Equal(before, folder.Content());
