@@ -64,7 +64,7 @@ public sealed class BackupCatalog
     internal FullCopy? FirstCopyOf(History history) =>
         Array.Find(Extents, extent => HistoryOf(extent.Id) == history && extent.First is not null)?.First;
 
-    /// <summary>Returns the furthest earlier timeline if a history began below its end, and so lacks its data.</summary>
+    /// <summary>Returns the furthest earlier timeline if a history began below its end and lacks its data.</summary>
     internal TimelineExtent? AbandonedBy(History history) =>
         Extents.TakeWhile(extent => HistoryOf(extent.Id) != history).MaxBy(static e => (e.Revision, e.Id.Number))
             is { } earlier && earlier.Revision > FirstCopyOf(history)?.Revision

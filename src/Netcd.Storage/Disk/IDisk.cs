@@ -56,5 +56,5 @@ public interface IDisk
     string? DescribeUser(string path) => null;
 
     /// <summary>Returns whether a WAL segment is known to be locked, without taking its lock.</summary>
-    internal bool IsLocked(string path) => false;
+    bool IsLocked(string path) => false;
 }
