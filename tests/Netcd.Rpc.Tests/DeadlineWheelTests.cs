@@ -71,6 +71,32 @@ public sealed class DeadlineWheelTests
     }
 
     [Fact]
+    public void Calls_that_end_before_their_deadlines_rarely_wake_the_timer()
+    {
+        using var wheel = new DeadlineWheel(_clock);
+        for (int call = 0; call < 1000; call++)
+        {
+            Entry entry = Add(wheel, 5000);
+            _clock.Advance(TimeSpan.FromMilliseconds(2));
+            Assert.True(wheel.Remove(entry));
+            _clock.Advance(TimeSpan.FromMilliseconds(8));
+        }
+
+        Assert.InRange(_clock.Callbacks, 1, 3);
+    }
+
+    [Fact]
+    public void An_earlier_deadline_moves_the_timer_forward()
+    {
+        using var wheel = new DeadlineWheel(_clock);
+        Entry late = Add(wheel, 3_600_000);
+        _clock.Advance(TimeSpan.FromSeconds(3));
+        Entry early = Add(wheel, 50);
+        _clock.Advance(TimeSpan.FromMilliseconds(50));
+        Assert.Equal((1, 0), (early.Fired, late.Fired));
+    }
+
+    [Fact]
     public void Random_additions_and_removals_agree_with_a_list()
     {
         using var wheel = new DeadlineWheel(_clock);

@@ -1,12 +1,17 @@
 namespace Netcd.Rpc.Timing;
 
 /// <summary>
-/// All deadlines of a server in one hashed timer wheel: O(1) to add and to remove, no timer object per call. Entries fire on a pool
-/// thread, at their time or up to one tick later, never earlier. The timer runs only while there are entries.
+/// Keeps all deadlines of a server in one hashed timer wheel, so that adding and removing one takes constant time.
+/// Entries fire on a pool thread, at their time or up to one tick later, and never earlier.
 /// </summary>
+/// <remarks>
+/// Nearly every call ends long before its deadline, and each timer callback wakes several threads. The timer is
+/// therefore set only for the next slot that has an entry, and it stays set when that entry is removed.
+/// </remarks>
 internal sealed class DeadlineWheel : IDisposable
 {
     private const int Slots = 512;
+    private const long NotSet = long.MaxValue;
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _lock = new();
@@ -17,7 +22,7 @@ internal sealed class DeadlineWheel : IDisposable
     private readonly DeadlineEntry?[] _slots = new DeadlineEntry?[Slots];
     private long _current;
     private int _count;
-    private bool _running;
+    private long _timerTick = NotSet;
 
     public DeadlineWheel(TimeProvider clock)
     {
@@ -46,11 +51,9 @@ internal sealed class DeadlineWheel : IDisposable
     {
         lock (_lock)
         {
-            if (!_running)
+            if (_timerTick == NotSet)
             {
-                _running = true;
                 _current = NowTick();
-                _timer.Change(Tick, Tick);
             }
 
             // Rounded up: a deadline must not fire early.
@@ -66,6 +69,10 @@ internal sealed class DeadlineWheel : IDisposable
             _slots[slot] = entry;
             entry.IsQueued = true;
             _count++;
+            if (entry.DueTick < _timerTick)
+            {
+                SetTimer(Math.Min(entry.DueTick, _current + Slots));
+            }
         }
     }
 
@@ -89,16 +96,31 @@ internal sealed class DeadlineWheel : IDisposable
 
     private long NowTick() => (_clock.GetTimestamp() - _origin) / _ticksPerTick;
 
+    private void SetTimer(long tick)
+    {
+        // Timers count whole milliseconds, so the delay is rounded up. One that fires early is set again.
+        TimeSpan delay = _clock.GetElapsedTime(_clock.GetTimestamp(), _origin + (tick * _ticksPerTick));
+        _timerTick = tick;
+        _timer.Change(
+            TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling(delay.TotalMilliseconds))), Timeout.InfiniteTimeSpan);
+    }
+
+    private long NextOccupiedTick()
+    {
+        long tick = _current + 1;
+        while (tick < _current + Slots && _slots[tick % Slots] is null)
+        {
+            tick++;
+        }
+
+        return tick;
+    }
+
     private void Advance()
     {
         DeadlineEntry? due = null;
         lock (_lock)
         {
-            if (!_running)
-            {
-                return;
-            }
-
             long now = NowTick();
             // A clock that jumped visits every slot once, not once per missed tick.
             long first = Math.Max(_current + 1, now - Slots + 1);
@@ -108,10 +130,10 @@ internal sealed class DeadlineWheel : IDisposable
             }
 
             _current = Math.Max(_current, now);
-            if (_count == 0)
+            _timerTick = NotSet;
+            if (_count > 0)
             {
-                _running = false;
-                _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+                SetTimer(NextOccupiedTick());
             }
         }
 
