@@ -20,6 +20,16 @@ public sealed class AdviceTests
         Of(Up(1), Up(2), Down(3)).Next!.Command);
 
     [Fact]
+    public void Leaked_connections_are_listed_on_the_host_of_their_member()
+    {
+        const string Full = "netcd_connections{port=\"client\"} 100\nnetcd_connections_limit{port=\"client\"} 100";
+
+        RiskAnswer risk = Assert.Single(Of(Up(1), Up(2, Full), Up(3)).Risks);
+
+        Assert.Equal("ssh -t h2 'ss --tcp --numeric state established' # on m2", risk.Command);
+    }
+
+    [Fact]
     public void A_name_or_host_cannot_add_to_a_command()
     {
         var odd = new Member { ID = 3, Name = "a\nb", PeerURLs = { "http://-oX:2380" } };

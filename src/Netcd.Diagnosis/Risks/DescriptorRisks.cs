@@ -20,6 +20,6 @@ internal static class DescriptorRisks
             $"Its {port.Name} ports have {port.Open} connections, and its limit of open files allows {port.Limit}. "
             + "The other descriptors are reserved for its files and peers. List the connections on its machine to "
             + "find a client that leaks them, or raise the limit (LimitNOFILE, ulimit -n) and restart the member.",
-            "ss --tcp --numeric state established",
+            AdviceText.OnHostOf(member, "ss --tcp --numeric state established"),
             member.Name);
 }

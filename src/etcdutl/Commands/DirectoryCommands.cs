@@ -76,8 +76,8 @@ internal static class DirectoryCommands
         NeedsFullName = true,
         Summary = "Converts an etcd 0.4 data directory to the current format, as etcd-migrate did",
         Description =
-            "The old files are kept. The member becomes a single-member cluster. Add the other members afterward, with "
-            + "empty data directories.",
+            "The old files are kept. The member becomes a single-member cluster. Move the data of the other members "
+            + "aside, and then add them.",
         Flags = [DataDirectory, Flag.Text("name", "name of the member, if the files do not record it")],
         Run = MigrateLegacyAsync,
     };
