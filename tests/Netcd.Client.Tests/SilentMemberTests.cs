@@ -8,6 +8,8 @@ namespace Netcd.Client.Tests;
 /// <summary>A member that is connected and does not answer, as a frozen process, costs no call that could go elsewhere.</summary>
 public sealed class SilentMemberTests
 {
+    private const string Maintenance = "/etcdserverpb.Maintenance/";
+
     private readonly TaskCompletionSource _probed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<string> _atFrozen = [];
@@ -52,6 +54,23 @@ public sealed class SilentMemberTests
         Assert.Equal(hasServed ? ["freeze", "back"] : ["back"], _atFrozen);
     }
 
+    [Theory]
+    [InlineData("Alarm")]
+    [InlineData("Downgrade")]
+    public async Task Maintenance_calls_that_are_replicated_go_to_others(string method)
+    {
+        await using FakeMember silent = await StartAsync(freezes: true);
+        await using FakeMember other = await StartAsync(freezes: false);
+        await using EtcdClient client = ClientOf(silent, other);
+
+        await Soon.Async(method == "Alarm"
+            ? (Task)client.Maintenance.DisarmAsync(1, AlarmType.Nospace)
+            : client.Maintenance.DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Cancel, ""));
+
+        Assert.Empty(_atFrozen);
+        _resumed.SetResult();
+    }
+
     [Fact]
     public async Task Writes_wait_while_nobody_answers()
     {
@@ -91,16 +110,22 @@ public sealed class SilentMemberTests
                 _probed.TrySetResult();
                 return RespondAsync(new MemberListResponse());
             })
+            .Unary(Maintenance + "Alarm", AlarmRequest.Parser, (_, _) => WriteAsync("alarm", new AlarmResponse()))
+            .Unary(Maintenance + "Downgrade", DowngradeRequest.Parser, (_, _) =>
+                WriteAsync("downgrade", new DowngradeResponse()))
             .Unary(FakeMember.Put, PutRequest.Parser, (_, request) =>
-            {
-                if (freezes)
-                {
-                    _atFrozen.Enqueue(request.Key.ToStringUtf8());
-                    _isFrozen = true;
-                }
+                WriteAsync(request.Key.ToStringUtf8(), new PutResponse())));
 
-                return RespondAsync(new PutResponse());
-            }));
+        ValueTask<T?> WriteAsync<T>(string name, T response)
+        {
+            if (freezes)
+            {
+                _atFrozen.Enqueue(name);
+                _isFrozen = true;
+            }
+
+            return RespondAsync(response);
+        }
 
         async ValueTask<T?> RespondAsync<T>(T response)
         {
