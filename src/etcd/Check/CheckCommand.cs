@@ -67,15 +67,18 @@ internal sealed class CheckCommand(
 
     private static string TakeFormat(List<string> arguments)
     {
-        int at = arguments.FindIndex(static word => word.Split('=')[0] is "-w" or "--write-out");
+        // Other words that begin with -w can be flags of the server, such as -wal-dir.
+        int at = arguments.FindIndex(
+            static word => word.Split('=')[0] is "-w" or "--write-out" || word is "-wjson" or "-wsimple");
         if (at < 0)
         {
             return "simple";
         }
 
-        string[] words = [.. arguments.Skip(at).Take(arguments[at].Contains('=') ? 1 : 2)];
+        string[] words = [.. arguments.Skip(at).Take(arguments[at] is "-w" or "--write-out" ? 2 : 1)];
         arguments.RemoveRange(at, words.Length);
-        return words[^1].Split('=')[^1];
+        string format = words is [['-', 'w', .. var attached]] ? attached : words[^1];
+        return format.Split('=')[^1].ToLowerInvariant();
     }
 
     private static string NameOf(FindingKind kind) => kind.ToString().ToLowerInvariant();

@@ -16,6 +16,8 @@ public sealed class CheckCommandTests
     [Theory]
     [InlineData("--name=default", 0, "8e9e05c52164694d of cluster cdf818194e3a8c32")]
     [InlineData("-w json --emulated-version=3.6", 0, "\"emulatedVersion\":\"3.6\"")]
+    [InlineData("-wjson", 0, "\"ok\":true")]
+    [InlineData("--write-out JSON", 0, "\"ok\":true")]
     [InlineData("--initial-cluster-state=existing", 0, "would join")]
     [InlineData("--proxy=on", 0, "v2 proxy")]
     [InlineData("--discovery-srv=example.invalid", 0, "SRV records")]
