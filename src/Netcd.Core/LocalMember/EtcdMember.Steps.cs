@@ -207,7 +207,9 @@ public sealed partial class EtcdMember
         var (options, world, _, peers, calls, _, log) = _environment;
         var levels = new SpaceLevels(Quota.LimitBytes, options.MaxRequestBytes);
         _ = new SpaceRecovery(_environment, Store, Alarms, Proposer, levels, () => Raft.View.IsLeader)
-            .RunAsync(AppliedIndex, _stop.Token);
+        {
+            OwnAlarm = _spaceAlarm,
+        }.RunAsync(AppliedIndex, _stop.Token);
         _ = new EarlyCompactor(_environment, Store, Alarms, Proposer, levels, () => Raft.View.IsLeader)
         {
             Meter = new HistoryMeter(Store, () => Lessor.Count, world),

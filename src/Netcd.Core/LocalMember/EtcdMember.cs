@@ -37,6 +37,7 @@ public sealed partial class EtcdMember
     private readonly IntegrityTasks _integrity;
     private readonly IDisposable[] _duties;
     private readonly DataDirectoryMonitor _directory;
+    private readonly SpaceAlarm _spaceAlarm;
     private WalLoop _walLoop;
     private ApplyLoop _applyLoop;
     private SnapshotTaker _snapshots;
@@ -64,9 +65,9 @@ public sealed partial class EtcdMember
         var shared = new SharedParts(environment);
         LoadState(shared, keyIndex);
         BuildConsensus(shared);
-        SpaceAlarm spaceAlarm = BuildProposer(shared);
+        _spaceAlarm = BuildProposer(shared);
         BuildApis(shared);
-        EntryApplier applier = BuildApplyLoop(shared, spaceAlarm);
+        EntryApplier applier = BuildApplyLoop(shared, _spaceAlarm);
         BuildStartupChecks(shared);
         _duties = IsRepairing ? [] : StartDuties(shared, applier);
         _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, shared.Divergent)

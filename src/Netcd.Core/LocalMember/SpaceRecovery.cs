@@ -31,6 +31,9 @@ internal sealed class SpaceRecovery(
     private (long Revision, long Bytes) _tombstones;
     private bool _wasFull;
 
+    /// <summary>Tells the alarms that this member has raised from those that were raised by hand.</summary>
+    public required SpaceAlarm OwnAlarm { get; init; }
+
     private bool IsSound => !alarms.IsActive(AlarmType.Corrupt) && !store.Backend.Damage.IsFound;
 
     // No member with this much room raises an alarm, so its quota was raised or it was defragmented while stopped.
@@ -94,7 +97,9 @@ internal sealed class SpaceRecovery(
         while (alarms.IsActive(AlarmType.Nospace))
         {
             long inUse = store.Backend.SizeInUse;
-            _wasFull |= store.Backend.Size > levels.Roomy;
+
+            // A defragmentation can shrink the file while the alarm is on its way through the Raft log.
+            _wasFull |= OwnAlarm.TakeRaised() || store.Backend.Size > levels.Roomy;
             await Task.Delay(Interval, _clock, cancellation);
 
             // An alarm that was raised by hand, while there was room, stays until the next compaction.

@@ -10,15 +10,20 @@ namespace Netcd.Core.Proposals;
 public sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore alarms)
 {
     private int _raising;
+    private bool _wasRaised;
 
     /// <summary>Proposes the alarm unless one is active or on its way.</summary>
     public void Raise()
     {
         if (!alarms.IsActive(AlarmType.Nospace) && Interlocked.Exchange(ref _raising, 1) == 0)
         {
+            Volatile.Write(ref _wasRaised, true);
             _ = ProposeAsync();
         }
     }
+
+    /// <summary>Returns whether this member has proposed its alarm since the previous call.</summary>
+    internal bool TakeRaised() => Interlocked.Exchange(ref _wasRaised, false);
 
     private async Task ProposeAsync()
     {

@@ -57,6 +57,33 @@ public sealed class SpaceRecoveryTests
         }
     }
 
+    [Fact]
+    public void An_alarm_that_arrives_after_the_file_has_shrunk_is_cleared()
+    {
+        TestCluster cluster = Start(isEnabled: true);
+        TestMember owner = cluster.Members.First(member => member != cluster.Leader);
+        string value = new('x', 50_000);
+        while (owner.Member!.Backend.Size + value.Length < Quota)
+        {
+            cluster.Do(() => owner.PutAsync("hot", value[..10_000]));
+            cluster.RunFor(TimeSpan.FromMilliseconds(200));
+        }
+
+        Compact(cluster);
+        Assert.False(HasAlarmAfter(cluster, 10));
+
+        Assert.Equal(EtcdError.NoSpace, cluster.Do(async () =>
+        {
+            Task shrinking = owner.Member.Backend.DefragmentAsync();
+            EtcdError refusal = await owner.PutAsync("hot", value);
+            await shrinking;
+            return refusal;
+        }));
+        cluster.Run(() => cluster.Members[0].Member!.Alarms.AnyActive);
+
+        Assert.False(HasAlarmAfter(cluster, 20));
+    }
+
     [Theory]
     [InlineData(Quota)]
     [InlineData(Quota * 1.3)]
