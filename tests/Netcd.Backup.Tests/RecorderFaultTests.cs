@@ -105,6 +105,30 @@ public sealed class RecorderFaultTests
     }
 
     [Fact]
+    public void A_member_that_continues_its_own_backup_has_not_begun_empty()
+    {
+        _member.Record(Hasty);
+        _member.Save("shared");
+        _member.StopRecording();
+        var otherSite = new RecordedMember(new FolderStore(_disk, "/other"));
+        otherSite.Record(Hasty);
+        Array.ForEach(["shared", "later"], otherSite.Save);
+        TimelineId split = otherSite.Chains[0].Timeline;
+        TimelineId renamed = split with { Number = 2, MemberId = split.MemberId + 1 };
+        _disk.Rename($"/other/{split.Folder}", $"/b/{renamed.Folder}");
+
+        for (int start = 0; start < 2; start++)
+        {
+            _member.Record(Hasty);
+            _member.Save("own");
+            _member.StopRecording();
+            Assert.Null(_member.Status.Abandoned);
+        }
+
+        Assert.True(_member.Log.Has("the cluster does not continue the history"));
+    }
+
+    [Fact]
     public void A_cluster_that_has_passed_and_compacted_the_backup_does_not_expire_it()
     {
         _member.Record(Hasty);

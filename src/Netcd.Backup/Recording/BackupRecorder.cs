@@ -95,7 +95,7 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
         string tag = TimelineId.TagOf(_context.RandomBytes(2), generation, epoch);
         var id = new TimelineId(earlier.NextNumber, tag, cluster, member, began);
         Status.Abandoned = _context.Source is MemberBackupSource { BeganEmpty: true }
-            ? earlier.FindAbandoned(id, changes.StartRevision)
+            ? await earlier.FindAbandonedAsync(id, changes.StartRevision, stop)
             : null;
         return id;
     }

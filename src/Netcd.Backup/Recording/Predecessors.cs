@@ -71,12 +71,22 @@ internal sealed class Predecessors(RecordingContext context, TimelineExtent[] ti
     /// <summary>Returns the timeline with the data that a cluster lacks if it began empty, or null for none.</summary>
     /// <param name="id">The new timeline.</param>
     /// <param name="revision">The revision at which it begins.</param>
-    public TimelineId? FindAbandoned(TimelineId id, long revision)
+    /// <param name="stop">Cancels the comparison with the source.</param>
+    public async Task<TimelineId?> FindAbandonedAsync(TimelineId id, long revision, CancellationToken stop)
     {
         Dictionary<TimelineId, History> histories = History.OfEach(timelines);
         ILookup<bool, TimelineExtent> isOwn = timelines.Where(static timeline => timeline.First is not null)
             .ToLookup(t => t.Id.ClusterId == id.ClusterId && histories[t.Id].Generation == id.Generation);
         long began = isOwn[true].FirstOrDefault()?.First!.Revision ?? revision;
+
+        // After a split, the other side's timelines make each side start a new generation, although it kept its data.
+        TimelineExtent? previous =
+            isOwn[false].LastOrDefault(t => (t.Id.ClusterId, t.Id.MemberId) == (id.ClusterId, id.MemberId));
+        if (previous is { Revision: > 1 } && previous.Revision <= began
+            && !(await ReadLastPutAsync([previous]) is { } put && await context.Source.LacksAsync(put, stop)))
+        {
+            return null;
+        }
 
         // A cluster with another ID that began at or above the end of a timeline may have been restored from it.
         return isOwn[false].Where(t => t.Revision > (t.Id.ClusterId == id.ClusterId ? 1 : began))
