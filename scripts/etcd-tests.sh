@@ -49,12 +49,13 @@ alone() {
 }
 
 # After a failure that leaves a goroutine behind, etcd's tests skip all that follow, so each gets its own process. Some
-# also leave files in their working directory, which must be beside the fixtures.
+# also leave files in their working directory, which must be beside the fixtures. The servers that a failed test leaves
+# running end with its PID namespace.
 run_test() {
   local name=$1 subtests=$2 log=$work/logs/$1 directory
   directory=$(mktemp -d -p "$tests")
-  (cd "$directory" && TMPDIR=$work/tmp alone "$work/e2e.test" -test.v -test.timeout 5m -bin-dir="$bin" \
-    -cert-dir="$tests/fixtures" -test.run "^$name\$$subtests") >"$log" 2>&1 ||
+  (cd "$directory" && TMPDIR=$work/tmp alone unshare --pid --fork --mount-proc "$work/e2e.test" -test.v \
+    -test.timeout 5m -bin-dir="$bin" -cert-dir="$tests/fixtures" -test.run "^$name\$$subtests") >"$log" 2>&1 ||
     echo "--- FAIL: $name (exit status $?)" >>"$log"
   rm -rf "$directory"
   echo "$name $(sed -nE "s/^--- (PASS|FAIL|SKIP): $name .*/\1/p" "$log" | tail -1)" | tee -a "$work/results" >&2
