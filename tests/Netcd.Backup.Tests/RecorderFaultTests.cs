@@ -129,6 +129,29 @@ public sealed class RecorderFaultTests
     }
 
     [Fact]
+    public void A_member_that_is_ahead_of_the_other_site_has_not_begun_empty()
+    {
+        _member.Record(Hasty);
+        Array.ForEach(["shared", "later"], _member.Save);
+        _member.StopRecording();
+        var otherSite = new RecordedMember(new FolderStore(_disk, "/other"));
+        otherSite.Record(Hasty);
+        otherSite.Save("shared");
+        TimelineId split = otherSite.Chains[0].Timeline;
+        string tag = TimelineId.TagOf([1, 2], generation: 1, epoch: 0);
+        TimelineId renamed = split with { Number = 2, Tag = tag, MemberId = split.MemberId + 1 };
+        _disk.Rename($"/other/{split.Folder}", $"/b/{renamed.Folder}");
+
+        for (int start = 0; start < 2; start++)
+        {
+            _member.Record(Hasty);
+            _member.Save("own");
+            _member.StopRecording();
+            Assert.Null(_member.Status.Abandoned);
+        }
+    }
+
+    [Fact]
     public void A_cluster_that_has_passed_and_compacted_the_backup_does_not_expire_it()
     {
         _member.Record(Hasty);

@@ -79,10 +79,12 @@ internal sealed class Predecessors(RecordingContext context, TimelineExtent[] ti
             .ToLookup(t => t.Id.ClusterId == id.ClusterId && histories[t.Id].Generation == id.Generation);
         long began = isOwn[true].FirstOrDefault()?.First!.Revision ?? revision;
 
-        // After a split, the other side's timelines make each side start a new generation, although it kept its data.
+        // After a split, either side can start a new generation, although both kept their data. The generation's
+        // first timeline may then be the other side's, so a member is compared with its own timelines.
         TimelineExtent? previous =
             isOwn[false].LastOrDefault(t => (t.Id.ClusterId, t.Id.MemberId) == (id.ClusterId, id.MemberId));
-        if (previous is { Revision: > 1 } && previous.Revision <= began
+        long resumed = isOwn[true].FirstOrDefault(t => t.Id.MemberId == id.MemberId)?.First!.Revision ?? revision;
+        if (previous is { Revision: > 1 } && previous.Revision <= resumed
             && !(await ReadLastPutAsync([previous]) is { } put && await context.Source.LacksAsync(put, stop)))
         {
             return null;
