@@ -61,7 +61,7 @@ public sealed class BackupAndRestoreTests
         {
             CommandResult result = OwnUtl.Run(command, "--data-dir", server.DataDirectory, "--timeout", "1ms");
             Assert.Equal(1, result.ExitCode);
-            Assert.Contains("another process has the database open", result.StderrText, StringComparison.Ordinal);
+            Assert.Contains("has the database open; stop the member", result.StderrText, StringComparison.Ordinal);
         }
 
         Assert.Equal(0, server.Ctl(RealEtcd.V35, "put", "still", "alive").ExitCode);
