@@ -98,7 +98,7 @@ internal sealed class SpaceRecovery(
         {
             long inUse = store.Backend.SizeInUse;
 
-            // A defragmentation can shrink the file while the alarm is on its way through the Raft log.
+            // Defragmentation can shrink the file after the alarm is proposed and before it is applied.
             _wasFull |= OwnAlarm.TakeRaised() || store.Backend.Size > levels.Roomy;
             await Task.Delay(Interval, _clock, cancellation);
 
