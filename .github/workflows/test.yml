@@ -1,4 +1,4 @@
-# Runs the tests that need only the SDK, and looks for vulnerable packages. .ci/run is the complete check.
+# Runs the analyzers and the tests that need only the SDK, and looks for vulnerable packages. .ci/run checks everything.
 name: test
 
 on:
@@ -17,18 +17,20 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
-      - run: dotnet test
+      # The analyzers also check that the released public API is unchanged.
+      - run: dotnet build -p:RunAnalyzers=true
+      - run: dotnet test --no-build
 
   vulnerable-packages:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       # Unlike `dotnet list package --vulnerable`, the audit fails on a finding, and if it cannot get the advisories.

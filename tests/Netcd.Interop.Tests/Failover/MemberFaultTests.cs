@@ -10,7 +10,7 @@ using Netcd.TestSupport;
 namespace Netcd.Interop.Tests.Failover;
 
 /// <summary>
-/// Combines each way into the cluster with each fault of one member, with TLS and a user. CI runs a few rows,
+/// Combines each way into the cluster with each fault of one member, with TLS and a user. CI runs one row,
 /// and <c>scripts/soak.sh failover</c> runs them all, in a network namespace where packets can be dropped.
 /// </summary>
 public sealed class MemberFaultTests : IAsyncLifetime
@@ -18,11 +18,7 @@ public sealed class MemberFaultTests : IAsyncLifetime
     private const string Host = "127.0.0.1";
     private const int Streak = 6;
 
-    private static readonly (WayIn, MemberFault)[] QuickRows =
-    [
-        (WayIn.Etcdctl, MemberFault.Frozen), (WayIn.Client, MemberFault.CutOff),
-        (WayIn.GrpcProxy, MemberFault.RollingRestart),
-    ];
+    private static readonly (WayIn, MemberFault) QuickRow = (WayIn.Client, MemberFault.CutOff);
 
     private readonly TestAuthority _authority = new();
     private readonly List<string> _acknowledged = [];
@@ -34,7 +30,7 @@ public sealed class MemberFaultTests : IAsyncLifetime
     public static IEnumerable<object[]> Rows =>
         from way in Enum.GetValues<WayIn>()
         from fault in Enum.GetValues<MemberFault>()
-        where Environment.GetEnvironmentVariable("NETCD_MEMBER_FAULTS") == "all" || QuickRows.Contains((way, fault))
+        where Environment.GetEnvironmentVariable("NETCD_MEMBER_FAULTS") == "all" || (way, fault) == QuickRow
         select new object[] { way, fault };
 
     private string[] ServerTls =>

@@ -12,11 +12,14 @@ namespace Netcd.Interop.Tests.Locks;
 
 /// <summary>
 /// The services, the .NET recipes and etcd's Go recipe contend under faults. A seed determines the faults, but not
-/// their timing. NETCD_LOCK_SEEDS selects other seeds, separated by spaces.
+/// their timing. CI runs one short contest with each fault once. NETCD_LOCK_SEEDS, which <c>scripts/soak.sh locks</c>
+/// sets, selects the seeds of longer contests, separated by spaces.
 /// </summary>
 public sealed class LockContestTests
 {
     private static readonly KeyRange Queue = KeyRange.Prefix(Name + "/");
+
+    private static readonly string? SoakSeeds = Environment.GetEnvironmentVariable("NETCD_LOCK_SEEDS");
 
     private enum Fault
     {
@@ -30,10 +33,7 @@ public sealed class LockContestTests
     }
 
     public static TheoryData<int> Seeds =>
-    [
-        .. (Environment.GetEnvironmentVariable("NETCD_LOCK_SEEDS") ?? "1").Split()
-            .Select(static seed => int.Parse(seed, CultureInfo.InvariantCulture)),
-    ];
+        [.. (SoakSeeds ?? "1").Split().Select(static seed => int.Parse(seed, CultureInfo.InvariantCulture))];
 
     [ExtendedTheory]
     [MemberData(nameof(Seeds))]
@@ -47,7 +47,8 @@ public sealed class LockContestTests
         var contest = new LockContest(cluster, client, deadline.Token);
         List<string> orphans = [];
         Fault[] ofKeys = [Fault.Revoke, Fault.Delete, Fault.Requeue, Fault.Detach];
-        Fault[] faults = [.. Enum.GetValues<Fault>(), .. ofKeys, .. ofKeys, .. ofKeys];
+        Fault[] repeated = SoakSeeds is null ? [] : [.. ofKeys, .. ofKeys, .. ofKeys];
+        Fault[] faults = [.. Enum.GetValues<Fault>(), .. repeated];
         random.Shuffle(faults);
         try
         {
