@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Netcd.Core.Auth;
 using Netcd.Core.Auth.Passwords;
 using Netcd.Core.Consensus;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
@@ -171,7 +172,7 @@ public sealed class AuthApi
     {
         // Retry once after a leader change. etcd's client logs in when it reopens its watch stream, and cancels all its
         // watches if that login fails.
-        EtcdError error = _raft.Withdrawal is null ? await _raft.Reads.WaitAsync() : EtcdError.None;
+        EtcdError error = IsDirectoryLost ? EtcdError.None : await _raft.Reads.WaitAsync();
         while (error == EtcdError.None)
         {
             AuthView view = View;
@@ -303,13 +304,15 @@ public sealed class AuthApi
     public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, Google.Protobuf.IMessage request, in AuthCaller caller) =>
         _proposer.ProposeAsync(kind, request, caller);
 
+    private bool IsDirectoryLost => _raft.State.Status == MemberStatus.DirectoryLost;
+
     private bool StoresHashes => _membership.View.ClusterVersion is { } version && version >= FirstWithHashes;
 
     /// <summary>Issues a token through the Raft log.</summary>
     /// <returns>Neither a token nor an error if users or roles changed in the meantime.</returns>
     private async ValueTask<(EtcdError Error, long Revision, string? Token)> IssueAsync(AuthView view, string user)
     {
-        if (_raft.Withdrawal is not null)
+        if (IsDirectoryLost)
         {
             // Saving the snapshot that rescues the data needs a login, but the log takes no more entries. The apply
             // loop changes tokens under the same lock.

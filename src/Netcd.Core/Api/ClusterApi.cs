@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Netcd.Core.Auth;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Core.Proposals;
@@ -51,8 +52,8 @@ public sealed class ClusterApi(
     /// <summary>Tells whether this member's disk has stalled.</summary>
     public DiskStallMonitor Disk => raft.Disk;
 
-    /// <summary>Whether this member has lost its data directory, and serves only the rescue of its data.</summary>
-    internal bool IsWithdrawn => raft.Withdrawal is not null;
+    /// <summary>What this member does in its current status.</summary>
+    internal StatusRules Rules => raft.State.Rules;
 
     /// <summary>The leader, or null if none is known.</summary>
     public Member? Leader => membership.View.Find(raft.View.Leader);

@@ -48,9 +48,7 @@ public sealed class MaintenanceApi(
 
     /// <summary>A sentence that says that this member's data is damaged or lost, or null if neither is known.</summary>
     public string? Damage =>
-        raft.Withdrawal is not null ? "the data directory was deleted or replaced; see the member's log"
-        : backend.Damage.IsFound ? "the database is damaged; see the member's log"
-        : null;
+        raft.State.Rules.Problem ?? (backend.Damage.IsFound ? "the database is damaged; see the member's log" : null);
 
     /// <summary>A sentence that says that a majority disagrees with this member's keys, or null.</summary>
     internal string? Divergence => raft.IsDivergent(membership.LocalId)

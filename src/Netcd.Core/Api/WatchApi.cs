@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using Netcd.Core.Auth;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -29,6 +30,9 @@ public sealed class WatchApi
         _hub = hub;
         auth.Changed += OnPermissionsChanged;
     }
+
+    /// <summary>The owner of the background tasks.</summary>
+    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
 
     /// <summary>
     /// Opens a stream for the watches of one client. The caller must end it with <see cref="Close"/>.
@@ -112,7 +116,7 @@ public sealed class WatchApi
     {
         if (!_users.IsEmpty && Interlocked.Exchange(ref _isCheckDue, 1) == 0)
         {
-            _ = EndForbiddenLaterAsync();
+            Tasks.Run("watch permission check", _ => EndForbiddenLaterAsync());
         }
     }
 

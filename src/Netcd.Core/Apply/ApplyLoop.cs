@@ -107,12 +107,6 @@ internal sealed class ApplyLoop : IApplier
     /// <summary>Lets a sole voter start its election without waiting for the election timeout.</summary>
     public required SoleVoterElection FirstElection { get; init; }
 
-    /// <summary>
-    /// Whether the member runs without its database. It then sends no snapshots, and it stops applying when it receives
-    /// one, which its next start installs.
-    /// </summary>
-    public bool IsRepairing { get; init; }
-
     /// <inheritdoc/>
     /// <remarks>The inbox needs no bound of its own, because Raft limits the bytes that are in flight.</remarks>
     public void Apply(in Message committed)
@@ -127,7 +121,7 @@ internal sealed class ApplyLoop : IApplier
     /// <inheritdoc/>
     public bool TrySendSnapshot(in Message request)
     {
-        if (IsRepairing || _backend.Damage.IsFound || !Outgoing.TryAdd(request))
+        if (!_raft.State.Rules.SendsSnapshots || _backend.Damage.IsFound || !Outgoing.TryAdd(request))
         {
             return false;
         }
@@ -183,7 +177,9 @@ internal sealed class ApplyLoop : IApplier
             }
 
             _position = 0;
-            _isHalted = IsRepairing && _batch.Snapshot is not null;
+
+            // A member without a database leaves a received snapshot to its next start, which installs it.
+            _isHalted = !_raft.State.HasDatabase && _batch.Snapshot is not null;
             if (!_isHalted && _batch.Snapshot is { } snapshot)
             {
                 Replace(snapshot);

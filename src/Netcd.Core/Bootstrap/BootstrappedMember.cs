@@ -71,9 +71,6 @@ public sealed record BootstrappedMember
     /// <summary>Why the member starts with an empty placeholder for its database, or null if it does not.</summary>
     internal string? RepairCause { get; init; }
 
-    /// <summary>Whether <see cref="Backend"/> is a placeholder that skips every entry.</summary>
-    internal bool IsRepairing => RepairCause is not null;
-
     /// <summary>Whether the log names another voter, which could replace a damaged database.</summary>
     internal bool CanBeRepaired { get; init; }
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Core.World;
@@ -128,8 +129,15 @@ public sealed class MemberBootstrap
             case (StartKind.ResumeJoin, _):
                 EtcdRelease release = await peers.ChooseReleaseAgainAsync(facts.Log!.Owner.NodeId, cancellation);
                 return first.Join(_files.OpenWal(facts.Log), release, [], []);
-            default:
+            case (StartKind.Repair, _):
+            case (StartKind.ForceNewCluster, _):
+            case (StartKind.TakeOver, _):
+            case (StartKind.Rebuild, _):
+            case (StartKind.Restart, _):
+                // These plans share their steps, because one start can need several of them.
                 return await new Restart(_files, facts, plan, repair, _world.Disk, _log).OpenAsync();
         }
+
+        throw new UnreachableException($"the plan {plan.Name} cannot be carried out before the peers have responded");
     }
 }

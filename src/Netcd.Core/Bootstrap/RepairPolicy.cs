@@ -112,11 +112,11 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
 
     /// <summary>Gives up a database that still serves. Call it only if there is no obstacle.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public RepairRestartException GiveUp(string cause) => Fetch(cause, RepairStep.Fetch);
+    public MemberRestartException GiveUp(string cause) => Fetch(cause, RepairStep.Fetch);
 
     /// <summary>Returns to the damaged database because of an obstacle, or returns null if it cannot serve.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public RepairRestartException? TryTakeBack(RepairObstacle obstacle)
+    public MemberRestartException? TryTakeBack(RepairObstacle obstacle)
     {
         // A reader from before the restart in this process may still hold the file.
         if (!CanTakeBack || DirectoryLockWait.IsLocked(disk, SnapshotPath + "/db"))
@@ -125,26 +125,28 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
         }
 
         Record(_found!.Cause, RepairStep.Check);
-        return new($"the member returns to its damaged database while it waits for {obstacle.Text}");
+        return Restart($"the member returns to its damaged database while it waits for {obstacle.Text}");
     }
 
     /// <summary>Asks for another database, because the received one was discarded.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public RepairRestartException Reject(string cause, string objection)
+    public MemberRestartException Reject(string cause, string objection)
     {
         Record(cause, SkipsDatabase ? _found!.Step : RepairStep.FetchOrWait);
-        return new($"the received database was not used because {objection}");
+        return Restart($"the received database was not used because {objection}");
     }
 
     /// <summary>Durably records that a received database is verified and that the WAL reaches its index.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public RepairRestartException Accept(string cause, ulong index)
+    public MemberRestartException Accept(string cause, ulong index)
     {
         Record(cause, RepairStep.Install, index);
-        return new("a verified database has arrived; the member must restart to use it");
+        return Restart("a verified database has arrived; the member must restart to use it");
     }
 
-    private RepairRestartException Fetch(string cause, RepairStep step)
+    private static MemberRestartException Restart(string message) => new(RestartReason.Repair, message);
+
+    private MemberRestartException Fetch(string cause, RepairStep step)
     {
         lock (_gate)
         {
@@ -156,7 +158,7 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
             }
         }
 
-        return new($"{cause}; the member must restart to fetch a database from its leader");
+        return Restart($"{cause}; the member must restart to fetch a database from its leader");
     }
 
     private void Record(string cause, RepairStep step, ulong? index = null)

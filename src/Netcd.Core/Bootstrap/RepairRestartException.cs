@@ -2,9 +2,7 @@ using System.ComponentModel;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>
-/// The member must be stopped and opened again to continue the repair of its database or a takeover, or because its
-/// data directory is back. The <c>etcd</c> program and embedded members do this themselves.
-/// </summary>
+/// <summary>The former name of <see cref="MemberRestartException"/>, which derives from it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RepairRestartException(string message) : IOException(message);
+[Obsolete("Use MemberRestartException.")]
+public class RepairRestartException(string message) : IOException(message);

@@ -27,7 +27,7 @@ internal sealed class Restart(
 
     /// <summary>Opens the member's files.</summary>
     /// <exception cref="InvalidDatabaseException">The database is damaged, and cannot be repaired.</exception>
-    /// <exception cref="RepairRestartException">The database is damaged, and the next start repairs it.</exception>
+    /// <exception cref="MemberRestartException">The database is damaged, and the next start repairs it.</exception>
     public async Task<BootstrappedMember> OpenAsync()
     {
         foreach (string warning in plan.Warnings)

@@ -16,7 +16,7 @@ public sealed partial class RaftLoop
             return;
         }
 
-        if (Withdrawal is not null)
+        if (_hasWithdrawn)
         {
             TakeCommands();
             _views.PublishNoLeader();
@@ -85,7 +85,7 @@ public sealed partial class RaftLoop
     private void TakeTicks()
     {
         int ticks = _clock.TakeTicks();
-        for (int i = 0; i < ticks && !_isHeld; i++)
+        for (int i = 0; i < ticks && !IsHeld; i++)
         {
             _node.Tick();
         }
@@ -171,9 +171,9 @@ public sealed partial class RaftLoop
 
     private void WatchLeader()
     {
-        if (_options is { FastFailover: true, PreVote: true } && !_isHeld)
+        if (_options is { FastFailover: true, PreVote: true } && !IsHeld)
         {
-            _clock.WakeAt(_election.Turn(Membership, mayLead: Disk.Cause is null && Repair is null, _clock.Now));
+            _clock.WakeAt(_election.Turn(Membership, mayLead: Disk.Cause is null && State.Rules.Leads, _clock.Now));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Core.Requests;
@@ -44,8 +45,7 @@ public sealed partial class RaftLoop : ILogObserver
     private StorageExchange _storage = null!;
 
     private volatile bool _isRunning;
-    private volatile bool _isHeld;
-    private volatile string? _withdrawal;
+    private volatile bool _hasWithdrawn;
     private bool _campaignsOnRelease;
 
     /// <summary>Creates the loop. It does nothing before <see cref="Start"/>.</summary>
@@ -173,11 +173,15 @@ public sealed partial class RaftLoop : ILogObserver
     /// <summary>The last index that is durable on every member, or 0 if it is not known. Raft loop only.</summary>
     internal ulong ReplicatedIndex => _incoming.Replicated.Value;
 
-    /// <summary>Whether the member only replays its log. It then neither campaigns, votes nor appends.</summary>
-    internal bool IsHeld => _isHeld;
+    /// <summary>The status of the member.</summary>
+    internal MemberState State
+    {
+        get => _repairs.State;
+        init => _repairs.State = value;
+    }
 
-    /// <summary>Why the member has left Raft for the rest of this run, or null if it has not.</summary>
-    internal string? Withdrawal => _withdrawal;
+    /// <summary>Whether the member only replays its log. It then neither campaigns, votes nor appends.</summary>
+    private bool IsHeld => !State.Rules.Votes;
 
     /// <summary>Starts to tick and to handle the queued work.</summary>
     /// <param name="applier">Receives committed entries and snapshots.</param>
@@ -222,7 +226,7 @@ public sealed partial class RaftLoop : ILogObserver
     /// <returns>False if the message was dropped because too many wait.</returns>
     public bool Receive(in Message message)
     {
-        if (_isHeld)
+        if (IsHeld)
         {
             // Dropping is not reported, because the sender would log a failure for every heartbeat.
             return true;
@@ -261,33 +265,26 @@ public sealed partial class RaftLoop : ILogObserver
         _loop.Wake();
     }
 
-    /// <summary>Keeps the member out of Raft until it is known that the member may use its ID.</summary>
-    internal void Hold() => _isHeld = true;
-
     /// <summary>Stops sending, receiving and committing for good. The member then reports no leader.</summary>
-    internal void Withdraw(string cause)
+    internal void Withdraw()
     {
-        (_withdrawal, _isHeld) = (cause, true);
+        _hasWithdrawn = true;
         _loop.Wake();
     }
 
-    /// <summary>Lets the member take part in Raft.</summary>
-    internal void Release()
+    /// <summary>Starts the election that was put off while the member was held, if there is one.</summary>
+    internal void OnConfirmed() => Run(node =>
     {
-        _isHeld = false;
-        Run(node =>
+        if (_campaignsOnRelease)
         {
-            if (_campaignsOnRelease)
-            {
-                node.Campaign();
-            }
-        });
-    }
+            node.Campaign();
+        }
+    });
 
     /// <summary>Starts an election as soon as the member is not held.</summary>
     internal void Campaign() => Run(node =>
     {
-        _campaignsOnRelease = _isHeld;
+        _campaignsOnRelease = IsHeld;
         if (!_campaignsOnRelease)
         {
             node.Campaign();

@@ -1,3 +1,4 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Raft;
 
@@ -33,6 +34,9 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     private volatile bool _isLeaderEtcd;
     private volatile bool _leaderKnowsDispute;
 
+    /// <summary>The status. A member that votes but must not lead reports that its database is unfit.</summary>
+    public MemberState State { get; set; } = new(hasDatabase: true);
+
     /// <summary>Returns whether this member has found different keys, and no majority that agrees.</summary>
     public Func<bool> KnowsDispute { get; set; } = static () => false;
 
@@ -63,7 +67,7 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
         Request is { HasRoom: false } ? DatabaseState.MissingWithoutRoom
         : Request is not null ? DatabaseState.Missing
         : IsDatabaseDamaged() ? DatabaseState.Damaged
-        : IsDivergent(options.MemberId) ? DatabaseState.Divergent
+        : IsDivergent(options.MemberId) || State.Rules is { Votes: true, Leads: false } ? DatabaseState.Divergent
         : DatabaseState.Intact;
 
     /// <summary>Returns whether another member leads and could send this one its database. Thread-safe.</summary>

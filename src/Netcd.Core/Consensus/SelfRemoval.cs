@@ -40,7 +40,7 @@ internal sealed class SelfRemoval(RaftLoop raft, ClusterMembership membership, T
         }
 
         log.Info("the local member was removed by a configuration change; it will stop shortly");
-        _timer ??= clock.CreateTimer(static state => ((SelfRemoval)state!)._ended.TrySetResult(), this, Delay, Timeout.InfiniteTimeSpan);
+        _timer ??= clock.CreateTimer(_ => End(), null, Delay, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Called when another member reports that this member was removed.</summary>
@@ -61,10 +61,16 @@ internal sealed class SelfRemoval(RaftLoop raft, ClusterMembership membership, T
                     [("local-member-id", MemberIds.ToText(membership.LocalId)), ("told-by", MemberIds.ToText(by))]);
             }
 
-            _ended.TrySetResult();
+            End();
         }
     }
 
     /// <inheritdoc/>
     public void Dispose() => _timer?.Dispose();
+
+    private void End()
+    {
+        raft.State.Remove();
+        _ended.TrySetResult();
+    }
 }

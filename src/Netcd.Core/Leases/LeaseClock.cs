@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Lifecycle;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -51,6 +52,9 @@ public sealed class LeaseClock : IDisposable
         _timer = clock.CreateTimer(static state => ((LeaseClock)state!).Tick(), this, Interval, Interval);
     }
 
+    /// <summary>The owner of the background tasks.</summary>
+    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
+
     /// <summary>Stops ticking. Proposals in flight still complete.</summary>
     public void Dispose()
     {
@@ -81,7 +85,7 @@ public sealed class LeaseClock : IDisposable
         Launch();
         if (checkpoint)
         {
-            _ = CheckpointAsync();
+            Tasks.Run("lease checkpoint", _ => CheckpointAsync());
         }
     }
 
@@ -123,7 +127,8 @@ public sealed class LeaseClock : IDisposable
     {
         while (TryTake(finished: null, out long id))
         {
-            _ = RevokeAllAsync(id);
+            long first = id;
+            Tasks.Run("lease expiry", _ => RevokeAllAsync(first));
         }
     }
 

@@ -1,4 +1,3 @@
-using Netcd.Core.Alarms;
 using Netcd.Core.Maintenance.AutoCompaction;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
@@ -11,18 +10,13 @@ using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.LocalMember;
 
-/// <summary>
-/// Keeps history from filling the quota. It compacts early if the cluster discards history anyway, and otherwise warns.
-/// It also enforces an explicit <c>--auto-compaction-size</c>.
-/// </summary>
+/// <summary>Compacts when the space loop asks for it, and warns about history that is never compacted.</summary>
 internal sealed class EarlyCompactor(
-    MemberEnvironment environment, MvccStore store, AlarmStore alarms, Proposer proposer, SpaceLevels levels,
+    MemberEnvironment environment, MvccStore store, SpaceAlarmTracker alarm, Proposer proposer, SpaceLevels levels,
     Func<bool> isLeader)
 {
-    private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(30);
 
     private readonly Counter _compactions = environment.Metrics.Counter(
         "netcd_early_compactions_total", "Compactions that this member started to stay below the quota or size limit.");
@@ -34,7 +28,6 @@ internal sealed class EarlyCompactor(
         "netcd_history_needs_retention", "1 if history that is never compacted fills half of the quota, otherwise 0.");
 
     private readonly TimeProvider _clock = environment.Clock;
-    private readonly EarlyDefragmenter _defragmenter = new(store, levels, environment.Clock, environment.Log);
     private readonly RecentWrites _recent = new(environment.Clock);
     private readonly long _sizeLimit = environment.Options.AutoCompactionBytes;
     private long _examined;
@@ -45,55 +38,17 @@ internal sealed class EarlyCompactor(
 
     public required BackupHold Backups { get; init; }
 
-    private bool DiscardsHistory => environment.Options.HasRetention || _wasCompacted;
-
-    private bool GuardsQuota => environment.Options.CompactsEarly && DiscardsHistory && levels.CanMakeRoom;
+    public bool DiscardsHistory => environment.Options.HasRetention || _wasCompacted;
 
     private EarlyCompactionRule Rule => field ??= new(Meter, _recent, levels, _sizeLimit, _clock);
 
-    private bool IsFull => alarms.IsActive(AlarmType.Nospace) && store.Backend.Size > levels.Roomy;
-
-    /// <summary>Runs until the member stops.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
+    /// <summary>Looks at the database once, and returns whether compacting is up to this member.</summary>
+    public async Task<bool> SampleAsync(CancellationToken cancellation)
     {
-        for (TimeSpan delay = Interval; !cancellation.IsCancellationRequested && !environment.Files.IsRepairing;)
-        {
-            try
-            {
-                long revision = store.CurrentRevision;
-                await Task.Delay(delay, _clock, cancellation);
-                bool isFilling = store.CurrentRevision != revision && store.Backend.Size > levels.Quota / 4;
-                delay = isFilling && DiscardsHistory ? BusyInterval : Interval;
-                await StepAsync(cancellation);
-            }
-            catch (Exception e)
-            {
-                delay = RetryDelay;
-                if (!cancellation.IsCancellationRequested && !store.Backend.Damage.IsFound)
-                {
-                    BackgroundTasks.Report(e, environment.Log, "early compaction");
-                }
-            }
-        }
-    }
-
-    private async Task StepAsync(CancellationToken cancellation)
-    {
-        if (alarms.IsActive(AlarmType.Corrupt) || store.Backend.Damage.IsFound)
-        {
-            return;
-        }
-
         _recent.Sample(store.CurrentRevision, store.Backend.SizeInUse);
         ExamineLastCompaction();
         await WarnIfNeededAsync(cancellation);
-        await CompactIfNeededAsync(cancellation);
-
-        // During an alarm, SpaceRecovery decides whether to defragment.
-        if (GuardsQuota && !alarms.AnyActive)
-        {
-            await _defragmenter.RunIfNeededAsync();
-        }
+        return IsResponsible();
     }
 
     // A restore with --mark-compacted and a takeover with loss mark a revision at which nothing was written. That is
@@ -117,7 +72,7 @@ internal sealed class EarlyCompactor(
             _needsRetention.Set(0);
         }
         else if (_needsRetention.Value == 0 && store.Backend.SizeInUse > half
-            && await Meter.UpdateAsync(() => DiscardsHistory, cancellation) && Meter.History > half)
+            && await Meter.UpdateAsync(() => DiscardsHistory || alarm.IsActive, cancellation) && Meter.History > half)
         {
             _needsRetention.Set(1);
             environment.Log.Warn(
@@ -127,27 +82,28 @@ internal sealed class EarlyCompactor(
         }
     }
 
-    private async Task CompactIfNeededAsync(CancellationToken cancellation)
+    /// <summary>Compacts to the revision that makes enough room, unless no compaction would help.</summary>
+    public async Task CompactAsync(SpaceDecision decision, SpaceFacts facts, CancellationToken cancellation)
     {
-        bool isNearQuota = GuardsQuota && store.Backend.SizeInUse > (IsFull ? levels.Roomy : levels.NearlyFull);
-        bool isAboveLimit = _sizeLimit > 0 && store.Backend.SizeInUse > _sizeLimit;
-        if (!IsResponsible() || !(isNearQuota || isAboveLimit)
-            || !await Meter.UpdateAsync(static () => true, cancellation))
+        if (!await Meter.UpdateAsync(static () => true, cancellation))
         {
             return;
         }
 
-        long forQuota = isNearQuota ? Rule.ForQuota(IsFull, store.Backend.Size) : 0;
-        long wanted = Math.Min(Math.Max(forQuota, isAboveLimit ? Rule.ForSizeLimit() : 0), store.CurrentRevision);
+        // The writes that arrived during the measurement may have filled the database.
+        bool isFull = decision.IsFull(facts with { HasAlarm = alarm.IsActive, Size = store.Backend.Size });
+        long forQuota = decision.IsNearQuota(facts) ? Rule.ForQuota(isFull, store.Backend.Size) : 0;
+        long forLimit = SpaceDecision.IsAboveLimit(facts) ? Rule.ForSizeLimit() : 0;
+        long wanted = Math.Min(Math.Max(forQuota, forLimit), store.CurrentRevision);
         if (wanted <= Math.Max(0, store.CompactedRevision))
         {
             return;
         }
 
-        long revision = await Backups.LimitAsync(wanted, IsFull, cancellation);
+        long revision = await Backups.LimitAsync(wanted, isFull, cancellation);
         if (revision > Math.Max(0, store.CompactedRevision) && IsResponsible())
         {
-            await CompactAsync(revision, isForQuota: forQuota >= wanted);
+            await ProposeAsync(revision, isForQuota: forQuota >= wanted);
         }
 
         if (store.CompactedRevision < wanted)
@@ -159,12 +115,11 @@ internal sealed class EarlyCompactor(
     // A follower acts if its alarm lasts, because the leader may have a larger quota or run another release.
     private bool IsResponsible()
     {
-        bool hasAlarm = alarms.Get(AlarmType.Nospace).Any(alarm => alarm.MemberId == environment.Files.MemberId);
-        _ownAlarmSince = hasAlarm ? _ownAlarmSince ?? _clock.GetTimestamp() : null;
+        _ownAlarmSince = alarm.HasOwn ? _ownAlarmSince ?? _clock.GetTimestamp() : null;
         return isLeader() || (_ownAlarmSince is { } since && _clock.GetElapsedTime(since) >= LeaderTimeout);
     }
 
-    private async Task CompactAsync(long revision, bool isForQuota)
+    private async Task ProposeAsync(long revision, bool isForQuota)
     {
         ApplyResult result =
             await proposer.ProposeAsync(InternalRequestKind.Compaction, new CompactionRequest { Revision = revision });

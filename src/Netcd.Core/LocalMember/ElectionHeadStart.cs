@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
 using Netcd.Core.Peers;
+using Netcd.Core.World;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
@@ -26,15 +27,11 @@ internal sealed class ElectionHeadStart(MemberOptions options, RaftLoop raft, Pe
         }
 
         log.Info("starting initial election tick advance", [("election-ticks", options.ElectionTicks)]);
-        await released;
+        await released.WaitOrCancelAsync(stopping);
         long started = clock.GetTimestamp();
         while (clock.GetElapsedTime(started) < Limit)
         {
-            await Task.Delay(Interval, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            if (stopping.IsCancellationRequested)
-            {
-                return;
-            }
+            await Task.Delay(Interval, clock, stopping);
 
             // The peers of a cluster of two are one, which etcd lets wait.
             if (connections.ActivePeers > 1)

@@ -21,6 +21,7 @@ public sealed partial class EtcdMember
         (MemberOptions member, IWorld world, BootstrappedMember files, IPeerTransport peers, _, _, ILog log) = _environment;
         return new RaftLoop(new RawNode(RaftSettings.Of(member, files, world, log)), files.Log, options, world, _pending, AppliedIndex, raftMetrics, log, Fault)
         {
+            State = State,
             Wal = _walLoop,
             Membership = Membership,
             Peers = peers,
@@ -32,7 +33,7 @@ public sealed partial class EtcdMember
 
             // A write that leaves its queue needs time to be committed, or a long queue would complete no write at all.
             ExpireQueued = (limit, hasLeader) => Scheduler.Expire(limit - options.ElectionTimeout, hasLeader),
-            Repair = IsRepairing ? new SnapshotRequest(Membership, Connections, options, world.Random, log) : null,
+            Repair = State.HasDatabase ? null : new(Membership, Connections, options, world.Random, log),
         };
     }
 
@@ -59,7 +60,6 @@ public sealed partial class EtcdMember
         return new ApplyLoop(applier, confChanges, Backend, Store, _pending, AppliedIndex, Raft, raftMetrics, _environment.World, Fault)
         {
             StartTerm = files.AppliedTerm,
-            IsRepairing = IsRepairing,
             Outgoing = _outgoing,
             Installer = NewInstaller(snapshots),
             Snapshots = snapshots,
@@ -85,12 +85,8 @@ public sealed partial class EtcdMember
                 _environment.Options.SnapshotCount is > 0 and var count ? count : Membership.Release.SnapshotCount,
                 _environment.World.BytesOf(MemoryPlan.RecentEntries, _environment.Options.SnapshotBytes)),
             _environment.Log,
-            Fault)
-        {
-            // With a snapshot, the directory of a member that lost its data would look like a restored one.
-            IsPostponed = () => Raft.IsHeld,
-            IsRepairing = IsRepairing,
-        };
+            State,
+            Tasks);
     }
 
     private SnapshotInstaller NewInstaller(SnapshotTaker snapshots) => new(Backend, _environment.Files.Snapshots, _environment.Metrics, _environment.Log)

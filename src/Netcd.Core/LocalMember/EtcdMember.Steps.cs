@@ -35,7 +35,7 @@ public sealed partial class EtcdMember
         Lessor = stores.NewLessor();
         Store = stores.NewStore(keyIndex, Lessor);
         _rules = new RuleSwitch(Backend, Store, log);
-        Storage = new StorageVersion(Backend, Membership, log);
+        Storage = new StorageVersion(Backend, Membership, log) { Tasks = Tasks };
         Quota = new SpaceQuota(Backend, options.QuotaBackendBytes, log);
     }
 
@@ -58,6 +58,7 @@ public sealed partial class EtcdMember
         Backend.BeforeCommit = _walLoop.EnsureAppliedIsDurable;
         Raft = NewRaftLoop(shared.Timing, shared.RaftMetrics, shared.Divergent);
         _selfRemoval = new SelfRemoval(Raft, Membership, world.Clock, log);
+        Tasks.Own(_selfRemoval);
         _headStart = new ElectionHeadStart(options, Raft, Connections, world.Clock, log);
         Transfer = new LeaderTransfer(Raft, Membership, Connections, world.Clock, shared.Timing, log);
     }
@@ -77,7 +78,7 @@ public sealed partial class EtcdMember
             PrefersRevocations = options.PriorityRequest,
             Rules = new ProposalRules(_auth, Lessor, Alarms) { Database = databaseRules },
         };
-        var spaceAlarm = new SpaceAlarm(MemberId, Proposer, Alarms);
+        var spaceAlarm = new SpaceAlarm(MemberId, Proposer, Alarms) { Tasks = Tasks };
         databaseRules.QuotaExceeded += spaceAlarm.Raise;
         return spaceAlarm;
     }
@@ -106,7 +107,7 @@ public sealed partial class EtcdMember
             Durations = shared.Durations,
             Scans = options.MaxConcurrentScans > 0 ? new SemaphoreSlim(options.MaxConcurrentScans) : null,
         };
-        Watches = new WatchApi(Auth, _watchHub);
+        Watches = new WatchApi(Auth, _watchHub) { Tasks = Tasks };
         Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, shared.Ids, leader, calls, clock)
         {
             Writes = Kv.Writes,
@@ -136,7 +137,7 @@ public sealed partial class EtcdMember
         var applier = new EntryApplier(Backend, v3, new V2Applier(files.V2, Membership), _pending, world.ExpiryClock)
         {
             Foreign = foreign,
-            LastOfEarlierRuns = IsRepairing ? ulong.MaxValue : files.CommitIndex,
+            LastOfEarlierRuns = State.HasDatabase ? files.CommitIndex : ulong.MaxValue,
         };
         var confChanges = new ConfChangeApplier(Backend, Membership, _walLoop, Raft, files.ConfState, Store)
         {
@@ -144,7 +145,7 @@ public sealed partial class EtcdMember
             Peers = _peerSynchronizer,
             SelfRemoval = _selfRemoval,
         };
-        _outgoing = new SnapshotSender(Store, files.V2, peers, world.Clock, log);
+        _outgoing = new SnapshotSender(Store, files.V2, peers, world.Clock, log) { Tasks = Tasks };
         var memoryLog = new MemoryLogTrimmer(Raft, files.Log, _outgoing, options.SnapshotCatchUpEntries, world, log)
         {
             DropsFirstEntry = () => foreign.HasUnrepeatable,
@@ -152,7 +153,7 @@ public sealed partial class EtcdMember
         _snapshots = NewSnapshotTaker(memoryLog);
         _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, shared.RaftMetrics);
         _applyLoop.Start();
-        _purger = new FilePurger(options, files, _snapshots, world, log);
+        _purger = new FilePurger(options, files, _snapshots, Tasks, world, log);
         return applier;
     }
 
@@ -163,58 +164,55 @@ public sealed partial class EtcdMember
     {
         var (options, world, files, _, _, _, log) = _environment;
         _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
-        _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap, Fault) { Stopping = _stop.Token };
+        _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap);
         _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store) { HasLeader = () => Members.HasLeader };
         Announcer = new MemberAnnouncer(options, Membership, Proposer, world.Clock, log)
         {
             Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),
             Permission = _takeover.Fence.IsIsolated ? new TaskCompletionSource().Task : _lostData.Passed,
-            Stopping = _stop.Token,
+            State = State,
+            Stopping = Stopping,
         };
         _corruption = NewCorruptionChecker(shared.Timing.RequestTimeLimit);
     }
 
     /// <summary>Starts the timers that act on keys, leases and versions, and so need the member's database.</summary>
-    /// <returns>What must be disposed when the member stops.</returns>
-    private IDisposable[] StartDuties(SharedParts shared, EntryApplier applier)
+    private void StartDuties(SharedParts shared, EntryApplier applier)
     {
-        var (options, world, _, _, calls, metrics, log) = _environment;
-        var versions = new VersionMonitor(
-            options, Raft, Membership, Announcer, Maintenance, calls, shared.Timing.RequestTimeLimit, world.Clock, log)
+        var (options, world, _, _, _, metrics, log) = _environment;
+        var versions = new VersionMonitor(_environment, Raft, Announcer, Maintenance, shared.Timing.RequestTimeLimit)
         {
             KeepsV2Keys = () => !options.IgnoresV2Keys && V2.Store.View.HoldsKeys,
         };
-        AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, world, log);
-        IDisposable[] timers =
-        [
-            versions,
-            new RuleMonitor(_environment, _rules, Releases, Connections, Raft, Proposer),
-            .. compactors,
-            new LeaseClock(Lessor, Leases, world.ForPolling(world.ExpiryClock), metrics, log),
-            new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store),
-            new V2ExpiryTimer(V2, Raft, Proposer, world.ForPolling(world.ExpiryClock)),
-            new CorruptionMonitor(options, _corruption, Raft, world.Clock, log),
-        ];
+        versions.Start();
+        AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, Tasks, world, log);
+        new RuleMonitor(_environment, _rules, Releases, Connections, Raft, Proposer).Start();
+        Tasks.Own(new LeaseClock(Lessor, Leases, world.ForPolling(world.ExpiryClock), metrics, log) { Tasks = Tasks });
+        Tasks.Own(new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store));
+        V2ExpiryTimer.Start(V2, Raft, Proposer, Tasks, world.ForPolling(world.ExpiryClock));
+        new CorruptionMonitor(Raft, Tasks, world.Clock, log).Start(options, _corruption);
         var duties = new LeaderDuties(Raft, Lessor, compactors, versions, shared.Timing);
         applier.NewTermApplied += duties.OnNewTermApplied;
         Raft.ViewChanged += duties.OnViewChanged;
-        return timers;
     }
 
-    /// <summary>Starts the tasks that keep the database below its quota.</summary>
-    private void StartSpaceTasks()
+    /// <summary>Starts the loop that keeps the database below its quota.</summary>
+    private void StartSpaceKeeper()
     {
         var (options, world, _, peers, calls, _, log) = _environment;
         var levels = new SpaceLevels(Quota.LimitBytes, options.MaxRequestBytes);
-        _ = new SpaceRecovery(_environment, Store, Alarms, Proposer, levels, () => Raft.View.IsLeader)
-        {
-            OwnAlarm = _spaceAlarm,
-        }.RunAsync(AppliedIndex, _stop.Token);
-        _ = new EarlyCompactor(_environment, Store, Alarms, Proposer, levels, () => Raft.View.IsLeader)
+        var alarm = new SpaceAlarmTracker(_environment, Store, Alarms, _spaceAlarm, Raft);
+        var compactor = new EarlyCompactor(_environment, Store, alarm, Proposer, levels, () => Raft.View.IsLeader)
         {
             Meter = new HistoryMeter(Store, () => Lessor.Count, world),
             Backups = new BackupHold(_watchHub.BackupPosition, Membership, peers, calls, world.Clock, log),
-        }.RunAsync(_stop.Token);
+        };
+        if (State.HasDatabase)
+        {
+            alarm.Start(AppliedIndex);
+            var keeper = new SpaceKeeper(_environment, Store, Alarms, Proposer, levels, alarm, compactor);
+            Tasks.Run("space keeper", keeper.RunAsync);
+        }
     }
 
     /// <summary>Builds the handler for the messages and requests of other members.</summary>
@@ -229,11 +227,7 @@ public sealed partial class EtcdMember
             Leases = Leases,
             BackupPosition = _watchHub.BackupPosition,
             Outgoing = _outgoing,
-            SelfRemoval = new LostMemberReturn(_environment, _selfRemoval, Fault)
-            {
-                Stopping = _stop.Token,
-                CommitIndex = () => Raft.CommitIndex,
-            },
+            SelfRemoval = new LostMemberReturn(_environment, _selfRemoval) { CommitIndex = () => Raft.CommitIndex },
             Takeover = _takeover,
             Bootstrap = _bootstrap,
             LostData = _lostData,

@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Lifecycle;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
@@ -6,27 +7,37 @@ namespace Netcd.Core.LocalMember;
 /// <content>Stops the member's parts and closes its files.</content>
 public sealed partial class EtcdMember
 {
-    private int _areTasksStopped;
-
-    /// <summary>Raised when the member has lost its data directory, and serves only the rescue of its data.</summary>
-    internal event Action? Withdrawn;
-
     /// <summary>
     /// Stops accepting proposals, flushes the WAL and commits the database, in that order. Waiting requests fail with
-    /// "server stopped".
+    /// "server stopped". It then waits up to five seconds for the member's background tasks to end.
     /// </summary>
     /// <exception cref="IOException">The last writes failed. The files are closed nevertheless.</exception>
     public void Stop()
     {
-        if (Interlocked.Exchange(ref _stopping, 1) != 0)
+        if (!State.Stop())
         {
             return;
         }
 
+        try
+        {
+            StopParts();
+        }
+        finally
+        {
+            if (!_environment.World.Block(Tasks.WhenIdle(), MemberTasks.StopTimeout))
+            {
+                _environment.Log.Warn("stopped without waiting for all tasks to end", [("tasks", Tasks.Running)]);
+            }
+        }
+    }
+
+    private void StopParts()
+    {
         // Whatever is at the path of a lost directory belongs to something else, such as a restore.
         bool ownsDirectory = _directory.FindLoss() is null;
         _directory.Dispose();
-        StopTasks();
+        Tasks.Cancel();
         _watchHub.Dispose();
         Raft.Stop();
         _environment.Peers.Stop();
@@ -58,27 +69,16 @@ public sealed partial class EtcdMember
     /// <summary>Leaves the cluster, but keeps the database open so that a client can save a snapshot of it.</summary>
     private void Withdraw(string cause)
     {
-        if (!Announcer.HasPublished)
+        if (!State.HasPublished)
         {
             Fault(new IOException(cause));
-            return;
         }
-
-        Raft.Withdraw(cause);
-        _pending.Stop();
-        StopTasks();
-        _environment.Peers.Stop();
-        Withdrawn?.Invoke();
-    }
-
-    private void StopTasks()
-    {
-        if (Interlocked.Exchange(ref _areTasksStopped, 1) == 0)
+        else if (State.LoseDirectory())
         {
-            _stop.Cancel();
-            _selfRemoval.Dispose();
-            Array.ForEach(_duties, static duty => duty.Dispose());
-            _purger.Dispose();
+            Raft.Withdraw();
+            _pending.Stop();
+            Tasks.Cancel();
+            _environment.Peers.Stop();
         }
     }
 

@@ -7,6 +7,7 @@ using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
 using Netcd.Core.Leases;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Maintenance;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
@@ -32,10 +33,8 @@ public sealed partial class EtcdMember
 {
     private readonly MemberEnvironment _environment;
     private readonly PeerHandler _peerHandler;
-    private readonly CancellationTokenSource _stop = new();
     private readonly MemberFaults _faults;
     private readonly IntegrityTasks _integrity;
-    private readonly IDisposable[] _duties;
     private readonly DataDirectoryMonitor _directory;
     private readonly SpaceAlarm _spaceAlarm;
     private WalLoop _walLoop;
@@ -54,7 +53,6 @@ public sealed partial class EtcdMember
     private BootstrapGuard _bootstrap;
     private LostDataCheck _lostData;
     private Takeover _takeover;
-    private int _stopping;
 
     private EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, MemberFaults faults)
     {
@@ -69,18 +67,22 @@ public sealed partial class EtcdMember
         BuildApis(shared);
         EntryApplier applier = BuildApplyLoop(shared, _spaceAlarm);
         BuildStartupChecks(shared);
-        _duties = IsRepairing ? [] : StartDuties(shared, applier);
+        if (State.HasDatabase)
+        {
+            StartDuties(shared, applier);
+        }
+
         _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, shared.Divergent)
         {
             Applied = AppliedIndex,
-            HasJoined = () => Announcer.HasPublished,
         };
         faults.Explain = _integrity.Explain;
         _directory = new DataDirectoryMonitor(environment, Withdraw)
         {
-            OnReturn = () => Fault(new RepairRestartException("the data directory is back")),
+            OnReturn = () =>
+                Fault(new MemberRestartException(RestartReason.DirectoryReturned, "the data directory is back")),
         };
-        faults.HoldsLastCopy = () => Announcer.HasPublished && _directory.FindLoss() is not null;
+        faults.HoldsLastCopy = () => State.HasPublished && _directory.FindLoss() is not null;
         _peerHandler = NewPeerHandler(_integrity.Repair);
     }
 
@@ -94,17 +96,19 @@ public sealed partial class EtcdMember
     /// <param name="cancellation">Ends the wait for others.</param>
     /// <exception cref="BootstrapException">Settings, files and cluster contradict each other.</exception>
     /// <exception cref="IncompatibleClusterException">This server must not run in the cluster of the data.</exception>
-    /// <exception cref="RepairRestartException">The database is damaged, and the next start repairs it.</exception>
+    /// <exception cref="MemberRestartException">The database is damaged, and the next start repairs it.</exception>
     /// <exception cref="IOException">A file is damaged or the disk fails.</exception>
     public static async Task<EtcdMember> OpenAsync(MemberOptions options, IWorld world, IPeerTransport peers, IPeerCalls calls, MetricRegistry metrics, ILog log, CancellationToken cancellation = default)
     {
         var faults = new MemberFaults();
+        var tasks = new MemberTasks(log, faults.Report);
+        world = new MemberWorld(world, tasks);
         var keyIndex = new CheckpointLoad(world, MemberFiles.KeyIndexPath(options));
         BootstrappedMember files =
             await new MemberBootstrap(options, world, metrics, log, faults.Report).RunAsync(calls, cancellation);
         try
         {
-            var environment = new MemberEnvironment(options, world, files, peers, calls, metrics, log);
+            MemberEnvironment environment = new(options, world, files, peers, calls, metrics, log) { Tasks = tasks };
             await RuleMonitor.PrepareJoinAsync(environment);
             return new EtcdMember(environment, keyIndex, faults);
         }
@@ -123,14 +127,14 @@ public sealed partial class EtcdMember
     public ulong ClusterId => _environment.Files.ClusterId;
 
     /// <summary>Completes with the reason when the member can no longer be trusted and has to stop.</summary>
-    /// <remarks>After a <see cref="RepairRestartException"/>, stop the member and open it again.</remarks>
+    /// <remarks>After a <see cref="MemberRestartException"/>, stop the member and open it again.</remarks>
     public Task<Exception> Faulted => _faults.First;
 
     /// <summary>
     /// Whether the member has started without its damaged database. It takes part in Raft, but its APIs must not be
     /// used. <see cref="Faulted"/> completes when a new database has arrived.
     /// </summary>
-    public bool IsRepairing => _environment.Files.IsRepairing;
+    public bool IsRepairing => !State.HasDatabase;
 
     /// <summary>Completes when this member was removed from its cluster and has to stop for good.</summary>
     public Task Removed => _selfRemoval.Ended;
@@ -219,8 +223,14 @@ public sealed partial class EtcdMember
     /// <inheritdoc cref="BootstrappedMember.IsRestart"/>
     internal bool IsRestart => _environment.Files.IsRestart;
 
+    /// <inheritdoc cref="MemberEnvironment.State"/>
+    internal MemberState State => _environment.State;
+
+    /// <inheritdoc cref="MemberEnvironment.Tasks"/>
+    internal MemberTasks Tasks => _environment.Tasks;
+
     /// <summary>Canceled when the member stops.</summary>
-    internal CancellationToken Stopping => _stop.Token;
+    internal CancellationToken Stopping => Tasks.Stopping;
 
     /// <summary>Opens a watch stream for one client.</summary>
     public WatchStream OpenWatchStream() => Watches.Open();
@@ -240,7 +250,7 @@ public sealed partial class EtcdMember
     /// <summary>Starts loops and connections: the log is replayed, then the member takes part in its cluster.</summary>
     public void Start()
     {
-        StartSpaceTasks();
+        StartSpaceKeeper();
         _environment.Peers.Start(_peerHandler);
         _peerSynchronizer.Start(AppliedIndex.Value, _environment.Files.Remotes);
         _walLoop.Start(Raft);
@@ -252,13 +262,13 @@ public sealed partial class EtcdMember
             _selfRemoval.OnApplied();
         }
 
-        _ = _lostData.RunAsync();
-        _ = _takeover.RunAsync(Fault, _stop.Token);
-        _ = _headStart.RunAsync(_lostData.Released, _stop.Token);
-        _integrity.Start(Fault, _stop.Token);
+        Tasks.RunVital("lost data check", _ => _lostData.RunAsync());
+        Tasks.RunVital("takeover", _takeover.RunAsync);
+        Tasks.Run("election head start", stopping => _headStart.RunAsync(_lostData.Released, stopping));
+        _integrity.Start();
         if (_environment.Options.AutoPromoteLearners)
         {
-            _ = new LearnerPromoter(Members, _environment.Clock, _environment.Log).RunAsync(_stop.Token);
+            LearnerPromoter.Start(_environment, Members);
         }
     }
 

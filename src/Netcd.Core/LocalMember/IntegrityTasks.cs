@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
 using Netcd.Core.Integrity;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Maintenance;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
@@ -46,7 +47,8 @@ internal sealed class IntegrityTasks
         Status = new RepairStatus(metrics, world.Clock, log);
         var context = new RepairContext(_policy, Status, peers, divergent, new SourceCheck(peers, divergent, raft));
         _response = new DamageResponse(options, store, HasOtherVoters, raft, world, log) { Context = context };
-        Repair = files.IsRepairing ? new(options, files, raft, wal, world, log) { Context = context } : null;
+        Repair = environment.State.HasDatabase ? null
+            : new(options, files, raft, wal, world, log) { Context = context };
         metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);
         metrics.Repairing.Set(Repair is null ? 0 : 1);
         metrics.Progress.Set(1);
@@ -55,9 +57,6 @@ internal sealed class IntegrityTasks
 
     /// <summary>How far the member has applied its log.</summary>
     public required AppliedIndex Applied { get; init; }
-
-    /// <summary>Returns whether the member has caught up with its cluster since it started.</summary>
-    public required Func<bool> HasJoined { get; init; }
 
     /// <summary>Reports what a repair waits for.</summary>
     public RepairStatus Status { get; }
@@ -71,57 +70,22 @@ internal sealed class IntegrityTasks
             ? _policy.OnUnusable(damage, HasOtherVoters())
             : reason;
 
-    /// <summary>Starts the tasks.</summary>
-    /// <param name="stop">Is called with the reason when the member must stop or restart.</param>
-    /// <param name="cancellation">Ends the tasks.</param>
-    public void Start(Action<Exception> stop, CancellationToken cancellation)
+    /// <summary>Starts the tasks. Those that repair end with the reason why the member must restart.</summary>
+    public void Start()
     {
-        _ = RunAsync("set-aside data", () => _setAside.RunAsync(HasJoined, cancellation));
+        MemberTasks tasks = _environment.Tasks;
+        tasks.Run("set-aside data", _setAside.RunAsync);
         if (Repair is { } repair)
         {
-            _ = StopAfterAsync(repair.RunAsync(cancellation));
+            tasks.RunVital("repair", async stopping => throw await repair.RunAsync(stopping));
             return;
         }
 
         TimeSpan scrubs = _environment.Options.ScrubInterval;
         TimeSpan interval = scrubs > TimeSpan.Zero && scrubs < DivergenceInterval ? scrubs : DivergenceInterval;
-        _ = RunAsync("scrubber", () => _scrubber.RunAsync(cancellation));
-        _ = RunAsync("divergence check", () => _divergence.RunAsync(interval, cancellation));
-        _ = StopAfterAsync(_response.RunAsync(cancellation));
-
-        async Task RunAsync(string name, Func<Task> work)
-        {
-            try
-            {
-                await work();
-            }
-            catch (Exception e)
-            {
-                // After the member has stopped, a task can fail in any way.
-                if (!cancellation.IsCancellationRequested)
-                {
-                    BackgroundTasks.Report(e, _environment.Log, name);
-                }
-            }
-        }
-
-        async Task StopAfterAsync(Task<Exception> work)
-        {
-            Exception reason;
-            try
-            {
-                reason = await work;
-            }
-            catch (Exception e)
-            {
-                reason = e;
-            }
-
-            if (!cancellation.IsCancellationRequested)
-            {
-                stop(reason);
-            }
-        }
+        tasks.Run("scrubber", _scrubber.RunAsync);
+        tasks.Run("divergence check", stopping => _divergence.RunAsync(interval, stopping));
+        tasks.RunVital("damage response", async stopping => throw await _response.RunAsync(stopping));
     }
 
     // While a member replays its WAL, its membership is one of the past, and may not have its peers yet.

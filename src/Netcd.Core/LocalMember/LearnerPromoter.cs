@@ -1,41 +1,30 @@
 using Netcd.Core.Api;
 using Netcd.Core.Membership;
+using Netcd.Core.World;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
 
 /// <summary><c>--auto-promote-learners</c>: while this member leads, it gives learners their vote under the same checks as <c>member promote</c>.</summary>
-internal sealed class LearnerPromoter(ClusterApi cluster, TimeProvider clock, ILog log)
+internal static class LearnerPromoter
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Runs until it is cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
-    {
-        while (true)
-        {
-            try
-            {
-                await PromoteAllAsync(cancellation);
-            }
-            catch (Exception e) when (!cancellation.IsCancellationRequested)
-            {
-                BackgroundTasks.Report(e, log, "learner promoter");
-            }
-        }
-    }
+    public static void Start(MemberEnvironment environment, ClusterApi cluster) => environment.Tasks.Every(
+        Interval, environment.Clock, () => environment.Tasks.RunAlone(
+            "learner promoter", stopping => PromoteAllAsync(cluster, environment.Log).WaitOrCancelAsync(stopping)));
 
-    private async Task PromoteAllAsync(CancellationToken cancellation)
+    // A promotion waits for the Raft loop, which never responds after a stop, so the caller must not wait for it then.
+    private static async Task PromoteAllAsync(ClusterApi cluster, ILog log)
     {
-        while (true)
+        foreach (Member learner in cluster.Membership.Members.Where(static m => m.IsLearner && m.IsStarted))
         {
-            await Task.Delay(Interval, clock, cancellation);
-            foreach (Member learner in cluster.Membership.Members.Where(member => member is { IsLearner: true, IsStarted: true } && cluster.IsConnected(member.Id)))
+            if (cluster.IsConnected(learner.Id) && cluster.Raft.IsLeader
+                && (await cluster.PromoteHereAsync(learner.Id)).Succeeded)
             {
-                if (cluster.Raft.IsLeader && (await cluster.PromoteHereAsync(learner.Id)).Succeeded)
-                {
-                    log.Info("promoted a learner that has caught up", [("member-id", MemberIds.ToText(learner.Id)), ("name", learner.Name)]);
-                }
+                log.Info(
+                    "promoted a learner that has caught up",
+                    [("member-id", MemberIds.ToText(learner.Id)), ("name", learner.Name)]);
             }
         }
     }

@@ -1,5 +1,6 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Core.World;
@@ -30,33 +31,24 @@ internal sealed class LostDataCheck
     private readonly RaftLoop _raft;
     private readonly AppliedIndex _applied;
     private readonly BootstrapGuard _bootstrap;
-    private readonly Action<Exception> _onFault;
     private readonly bool _isSoleInitialMember;
     private long _lastStrangerCall;
     private bool _isCallingBack;
-    private bool _isLost;
+    private bool _mayHaveVoted = true;
 
     /// <summary>Holds Raft if necessary. Create the check before the member starts.</summary>
-    public LostDataCheck(
-        MemberEnvironment environment,
-        RaftLoop raft,
-        AppliedIndex applied,
-        BootstrapGuard bootstrap,
-        Action<Exception> onFault)
+    public LostDataCheck(MemberEnvironment environment, RaftLoop raft, AppliedIndex applied, BootstrapGuard bootstrap)
     {
-        (_environment, _raft, _applied, _bootstrap, _onFault) = (environment, raft, applied, bootstrap, onFault);
+        (_environment, _raft, _applied, _bootstrap) = (environment, raft, applied, bootstrap);
         _isSoleInitialMember = Files.ClusterId == MemberIds.ComputeCluster([Files.MemberId]);
 
         // A member that joins has passed the rule before it created its WAL, which is still empty.
         if (Files.HasNoHistory && Files.CommitIndex > 0 && !Options.TrustsFirstStart && !Options.ForceNewCluster
             && (!_isSoleInitialMember || (bootstrap.BeganEmpty && Options.SoleBootstrapDelay > TimeSpan.Zero)))
         {
-            raft.Hold();
+            _mayHaveVoted = !State.Hold();
         }
     }
-
-    /// <summary>Cancelled when the member stops.</summary>
-    public required CancellationToken Stopping { get; init; }
 
     /// <summary>Completes when the member takes part in Raft.</summary>
     public Task Released => _released.Task;
@@ -65,10 +57,17 @@ internal sealed class LostDataCheck
     public Task Passed => _passed.Task;
 
     /// <summary>How far the member list of this member can be trusted.</summary>
+    /// <remarks>A member that is leaving vouches for nothing, because its status hides whether it was held.</remarks>
     public PeerStanding Standing =>
-        !IsReplayed ? PeerStanding.Replaying
-        : _raft.IsHeld || (Files.CommitIndex == 0 && !HasPublished) ? PeerStanding.Empty
+        !IsReplayed || State.Status >= MemberStatus.Removed ? PeerStanding.Replaying
+        : !State.Rules.Votes || (Files.CommitIndex == 0 && !HasPublished) ? PeerStanding.Empty
         : PeerStanding.Settled;
+
+    private MemberState State => _environment.State;
+
+    private bool IsHeld => State.Status == MemberStatus.Unconfirmed;
+
+    private CancellationToken Stopping => _environment.Tasks.Stopping;
 
     private BootstrappedMember Files => _environment.Files;
 
@@ -84,9 +83,6 @@ internal sealed class LostDataCheck
 
     private bool HasPublished => View.Find(Files.MemberId) is { } self && FirstStartRule.HasPublished(self);
 
-    /// <summary>Runs the check. A failure stops the member.</summary>
-    public Task RunAsync() => ObserveAsync(CheckAsync());
-
     /// <summary>
     /// Returns whether a sender cannot be a member, because this member has always been alone. Nobody can join such a
     /// cluster without this member's knowledge, so the sender is from a cluster that an earlier bootstrap grew into.
@@ -101,7 +97,7 @@ internal sealed class LostDataCheck
         {
             // An operator restores a snapshot on purpose, so a leftover member of the old cluster must not stop it.
             _lastStrangerCall = Clock.GetTimestamp();
-            if (_isCallingBack || _isLost || !_bootstrap.BeganEmpty)
+            if (_isCallingBack || State.Status == MemberStatus.DataLost || !_bootstrap.BeganEmpty)
             {
                 return;
             }
@@ -109,27 +105,14 @@ internal sealed class LostDataCheck
             _isCallingBack = true;
         }
 
-        _ = ObserveAsync(CallBackAsync(new Member { Id = 0, PeerUrls = [.. urls.Take(MaxCallerUrls)] }));
+        var stranger = new Member { Id = 0, PeerUrls = [.. urls.Take(MaxCallerUrls)] };
+        _environment.Tasks.RunVital("stranger check", _ => CallBackAsync(stranger));
     }
 
-    private async Task ObserveAsync(Task work)
+    /// <summary>Runs the check. A failure stops the member.</summary>
+    public async Task RunAsync()
     {
-        try
-        {
-            await work;
-        }
-        catch (Exception e)
-        {
-            if (!Stopping.IsCancellationRequested)
-            {
-                _onFault(e);
-            }
-        }
-    }
-
-    private async Task CheckAsync()
-    {
-        if (_raft.IsHeld)
+        if (IsHeld)
         {
             var replayed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             _applied.WhenReached(Files.CommitIndex, replayed.SetResult);
@@ -157,7 +140,7 @@ internal sealed class LostDataCheck
             await Task.Delay(Options.SoleBootstrapDelay, Clock, Stopping);
             lock (_lock)
             {
-                if (!_isLost && !_isCallingBack && _lastStrangerCall <= began)
+                if (!_isCallingBack && _lastStrangerCall <= began)
                 {
                     Release();
                     return;
@@ -193,7 +176,7 @@ internal sealed class LostDataCheck
             {
                 Release();
             }
-            else if (_raft.IsHeld && Clock.GetElapsedTime(warned) > WarningInterval)
+            else if (IsHeld && Clock.GetElapsedTime(warned) > WarningInterval)
             {
                 warned = Clock.GetTimestamp();
                 string[] silent = [.. rule.Silent(responses).SelectMany(static member => member.PeerUrls)];
@@ -211,8 +194,8 @@ internal sealed class LostDataCheck
     // Without --auto-rejoin, a removed member stops as it does in etcd, when the others refuse its connections.
     private bool ProvesLoss(FirstStartRule rule, PeerMembers? response) =>
         rule.ProvesEarlierStart(response)
-        || (Options.AutoRejoin && _raft.IsHeld && rule.ProvesRemoval(response))
-        || (Options.AutoJoin && _raft.IsHeld && IsOfAnotherCluster(response));
+        || (Options.AutoRejoin && IsHeld && rule.ProvesRemoval(response))
+        || (Options.AutoJoin && IsHeld && IsOfAnotherCluster(response));
 
     // A cluster that was restored, or grown from fewer members than the flags list today, has another cluster ID.
     private bool IsOfAnotherCluster(PeerMembers? response) =>
@@ -241,9 +224,10 @@ internal sealed class LostDataCheck
     {
         lock (_lock)
         {
-            if (_raft.IsHeld && !_isLost)
+            if (IsHeld && State.Confirm())
             {
-                _raft.Release();
+                _mayHaveVoted = true;
+                _raft.OnConfirmed();
             }
         }
 
@@ -256,9 +240,8 @@ internal sealed class LostDataCheck
         bool hasActed;
         lock (_lock)
         {
-            _isLost = true;
-            hasActed = !_raft.IsHeld;
-            _raft.Hold();
+            hasActed = _mayHaveVoted;
+            State.Condemn();
         }
 
         string[] urls = [.. proof.Members.SelectMany(static member => member.PeerUrls).Except(Options.PeerUrls)];

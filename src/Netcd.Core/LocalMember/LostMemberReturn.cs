@@ -10,13 +10,10 @@ namespace Netcd.Core.LocalMember;
 /// Finds out whether a takeover has removed this member, and whether its data has writes that the cluster lacks. With
 /// <c>--auto-join</c>, such a member restarts to join again. Any other removed member stops. Thread-safe.
 /// </summary>
-internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemoval removal, Action<Exception> stop)
+internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemoval removal)
 {
     private int _isAsking;
     private bool _hasRecorded;
-
-    /// <summary>Canceled when the member stops.</summary>
-    public required CancellationToken Stopping { get; init; }
 
     /// <summary>Returns this member's commit index.</summary>
     public required Func<ulong> CommitIndex { get; init; }
@@ -32,7 +29,7 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
         }
         else if (Interlocked.Exchange(ref _isAsking, 1) == 0)
         {
-            _ = AskAsync(by);
+            environment.Tasks.RunVital("removal check", stopping => AskAsync(by, stopping));
         }
     }
 
@@ -41,41 +38,31 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
             ? $"it has {commit - takeover.WonAt} committed entries that the members that took over lack"
             : "it may have acknowledged writes that the members that removed it lack";
 
-    private async Task AskAsync(ulong by)
+    private async Task AskAsync(ulong by, CancellationToken stopping)
     {
         (MemberOptions options, _, BootstrappedMember files, _, IPeerCalls calls, _, ILog log) = environment;
-        try
+        var others = View.Members.RemoveAll(member => member.Id == files.MemberId);
+        PeerMembers?[] lists = await new PeerSurvey(calls, NullLog.Instance)
+            .MembersAsync(others, PeerSurvey.TimeoutFor(options.ElectionTimeout), stopping);
+        stopping.ThrowIfCancellationRequested();
+        TakeoverReport? takeover = lists.Select(static list => list?.Takeover)
+            .Where(report => report is { IsFenced: true } && report.Lost.Contains(files.MemberId))
+            .MaxBy(static report => report!.WonAt);
+        var data = new RemovalMark(environment.World.Disk, options, log);
+        if (!_hasRecorded)
         {
-            var others = View.Members.RemoveAll(member => member.Id == files.MemberId);
-            PeerMembers?[] lists = await new PeerSurvey(calls, NullLog.Instance)
-                .MembersAsync(others, PeerSurvey.TimeoutFor(options.ElectionTimeout), Stopping);
-            Stopping.ThrowIfCancellationRequested();
-            TakeoverReport? takeover = lists.Select(static list => list?.Takeover)
-                .Where(report => report is { IsFenced: true } && report.Lost.Contains(files.MemberId))
-                .MaxBy(static report => report!.WonAt);
-            var data = new RemovalMark(environment.World.Disk, options, log);
-            if (!_hasRecorded)
-            {
-                data.Keep(DescribeRisk(takeover));
-                _hasRecorded = true;
-            }
-
-            if (takeover is not null && options.AutoJoin)
-            {
-                data.Mark(files.Wal.Metadata, others);
-                stop(new RepairRestartException("the other members have taken over, so this one joins them anew"));
-                return;
-            }
-
-            removal.OnReported(by);
-            Volatile.Write(ref _isAsking, 0);
+            data.Keep(DescribeRisk(takeover));
+            _hasRecorded = true;
         }
-        catch (Exception e)
+
+        if (takeover is not null && options.AutoJoin)
         {
-            if (!Stopping.IsCancellationRequested)
-            {
-                stop(e);
-            }
+            data.Mark(files.Wal.Metadata, others);
+            throw new MemberRestartException(
+                RestartReason.RejoinAfterTakeover, "the other members have taken over, so this one joins them anew");
         }
+
+        removal.OnReported(by);
+        Volatile.Write(ref _isAsking, 0);
     }
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
@@ -30,8 +31,8 @@ public sealed class MemberAnnouncer(MemberOptions options, ClusterMembership mem
     /// <summary>Cancelled when the member stops.</summary>
     internal CancellationToken Stopping { get; init; }
 
-    /// <summary>Whether this run of the member has published its attributes, and so may serve clients.</summary>
-    internal bool HasPublished { get; private set; }
+    /// <summary>Is told when the member has published its attributes.</summary>
+    internal MemberState? State { get; init; }
 
     /// <summary>Publishes name and client URLs; tries until it worked. Afterwards the member may serve clients.</summary>
     /// <exception cref="OperationCanceledException">The member stops.</exception>
@@ -49,7 +50,7 @@ public sealed class MemberAnnouncer(MemberOptions options, ClusterMembership mem
             cancellation.ThrowIfCancellationRequested();
             if (result.Error == EtcdError.None)
             {
-                HasPublished = true;
+                State?.Publish();
                 log.Info("published local member to cluster through raft", [
                     ("local-member-id", MemberIds.ToText(membership.LocalId)),
                     ("local-member-attributes", $"{{Name:{options.Name} ClientURLs:[{string.Join(' ', options.ClientUrls)}]}}"),

@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Peers;
 using Netcd.Core.World;
 using Netcd.Telemetry.Logging;
@@ -18,4 +19,10 @@ internal sealed record MemberEnvironment(MemberOptions Options, IWorld World, Bo
 {
     /// <summary>The world's clock.</summary>
     public TimeProvider Clock => World.Clock;
+
+    /// <summary>The owner of its background tasks.</summary>
+    public required MemberTasks Tasks { get; init; }
+
+    /// <summary>Its status.</summary>
+    public MemberState State { get; } = new(hasDatabase: Files.RepairCause is null);
 }

@@ -126,7 +126,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public IIncomingSnapshot? BeginSnapshot(in Message message, out PeerReceipt refused)
     {
         refused = message is { Type: MessageType.MsgSnap, Snapshot.IsEmpty: false } ? Check(message) : PeerReceipt.Invalid;
-        if (refused == PeerReceipt.Accepted && (raft.IsHeld || IsIgnored(message)))
+        if (refused == PeerReceipt.Accepted && (!raft.State.Rules.Votes || IsIgnored(message)))
         {
             refused = PeerReceipt.Invalid;
         }
@@ -165,7 +165,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public void OnRemoved(ulong by)
     {
         // A held member must not stop for good before LostDataCheck has stored the verdict that lets it rejoin.
-        if (!(options.AutoRejoin && raft.IsHeld))
+        if (!(options.AutoRejoin && !raft.State.Rules.Votes))
         {
             SelfRemoval.OnReported(by);
         }

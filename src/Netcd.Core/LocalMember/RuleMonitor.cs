@@ -8,7 +8,6 @@ using Netcd.Core.Proposals;
 using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
-using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
 
@@ -16,35 +15,17 @@ namespace Netcd.Core.LocalMember;
 /// Proposes the rules of netcd 0.4 when a member of that release appears, and their end when the last one is gone.
 /// Every member does this, because the leader may run another program. Thread-safe.
 /// </summary>
-internal sealed class RuleMonitor : IDisposable
+internal sealed class RuleMonitor(
+    MemberEnvironment environment, RuleSwitch rules, PeerReleases peers, PeerConnections connections, RaftLoop raft,
+    Proposer proposer)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
-
-    private readonly MemberEnvironment _environment;
-    private readonly RuleSwitch _rules;
-    private readonly PeerReleases _peers;
-    private readonly PeerConnections _connections;
-    private readonly RaftLoop _raft;
-    private readonly Proposer _proposer;
-    private readonly CancellationTokenSource _stop = new();
-    private int _isStarted;
-
-    public RuleMonitor(
-        MemberEnvironment environment, RuleSwitch rules, PeerReleases peers, PeerConnections connections, RaftLoop raft,
-        Proposer proposer)
-    {
-        (_environment, _rules, _peers) = (environment, rules, peers);
-        (_connections, _raft, _proposer) = (connections, raft, proposer);
-        rules.Changed += StartIfLegacy;
-        peers.LegacyConnected += Start;
-        StartIfLegacy();
-    }
 
     /// <summary>Makes a member that joins members of netcd 0.4 apply their log as they did.</summary>
     public static async Task PrepareJoinAsync(MemberEnvironment environment)
     {
         BootstrappedMember files = environment.Files;
-        if (files.CommitIndex > 0 || files.IsRepairing)
+        if (files.CommitIndex > 0 || !environment.State.HasDatabase)
         {
             return;
         }
@@ -60,62 +41,48 @@ internal sealed class RuleMonitor : IDisposable
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _stop.Cancel();
+    /// <summary>Begins to check as soon as a member or the rules of netcd 0.4 appear.</summary>
+    public void Start()
+    {
+        rules.Changed += RunIfLegacy;
+        peers.LegacyConnected += Run;
+        RunIfLegacy();
+    }
 
     private static IEnumerable<Member> OthersOf(BootstrappedMember files) =>
         files.Membership.View.Members.Where(member => member.Id != files.MemberId);
 
-    private void StartIfLegacy()
+    private void RunIfLegacy()
     {
-        if (_rules.IsLegacy)
+        if (rules.IsLegacy)
         {
-            Start();
+            Run();
         }
     }
 
-    private void Start()
+    private void Run() => environment.Tasks.RunAlone("apply rules monitor", async stopping =>
     {
-        if (Interlocked.Exchange(ref _isStarted, 1) == 0)
+        while (true)
         {
-            _ = RunAsync();
-        }
-    }
+            await environment.Clock.DelayAsync(Interval, stopping);
 
-    private async Task RunAsync()
-    {
-        try
-        {
-            while (true)
+            // The read barrier makes sure that the list of members is the current one.
+            if (Wanted() != RuleChange.None && await raft.Reads.WaitAsync() == EtcdError.None
+                && Wanted() is not RuleChange.None and var change)
             {
-                await _environment.Clock.DelayAsync(Interval, _stop.Token);
-
-                // The read barrier makes sure that the list of members is the current one.
-                if (Wanted() != RuleChange.None && await _raft.Reads.WaitAsync() == EtcdError.None
-                    && Wanted() is not RuleChange.None and var change)
-                {
-                    await _proposer.ProposeAsync(InternalRequestKind.LeaseCheckpoint, RuleSwitch.Encode(change));
-                }
+                await proposer.ProposeAsync(InternalRequestKind.LeaseCheckpoint, RuleSwitch.Encode(change));
             }
         }
-        catch (OperationCanceledException)
-        {
-            // The member is stopping.
-        }
-        catch (Exception e)
-        {
-            BackgroundTasks.Report(e, _environment.Log, "apply rules monitor");
-        }
-    }
+    });
 
     private RuleChange Wanted()
     {
-        Member[] others = [.. OthersOf(_environment.Files)];
-        IEnumerable<Member> Running(PeerProgram program) => others.Where(m => _peers.ProgramOf(m.Id) == program);
-        if (!_rules.IsLegacy)
+        Member[] others = [.. OthersOf(environment.Files)];
+        IEnumerable<Member> Running(PeerProgram program) => others.Where(m => peers.ProgramOf(m.Id) == program);
+        if (!rules.IsLegacy)
         {
             // A member that is cut off from this one may have been upgraded since.
-            bool isNeeded = Running(PeerProgram.LegacyNetcd).Any(member => _connections.IsConnected(member.Id));
+            bool isNeeded = Running(PeerProgram.LegacyNetcd).Any(member => connections.IsConnected(member.Id));
             return isNeeded ? RuleChange.ToLegacy : RuleChange.None;
         }
 

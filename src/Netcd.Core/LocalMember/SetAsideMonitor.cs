@@ -32,13 +32,13 @@ internal sealed class SetAsideMonitor
     }
 
     /// <summary>Runs until nothing is set aside. Only a start and a repair add items.</summary>
-    public async Task RunAsync(Func<bool> hasJoined, CancellationToken cancellation)
+    public async Task RunAsync(CancellationToken cancellation)
     {
-        bool isRepairing = _environment.Files.IsRepairing;
+        bool isRepairing = !_environment.State.HasDatabase;
         for (bool mustCompare = !isRepairing; isRepairing || _items.Length > 0;)
         {
             await _environment.Clock.DelayAsync(Interval, cancellation);
-            if (mustCompare && hasJoined())
+            if (mustCompare && _environment.State.Rules.IsReady)
             {
                 mustCompare = false;
                 foreach (SetAsideItem item in _items.Where(static item => !item.IsDamaged && !item.IsRedundant))

@@ -39,7 +39,7 @@ internal sealed class StoreFactory(MemberEnvironment environment)
         {
             CompactionBatchLimit = options.CompactionBatchLimit,
             CompactionPause = options.CompactionSleepInterval,
-            CheckpointPath = Files.IsRepairing ? null : MemberFiles.KeyIndexPath(options),
+            CheckpointPath = environment.State.HasDatabase ? MemberFiles.KeyIndexPath(options) : null,
             EarlyLoad = keyIndex,
             CountsRangesTwice = !Files.Membership.Release.IsSince(EtcdRelease.V36.Line),
         };

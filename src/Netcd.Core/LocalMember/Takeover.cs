@@ -98,39 +98,29 @@ internal sealed class Takeover
     private string Flag => _environment.Options.TakeOverFrom;
 
     /// <summary>Takes part in the takeover, if there is one. A disk error or a due restart stops the member.</summary>
-    public async Task RunAsync(Action<Exception> stop, CancellationToken stopping)
+    public async Task RunAsync(CancellationToken stopping)
     {
-        try
+        if (Flag.Length == 0 && Fence is { Lost.IsEmpty: true, Refusal: null })
         {
-            if (Flag.Length == 0 && Fence is { Lost.IsEmpty: true, Refusal: null })
-            {
-                return;
-            }
-
-            await WaitAsync(() => _applied.Value >= Files.CommitIndex, stopping);
-            _warnedAt = _environment.Clock.GetTimestamp();
-            if (Fence.IsIsolated)
-            {
-                await PrepareSkipAsync(stopping);
-            }
-
-            if (Fence.Refusal is null && await NegotiateAsync(stopping) is { } reason)
-            {
-                _plan = null;
-                await Fence.RefuseAsync(reason);
-            }
-
-            if (Fence.Refusal is not null)
-            {
-                await ContinueWithoutTakeoverAsync(stopping);
-            }
+            return;
         }
-        catch (Exception e)
+
+        await WaitAsync(() => _applied.Value >= Files.CommitIndex, stopping);
+        _warnedAt = _environment.Clock.GetTimestamp();
+        if (Fence.IsIsolated)
         {
-            if (!stopping.IsCancellationRequested)
-            {
-                stop(e);
-            }
+            await PrepareSkipAsync(stopping);
+        }
+
+        if (Fence.Refusal is null && await NegotiateAsync(stopping) is { } reason)
+        {
+            _plan = null;
+            await Fence.RefuseAsync(reason);
+        }
+
+        if (Fence.Refusal is not null)
+        {
+            await ContinueWithoutTakeoverAsync(stopping);
         }
     }
 
@@ -138,7 +128,7 @@ internal sealed class Takeover
     {
         await WaitAsync(() => _snapshots.Durable.Index >= Files.CommitIndex, stopping);
         await Fence.RecordAsync(TakeoverStage.Skipping, _store.CurrentRevision + SkippedRevisions);
-        throw new RepairRestartException("the takeover continues by raising the revision");
+        throw new MemberRestartException(RestartReason.Takeover, "the takeover continues by raising the revision");
     }
 
     /// <returns>The reason for a refusal, or null if the lost members are removed.</returns>
@@ -183,7 +173,7 @@ internal sealed class Takeover
 
     private string? FindOwnObjection(TakeoverPlan plan)
     {
-        if (_hasNoHistory || View.Find(Files.MemberId) is null || (Files.IsRepairing && Fence.IsPending))
+        if (_hasNoHistory || View.Find(Files.MemberId) is null || (!_environment.State.HasDatabase && Fence.IsPending))
         {
             return "this member is new, was restored or is being repaired, so it has no data to take over with. If "
                 + $"the quorum is lost, stop it and add its ID {MemberIds.ToText(Files.MemberId)} to --take-over-from "
@@ -246,7 +236,8 @@ internal sealed class Takeover
                       + "members were rolled back or the lost ones continued alone"
                     : "taking over with this member's log, which may lack acknowledged writes",
                 [("lost-members", Describe(plan.Lost)), ("last-index", _last.Index)]);
-            throw new RepairRestartException("the takeover continues by removing the lost members");
+            throw new MemberRestartException(
+                RestartReason.Takeover, "the takeover continues by removing the lost members");
         }
 
         return null;

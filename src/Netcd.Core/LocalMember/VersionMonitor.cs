@@ -12,80 +12,38 @@ namespace Netcd.Core.LocalMember;
 /// Keeps the cluster version right while this member leads: every 4 s, and when its term begins, it asks all members for their versions;
 /// while a downgrade runs it checks whether all members have followed.
 /// </summary>
-internal sealed class VersionMonitor : IDisposable
+internal sealed class VersionMonitor(
+    MemberEnvironment environment, RaftLoop raft, MemberAnnouncer announcer, DowngradeRequests downgrades,
+    TimeSpan timeLimit)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
 
-    private readonly RaftLoop _raft;
-    private readonly ClusterMembership _membership;
-    private readonly MemberAnnouncer _announcer;
-    private readonly DowngradeRequests _downgrades;
-    private readonly PeerSurvey _survey;
-    private readonly TimeSpan _timeLimit;
-    private readonly ILog _log;
-    private readonly ITimer _versionTimer;
-    private readonly ITimer? _downgradeTimer;
-    private readonly CancellationTokenSource _stop = new();
-    private int _isSettling;
-    private int _isEnding;
+    private readonly ClusterMembership _membership = environment.Files.Membership;
+    private readonly PeerSurvey _survey = new(environment.Calls, environment.Log);
+    private readonly ILog _log = environment.Log;
     private bool _isHeldByV2;
-
-    public VersionMonitor(MemberOptions options, RaftLoop raft, ClusterMembership membership, MemberAnnouncer announcer, DowngradeRequests downgrades, IPeerCalls calls, TimeSpan timeLimit, TimeProvider clock, ILog log)
-    {
-        _raft = raft;
-        _membership = membership;
-        _announcer = announcer;
-        _downgrades = downgrades;
-        _survey = new PeerSurvey(calls, log);
-        _timeLimit = timeLimit;
-        _log = log;
-        _versionTimer = clock.CreateTimer(static state => ((VersionMonitor)state!).Look(), this, Interval, Interval);
-        _downgradeTimer = options.DowngradeCheckInterval > TimeSpan.Zero
-            ? clock.CreateTimer(static state => _ = ((VersionMonitor)state!).EndDowngradeAsync(), this, options.DowngradeCheckInterval, options.DowngradeCheckInterval)
-            : null;
-    }
 
     /// <summary>Returns whether the cluster has v2 keys that its operator has not chosen to ignore.</summary>
     public required Func<bool> KeepsV2Keys { get; init; }
 
+    public void Start()
+    {
+        environment.Tasks.Every(Interval, environment.Clock, Look);
+        if (environment.Options.DowngradeCheckInterval is { Ticks: > 0 } interval)
+        {
+            environment.Tasks.Every(
+                interval, environment.Clock, () => environment.Tasks.RunAlone("downgrade monitor", EndDowngradeAsync));
+        }
+    }
+
     /// <summary>Looks now, if this member leads. Thread-safe.</summary>
-    public void Look()
+    public void Look() => environment.Tasks.RunAlone("cluster version monitor", async stopping =>
     {
-        if (_raft.View.IsLeader && Interlocked.Exchange(ref _isSettling, 1) == 0)
+        if (raft.View.IsLeader && Choose(await AskAllAsync(stopping)) is { } version && raft.View.IsLeader)
         {
-            _ = SettleAsync();
+            await announcer.ProposeClusterVersionAsync(version);
         }
-    }
-
-    public void Dispose()
-    {
-        _versionTimer.Dispose();
-        _downgradeTimer?.Dispose();
-        _stop.Cancel();
-    }
-
-    private async Task SettleAsync()
-    {
-        try
-        {
-            if (Choose(await AskAllAsync()) is { } version && _raft.View.IsLeader)
-            {
-                await _announcer.ProposeClusterVersionAsync(version);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            _log.Debug("member version check canceled because the member is stopping");
-        }
-        catch (Exception e)
-        {
-            BackgroundTasks.Report(e, _log, "cluster version monitor");
-        }
-        finally
-        {
-            Volatile.Write(ref _isSettling, 0);
-        }
-    }
+    });
 
     private EtcdVersion? Choose(PeerVersions?[] versions)
     {
@@ -109,40 +67,26 @@ internal sealed class VersionMonitor : IDisposable
         return _isHeldByV2 ? null : wanted;
     }
 
-    private async Task EndDowngradeAsync()
+    private async Task EndDowngradeAsync(CancellationToken stopping)
     {
-        if (!_raft.View.IsLeader || _membership.View.Downgrade is not { Enabled: true } downgrade || Interlocked.Exchange(ref _isEnding, 1) != 0)
+        if (!raft.View.IsLeader || _membership.View.Downgrade is not { Enabled: true } downgrade)
         {
             return;
         }
 
-        try
+        IEnumerable<string?> versions =
+            (await AskAllAsync(stopping)).Select(v => _membership.Release.HasStorageVersion ? v?.Server : v?.Cluster);
+        if (ClusterVersionRules.IsDowngradeFinished(EtcdVersion.Parse(downgrade.TargetVersion), versions))
         {
-            PeerVersions?[] versions = await AskAllAsync();
-            if (ClusterVersionRules.IsDowngradeFinished(EtcdVersion.Parse(downgrade.TargetVersion), versions.Select(v => _membership.Release.HasStorageVersion ? v?.Server : v?.Cluster)))
-            {
-                _log.Info("the cluster has been downgraded", [("cluster-version", downgrade.TargetVersion)]);
-                await _downgrades.CancelAsync();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            _log.Debug("downgrade check canceled because the member is stopping");
-        }
-        catch (Exception e)
-        {
-            BackgroundTasks.Report(e, _log, "downgrade monitor");
-        }
-        finally
-        {
-            Volatile.Write(ref _isEnding, 0);
+            _log.Info("the cluster has been downgraded", [("cluster-version", downgrade.TargetVersion)]);
+            await downgrades.CancelAsync();
         }
     }
 
-    private async Task<PeerVersions?[]> AskAllAsync()
+    private async Task<PeerVersions?[]> AskAllAsync(CancellationToken stopping)
     {
         ImmutableArray<Member> others = _membership.View.Members.RemoveAll(m => m.Id == _membership.LocalId);
-        PeerVersions?[] answers = await _survey.VersionsAsync(others, _timeLimit, _stop.Token);
+        PeerVersions?[] answers = await _survey.VersionsAsync(others, timeLimit, stopping);
         return [.. answers, PeerVersions.Of(_membership, null)];
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using Netcd.Core.Backend;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Peers;
@@ -35,6 +36,9 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
 
     /// <summary>Whether raft's log must not be compacted now. Thread-safe.</summary>
     public bool IsInFlight => Volatile.Read(ref _inFlight) > 0;
+
+    /// <summary>The owner of the background tasks.</summary>
+    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
 
     /// <summary>Takes raft's request to send a snapshot; its content is replaced by a newer one. Raft loop; the apply loop continues in <see cref="Holds"/>.</summary>
     /// <returns>False when there are too many on their way.</returns>
@@ -98,7 +102,7 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
 
             _isOpening = true;
             _tree = v2.Save();
-            _ = OpenImageAsync(applyLoop);
+            OpenImage(applyLoop);
         }
 
         if (Interlocked.Exchange(ref _image, null) is not { } image)
@@ -114,11 +118,11 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
     }
 
     /// <summary>Fails only when the backend failed or stops; the member ends then, so the apply loop may stay where it is.</summary>
-    private async Task OpenImageAsync(ILoop applyLoop)
+    private void OpenImage(ILoop applyLoop) => Tasks.RunVital("open snapshot", async _ =>
     {
         Volatile.Write(ref _image, await store.Backend.OpenImageAsync());
         applyLoop.Wake();
-    }
+    });
 
     private void Send(in Message request, BackendImage image, ulong index, ulong term, ConfState confState)
     {

@@ -1,6 +1,8 @@
 using Netcd.Core.Backend;
 using Netcd.Core.Consensus;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.V2;
+using Netcd.Core.World;
 using Netcd.Raft;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
@@ -21,7 +23,8 @@ internal sealed class SnapshotTaker
     private readonly MemoryLogTrimmer _memoryLog;
     private readonly SnapshotTakerOptions _options;
     private readonly ILog _log;
-    private readonly Action<Exception> _onFault;
+    private readonly MemberState _state;
+    private readonly MemberTasks _tasks;
     private ulong _lastIndex;
     private ulong _requestedAfter;
     private long _bytes;
@@ -38,7 +41,8 @@ internal sealed class SnapshotTaker
     /// <param name="started">Position of the snapshot the member started from, zeros when there is none.</param>
     /// <param name="options">When and what to keep.</param>
     /// <param name="log">Takes "saved snapshot".</param>
-    /// <param name="onFault">Stops the member when the disk fails.</param>
+    /// <param name="state">The status of the member.</param>
+    /// <param name="tasks">Runs the slow part.</param>
     public SnapshotTaker(
         BackendStore backend,
         V2Store v2,
@@ -48,7 +52,8 @@ internal sealed class SnapshotTaker
         (ulong Term, ulong Index) started,
         SnapshotTakerOptions options,
         ILog log,
-        Action<Exception> onFault)
+        MemberState state,
+        MemberTasks tasks)
     {
         _backend = backend;
         _v2 = v2;
@@ -59,7 +64,7 @@ internal sealed class SnapshotTaker
         _lastIndex = started.Index;
         _options = options;
         _log = log;
-        _onFault = onFault;
+        (_state, _tasks) = (state, tasks);
     }
 
     /// <summary>The newest snapshot whose file and mark are durable. Thread-safe.</summary>
@@ -73,12 +78,6 @@ internal sealed class SnapshotTaker
             }
         }
     }
-
-    /// <summary>Returns whether periodic snapshots must wait.</summary>
-    internal Func<bool> IsPostponed { get; init; } = static () => false;
-
-    /// <summary>Whether the member runs without its database, so that only the log in memory may be trimmed.</summary>
-    internal bool IsRepairing { get; init; }
 
     /// <summary>Asks for a snapshot as soon as an entry after an index has been applied. Thread-safe.</summary>
     internal void RequestAfter(ulong index) => Volatile.Write(ref _requestedAfter, index);
@@ -95,7 +94,9 @@ internal sealed class SnapshotTaker
     public void OnBatchApplied(ulong index, ulong term, ConfState confState, long bytes, bool early)
     {
         _bytes += bytes;
-        if (IsPostponed())
+
+        // With a snapshot, the directory of a member that lost its data would look like a restored one.
+        if (!_state.Rules.Votes)
         {
             return;
         }
@@ -140,7 +141,7 @@ internal sealed class SnapshotTaker
 
     private void Take(ulong index, ulong term, ConfState confState)
     {
-        if (IsRepairing)
+        if (!_state.HasDatabase)
         {
             (_lastIndex, _bytes) = (index, 0);
             _memoryLog.CutWithoutSnapshot(index, confState);
@@ -150,25 +151,24 @@ internal sealed class SnapshotTaker
             _log.Info("triggering snapshot", [("local-member-applied-index", index), ("local-member-snapshot-index", _lastIndex), ("local-member-snapshot-count", _options.SnapshotCount)]);
             (_lastIndex, _bytes) = (index, 0);
             Volatile.Write(ref _running, true);
-            _ = TakeAsync(index, term, _v2.Capture(), confState);
+            V2Snapshot content = _v2.Capture();
+            _tasks.RunVital("snapshot", stopping => TakeAsync(index, term, content, confState, stopping));
         }
     }
 
-    private async Task TakeAsync(ulong index, ulong term, V2Snapshot content, ConfState confState)
+    private async Task TakeAsync(
+        ulong index, ulong term, V2Snapshot content, ConfState confState, CancellationToken stopping)
     {
         try
         {
             await _backend.ForceCommitAsync();
+            stopping.ThrowIfCancellationRequested();
             byte[] encodedConfState = RaftCodec.Encode(confState);
             _files.Save(new RaftSnapshot(term, index, encodedConfState, default), content.WriteTo);
-            await _wal.SaveMarkAsync(new WalSnapshotMark(index, term, encodedConfState));
+            await _wal.SaveMarkAsync(new WalSnapshotMark(index, term, encodedConfState)).WaitOrCancelAsync(stopping);
             SetDurable(term, index);
             _log.Info("saved snapshot", [("snapshot-index", index)]);
             _memoryLog.OnSnapshotSaved(index, confState);
-        }
-        catch (Exception e)
-        {
-            _onFault(e);
         }
         finally
         {

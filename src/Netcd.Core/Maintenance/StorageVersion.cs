@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Backend;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Telemetry.Logging;
 
@@ -33,6 +34,9 @@ public sealed class StorageVersion
         _log = log;
         Restore();
     }
+
+    /// <summary>The owner of the background tasks.</summary>
+    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
 
     /// <summary>The release; null for a new database and one of 3.4.</summary>
     public EtcdVersion? Current => Volatile.Read(ref _named) is { } text ? EtcdVersion.Parse(text) : _backend.Term > 0 ? Unnamed : null;
@@ -97,7 +101,7 @@ public sealed class StorageVersion
             _writes++;
         }
 
-        _ = TellAsync(version, downgrade, _writes);
+        Tasks.RunVital("storage version", _ => TellAsync(version, downgrade, _writes));
     }
 
     /// <summary>An operator replaces the server as soon as it says that it is ready, so that has to be on disk.</summary>

@@ -89,27 +89,8 @@ public sealed class ClusterRecovery
         }
 
         world.Disk.Rename(OfflineDatabase.PathIn(copy), path);
-        DeleteCopy(world.Disk, copy);
+        world.Disk.DeleteDirectory(copy);
         return member.Store.CurrentRevision;
-    }
-
-    /// <summary>A file can still appear in the copy just after its member has stopped, which fails the deletion.</summary>
-    private static void DeleteCopy(IDisk disk, string copy)
-    {
-        const int DirectoryNotEmpty = 39; // ENOTEMPTY on Linux.
-        const int Attempts = 5;
-        for (int attempt = 1; ; attempt++)
-        {
-            try
-            {
-                disk.DeleteDirectory(copy);
-                return;
-            }
-            catch (IOException e) when (e.HResult == DirectoryNotEmpty && attempt < Attempts)
-            {
-                // The next attempt lists the directory again.
-            }
-        }
     }
 
     private static void RequireOneHistory(Survivor[] survivors)

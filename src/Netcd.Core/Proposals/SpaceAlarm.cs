@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Netcd.Core.Alarms;
+using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 
@@ -12,13 +13,16 @@ public sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore ala
     private int _raising;
     private bool _wasRaised;
 
+    /// <summary>The owner of the background tasks.</summary>
+    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
+
     /// <summary>Proposes the alarm unless one is active or on its way.</summary>
     public void Raise()
     {
         if (!alarms.IsActive(AlarmType.Nospace) && Interlocked.Exchange(ref _raising, 1) == 0)
         {
             Volatile.Write(ref _wasRaised, true);
-            _ = ProposeAsync();
+            Tasks.Run("NOSPACE alarm", _ => ProposeAsync());
         }
     }
 

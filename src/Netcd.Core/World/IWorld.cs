@@ -75,4 +75,7 @@ public interface IWorld
 
     /// <summary>Returns the same time as a clock, with cheaper timers for periodic checks that never block.</summary>
     internal TimeProvider ForPolling(TimeProvider clock) => clock;
+
+    /// <summary>Blocks until a task has completed, and returns false if a time limit has passed first.</summary>
+    internal bool Block(Task task, TimeSpan limit) => task.Wait(limit);
 }

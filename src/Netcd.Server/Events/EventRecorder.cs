@@ -52,7 +52,7 @@ internal sealed class EventRecorder : IDisposable
     }
 
     /// <summary>Until the member has caught up, it applies entries whose time it does not know.</summary>
-    private bool IsCurrent => _member.Announcer.HasPublished;
+    private bool IsCurrent => _member.State.HasPublished;
 
     /// <summary>Returns the events up to now.</summary>
     public RecentEvents Read()

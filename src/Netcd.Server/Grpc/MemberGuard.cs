@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Netcd.Core.Api;
+using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -40,9 +41,9 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)
     {
-        if (_cluster.IsWithdrawn && !IsServedWithoutDirectory(call.Method))
+        if (_cluster.Rules is var rules && Refuses(rules.Keys, call.Method))
         {
-            call.Fail(RpcStatusCode.Unavailable, MemberRefusals.DirectoryGone);
+            call.Fail(RpcStatusCode.Unavailable, rules.Refusal ?? EtcdError.Stopped.Message());
             return;
         }
 
@@ -96,8 +97,12 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     private static bool MayWaitForever(RpcMethod method) => method.Kind != RpcMethodKind.Unary
         || method.Path is "/v3lockpb.Lock/Lock" or "/v3electionpb.Election/Campaign";
 
-    private static bool IsServedWithoutDirectory(RpcMethod method) => IsServedByLearner(method)
-        || method.Path is "/etcdserverpb.Auth/Authenticate" or "/etcdserverpb.Cluster/MemberList";
+    /// <summary>A member that serves no keys still lets an operator log in, look at it and save a snapshot.</summary>
+    private static bool Refuses(KeyService keys, RpcMethod method) =>
+        keys is KeyService.None or KeyService.SerializableReads && (method.Path == Range
+            ? keys == KeyService.None
+            : !IsServedByLearner(method)
+                && method.Path is not ("/etcdserverpb.Auth/Authenticate" or "/etcdserverpb.Cluster/MemberList"));
 
     private async ValueTask HoldAsync(RpcCall call, Func<RpcCall, ValueTask> next)
     {

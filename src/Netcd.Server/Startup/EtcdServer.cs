@@ -176,7 +176,7 @@ public sealed class EtcdServer : IAsyncDisposable
     /// Canceled before the member had published its attributes.
     /// </exception>
     /// <exception cref="MemberFaultedException">
-    /// The Raft log could not be replayed. If the cause is a <see cref="RepairRestartException"/>, dispose the server
+    /// The Raft log could not be replayed. If the cause is a <see cref="MemberRestartException"/>, dispose the server
     /// and open it again.
     /// </exception>
     public async Task StartAsync(CancellationToken cancellation)
@@ -206,7 +206,8 @@ public sealed class EtcdServer : IAsyncDisposable
         StartupLog.Member(Member.Members, Member.Maintenance, _log);
         StartupLog.Release(_options, Member.Membership.Release, _log);
         Member.Start();
-        _ = _address.RunAsync(_api.ReachesItselfAsync, TimeProvider.System, Member.Stopping).Observe(_log, "URL check");
+        Member.Tasks.Run("URL check", stopping =>
+            _address.RunAsync(() => _api.ReachesItselfAsync().WaitAsync(stopping), TimeProvider.System, stopping));
         _api.OpenConsole(_listeners);
         StartupLog.NowServing(_options, MemberIds.ToText(Member.MemberId), _log);
 

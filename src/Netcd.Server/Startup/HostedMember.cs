@@ -18,7 +18,7 @@ namespace Netcd.Server.Lifetime;
 
 /// <summary>
 /// Runs one <see cref="EtcdServer"/> for a process or an embedding program. It stops the server when the member is
-/// removed, restarts it when the repair of its database asks for that, and reports errors that a user can fix as
+/// removed, restarts it when it asks for that, and reports errors that a user can fix as
 /// <see cref="MemberStartException"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -86,7 +86,7 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
         }
     }
 
-    /// <returns>False if the member must be restarted to continue a repair.</returns>
+    /// <returns>False if the member has asked for a restart.</returns>
     private async Task<bool> TryStartAsync()
     {
         var isServing = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -101,7 +101,7 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
             return true;
         }
         catch (Exception e)
-            when (e is RepairRestartException or MemberFaultedException { InnerException: RepairRestartException })
+            when (e is MemberRestartException or MemberFaultedException { InnerException: MemberRestartException })
         {
             log.Warn("restarting the member", [("reason", e.Message)]);
             return false;
@@ -161,7 +161,7 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
         if (await Task.WhenAny(member.Faulted, member.Removed) == member.Faulted)
         {
             Exception reason = await member.Faulted;
-            if (reason is not RepairRestartException)
+            if (reason is not MemberRestartException)
             {
                 _stopped.TrySetException(new MemberFaultedException(reason));
                 if (!await isServing)

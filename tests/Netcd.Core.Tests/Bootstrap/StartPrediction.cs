@@ -26,7 +26,7 @@ internal static class StartPrediction
             actual = member.IsRepairing ? "repairs" : $"starts as {member.MemberId:x} at {member.Membership.Release}";
             return member;
         }
-        catch (RepairRestartException)
+        catch (MemberRestartException)
         {
             actual = "repairs";
             throw;

@@ -61,7 +61,7 @@ public sealed class AutoJoinTests
 
         Array.ForEach(added, static member => member.Start());
         cluster.RunFor(Elections);
-        Assert.All(added, static member => Assert.True(member.Member!.Raft.IsHeld));
+        Assert.All(added, static member => Assert.False(member.Member!.State.Rules.Votes));
 
         cluster.Network.HealAll();
         cluster.Schedule.Run(() => added.All(static member => member.Member!.Faulted.IsCompleted), Elections);

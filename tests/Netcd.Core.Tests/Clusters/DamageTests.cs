@@ -164,7 +164,7 @@ public sealed class DamageTests
     private static void RestartWhenAsked(TestCluster cluster, TestMember member, Action? check = null)
     {
         cluster.Schedule.Run(() => member.Member?.Faulted.IsCompleted == true, 60 * Second);
-        Assert.IsType<RepairRestartException>(member.Member!.Faulted.Result);
+        Assert.IsType<MemberRestartException>(member.Member!.Faulted.Result);
         check?.Invoke();
         member.Stop();
         member.Start();

@@ -49,7 +49,7 @@ public sealed class LostDirectoryTests
 
         member.Disk.Rename(Database + ".moved", Database);
         cluster.Schedule.Run(() => member.Member.Faulted.IsCompleted, TimeSpan.FromSeconds(3));
-        Assert.True(member.Member.Faulted is { IsCompleted: true, Result: RepairRestartException });
+        Assert.True(member.Member.Faulted is { IsCompleted: true, Result: MemberRestartException });
         member.Stop();
         member.Start();
         cluster.Run(() => member.IsAnnounced);

@@ -341,8 +341,8 @@ public sealed class RepairTests
         Assert.Equal(EtcdError.None, Range(_follower, "k20"));
     }
 
-    private static bool AsksForRestart(TestMember member) => member.StartError is RepairRestartException
-        || (member.IsRunning && member.Member!.Faulted is { IsCompleted: true, Result: RepairRestartException });
+    private static bool AsksForRestart(TestMember member) => member.StartError is MemberRestartException
+        || (member.IsRunning && member.Member!.Faulted is { IsCompleted: true, Result: MemberRestartException });
 
     private void Fill(string prefix)
     {

@@ -42,7 +42,7 @@ public sealed class SpaceRecoveryTests
         Compact(cluster);
 
         Assert.False(HasAlarmAfter(cluster, 30));
-        Assert.True(member.Log.Has("task=space recovery"));
+        Assert.True(member.Log.Has("task=space keeper"));
     }
 
     [Fact]
@@ -134,13 +134,34 @@ public sealed class SpaceRecoveryTests
     public void An_alarm_raised_by_hand_stays()
     {
         TestCluster cluster = Start(isEnabled: true);
-        var alarm = new AlarmRequest
+        RaiseByHand(cluster);
+        Assert.True(HasAlarmAfter(cluster, 30));
+    }
+
+    [Fact]
+    public void An_alarm_raised_by_hand_stays_after_the_member_has_failed_to_raise_one()
+    {
+        TestCluster cluster = new TestCluster(5, 3, static o => o with
         {
-            Action = AlarmRequest.Types.AlarmAction.Activate,
-            MemberID = cluster.Members[0].Id,
-            Alarm = AlarmType.Nospace,
-        };
-        cluster.Do(async () => await cluster.Members[0].Member!.Maintenance.AlarmAsync(default, alarm));
+            QuotaBackendBytes = Quota,
+            AutoCompactionPeriod = TimeSpan.FromHours(1),
+            MaxRequestBytes = Quota / 2,
+        }).Start();
+        TestMember owner = cluster.Members[0];
+        string value = new('x', 400_000);
+        cluster.Do(() => owner.PutAsync("a", value[..300_000]));
+        cluster.Do(() => owner.PutAsync("b", value[..300_000]));
+        cluster.Members[1].Kill();
+        cluster.Members[2].Kill();
+        cluster.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Equal(EtcdError.NoSpace, cluster.Do(() => owner.PutAsync("c", value)));
+        cluster.RunFor(TimeSpan.FromSeconds(20));
+        cluster.Members[1].Start();
+        cluster.Members[2].Start();
+        Assert.False(HasAlarmAfter(cluster, 70));
+
+        RaiseByHand(cluster);
+
         Assert.True(HasAlarmAfter(cluster, 30));
     }
 
@@ -168,6 +189,17 @@ public sealed class SpaceRecoveryTests
         AutoDisarmNoSpace = isEnabled,
         CompactsEarly = false,
     }).Start();
+
+    private static void RaiseByHand(TestCluster cluster)
+    {
+        var alarm = new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Activate,
+            MemberID = cluster.Members[0].Id,
+            Alarm = AlarmType.Nospace,
+        };
+        cluster.Do(async () => await cluster.Members[0].Member!.Maintenance.AlarmAsync(default, alarm));
+    }
 
     private static void Fill(TestCluster cluster)
     {

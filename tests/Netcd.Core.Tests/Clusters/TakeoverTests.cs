@@ -354,7 +354,7 @@ public sealed class TakeoverTests
                     member.Crash();
                     member.Start();
                 }
-                else if (Fault(member) is RepairRestartException)
+                else if (Fault(member) is MemberRestartException)
                 {
                     member.Kill();
                     member.Start();

@@ -74,8 +74,8 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
 
     public void RemovePeer(ulong id)
     {
-        // Its streams end; it dials again and is told why.
-        TestTransport? removed = Target(id);
+        // Its streams end, and it learns why when it dials again. A successor at the same URL is not affected.
+        TestTransport? removed = Target(id) is { } target && target.Handler?.MemberId == id ? target : null;
         _peers.Remove(id);
         network.Schedule.Add(TimeSpan.FromMilliseconds(100), () =>
         {

@@ -17,7 +17,7 @@ public sealed class WipedMemberTests
         (TestMember a, TestMember b, TestMember c) = (cluster.Members[0], cluster.Members[1], cluster.Members[2]);
         Serve(cluster, a, c);
         b.Start();
-        cluster.Run(() => b.Member is { Raft.IsHeld: false });
+        cluster.Run(() => b.Member is { State.Rules.Votes: true });
         c.Stop();
         cluster.Run(() => b.IsAnnounced);
         Put(cluster, b, "precious");

@@ -56,5 +56,7 @@ public sealed class MemberStartTests
         public void FillSecret(Span<byte> buffer) => world.FillSecret(buffer);
 
         public void RunInBackground(string name, Action work) => world.RunInBackground(name, work);
+
+        bool IWorld.Block(Task task, TimeSpan limit) => world.Block(task, limit);
     }
 }

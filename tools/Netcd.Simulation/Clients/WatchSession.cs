@@ -46,7 +46,7 @@ internal sealed class WatchSession : IWatchSession
         }
 
         _machine.Track(_connection);
-        process.After(TimeSpan.Zero, () => _ = PumpAsync(requests));
+        process.After(TimeSpan.Zero, () => _ = _machine.IsServing ? PumpAsync(requests) : null);
     });
 
     /// <summary>Asks for a bookmark.</summary>

@@ -12,7 +12,7 @@ public sealed partial class SimMachine
     {
         Exception reason = await member.Faulted;
         bool hadDiskFault = Faults.WereInjected;
-        if (process.IsKilled || Disk.IsOff)
+        if (Member != member || process.IsKilled || Disk.IsOff)
         {
             return;
         }
@@ -34,8 +34,7 @@ public sealed partial class SimMachine
             _cluster.Releases.OnIncompatible(this, member.Membership.Release.Line, reason.Message);
         }
         else if ((!hadDiskFault || reason is not IOException) && !(_isWiped && reason is BootstrapException)
-            && !(_cluster.Settings.HasTwoSites && reason is RepairRestartException)
-            && !((MustHeal || LostFilesBefore) && reason is RepairRestartException))
+            && !(reason is MemberRestartException restart && IsExplained(restart.Reason)))
         {
             _cluster.Violations.Add("member faulted", $"{Name}: {reason}");
         }
@@ -43,12 +42,19 @@ public sealed partial class SimMachine
         StartLater(RestartPause);
     }
 
+    private bool IsExplained(RestartReason reason) => reason switch
+    {
+        RestartReason.Repair => MustHeal || LostFilesBefore,
+        RestartReason.Takeover or RestartReason.RejoinAfterTakeover => _cluster.Settings.HasTwoSites,
+        _ => false,
+    };
+
     private void RefusedToStart(SimWorld process, Exception reason)
     {
         // Whoever joins has to reach a member, and the members must not change meanwhile.
         bool isExpected = (reason is IOException && Faults.WereInjected)
             || (reason is BootstrapException && (IsJoining || _isWiped))
-            || (MustHeal && reason is RepairRestartException or BootstrapException or Storage.Wal.WalException);
+            || (MustHeal && reason is MemberRestartException or BootstrapException or Storage.Wal.WalException);
         Ended(process, Disk.Kill, $"refuses to start: {reason.Message}");
         if (Lost is { } lost && !(reason is IOException && Faults.WereInjected))
         {

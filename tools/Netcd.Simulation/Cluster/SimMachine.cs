@@ -6,7 +6,6 @@ using Netcd.Simulation.Clients;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Verification;
 using Netcd.Simulation.World;
-using Netcd.Storage;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Simulation.Cluster;
@@ -31,7 +30,7 @@ public sealed partial class SimMachine
         Options = options;
         Disk = new MemoryDisk { FaultRandom = new Random(cluster.Schedule.Random.Next()) };
         Faults = new DiskFaults(this, cluster.Schedule);
-        Disk.Faults = Faults.Decide;
+        Disk.Faults = OnDiskOperation;
     }
 
     /// <summary>Position in the cluster.</summary>
@@ -152,43 +151,6 @@ public sealed partial class SimMachine
         }
     }
 
-    /// <summary>Stops the member in order, ends the process and starts it again after a while. A process that stands still does so when it goes on.</summary>
-    /// <param name="pause">How long it stays down.</param>
-    /// <param name="whileDown">Told of the last applied index once it is down, if it served and its files are whole.</param>
-    public void Restart(TimeSpan pause, Action<ulong>? whileDown = null)
-    {
-        SimWorld? process = Process;
-        process?.After(TimeSpan.Zero, () =>
-        {
-            Exception? failure = null;
-            ulong? applied = IsServing && !Faults.WereInjected ? Member?.AppliedIndex.Value : null;
-            try
-            {
-                Member?.Stop();
-            }
-            catch (IOException e)
-            {
-                failure = e;
-            }
-
-            // The last commit may need a damaged page, in which case the stop is right to fail.
-            bool hitDamage = MustHeal && failure is InvalidDatabaseException;
-            if (failure is not null && !hitDamage && !process.SimulatedDisk.IsOff && !Faults.WereInjected)
-            {
-                _cluster.Violations.Add("orderly stop", $"{Name}: {failure}");
-            }
-
-            bool isWhole = applied is not null && failure is null && !process.SimulatedDisk.IsOff && Process == process && !Faults.NeedsReboot;
-            Ended(process, Disk.Kill, "stopped in order");
-            if (isWhole)
-            {
-                whileDown?.Invoke(applied!.Value);
-            }
-
-            StartLater(pause);
-        });
-    }
-
     /// <summary>Kills the process and empties the disk.</summary>
     /// <param name="isNewCluster">The <c>--initial-cluster-state</c> with which it starts from now on.</param>
     public void Wipe(bool isNewCluster = false)
@@ -306,6 +268,11 @@ public sealed partial class SimMachine
     private async Task WatchRemovalAsync(EtcdMember member, SimWorld process)
     {
         await member.Removed;
+        if (Member != member)
+        {
+            return;
+        }
+
         if (_cluster.Settings.MayFork)
         {
             Restart(RestartPause);
@@ -335,15 +302,20 @@ public sealed partial class SimMachine
             restartDisk();
         }
 
+        Disconnect();
+        Process = null;
+        Faults.Forget();
+    }
+
+    private void Disconnect()
+    {
         if (Member is { } member && !_cluster.Settings.MayFork)
         {
             _cluster.Releases.OnEnded(this, member);
         }
 
-        Process = null;
         Member = null;
         IsServing = false;
-        Faults.Forget();
         _cluster.Network.OnProcessEnded(this);
         PendingCall[] calls = [.. _calls];
         _calls.Clear();

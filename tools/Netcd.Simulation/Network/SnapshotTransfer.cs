@@ -82,7 +82,7 @@ internal sealed class SnapshotTransfer
             Action next;
             try
             {
-                next = step();
+                next = _receiver.IsAlive ? step() : Fail;
             }
             catch (Exception e) when (e is IOException or InvalidDataException)
             {
@@ -149,7 +149,7 @@ internal sealed class SnapshotTransfer
         IIncomingSnapshot? incoming = Interlocked.Exchange(ref _incoming, null);
         if (incoming is not null && _receiver!.IsAlive)
         {
-            _receiver.Process.After(TimeSpan.Zero, incoming.Dispose);
+            _receiver.Process.After(TimeSpan.Zero, () => (_receiver.IsAlive ? incoming : null)?.Dispose());
         }
 
         if (_sender.IsAlive)

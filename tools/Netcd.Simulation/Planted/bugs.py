@@ -343,6 +343,7 @@ BUGS = [
         (CORE + "Integrity/DatabaseRepair.cs", "while (raft.CommitIndex <", "while (!$BUG && raft.CommitIndex <"),
         (CORE + "Integrity/DatabaseRepair.cs", "await wal.SyncToEndAsync(", "if (!$BUG) await wal.SyncToEndAsync(")]),
     ("repairing-member-snapshots", "a member without a database takes Raft snapshots and sends them", "damage", [
-        (CORE + "Apply/ApplyLoop.cs", "if (IsRepairing || _backend", "if ((IsRepairing && !$BUG) || _backend"),
-        (CORE + "Maintenance/SnapshotTaker.cs", "if (IsRepairing)", "if (IsRepairing && !$BUG)")]),
+        (CORE + "Apply/ApplyLoop.cs", "if (!_raft.State.Rules.SendsSnapshots ||",
+         "if ((!_raft.State.Rules.SendsSnapshots && !$BUG) ||"),
+        (CORE + "Maintenance/SnapshotTaker.cs", "if (!_state.HasDatabase)", "if (!_state.HasDatabase && !$BUG)")]),
 ]

@@ -69,7 +69,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         byte[] put = new PutRequest { Key = ByteString.CopyFromUtf8("successor") }.ToByteArray();
         for (int i = 0; i < 4; i++)
         {
-            writer.Process!.After(TimeSpan.Zero, () => _ = writer.Member!.Kv.PutAsync(put));
+            writer.Process!.After(TimeSpan.Zero, () => _ = writer.Member?.Kv.PutAsync(put));
             time.TryRun(static () => false, Second);
         }
 

@@ -102,6 +102,8 @@ internal sealed class RecoveryCheck(SimCluster cluster, Random random)
 
         public void Run(Func<bool> until) => schedule.TryRun(until, TimeSpan.FromMinutes(1));
 
+        bool IWorld.Block(Task task, TimeSpan limit) => schedule.TryRun(() => task.IsCompleted, limit);
+
         /// <summary>What the member awaits while it starts must go on in this world too.</summary>
         public long WriteDatabase(ClusterRecovery recovery)
         {

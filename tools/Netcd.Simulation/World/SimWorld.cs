@@ -87,6 +87,9 @@ public sealed class SimWorld : IWorld
     /// <inheritdoc/>
     public void RunInBackground(string name, Action work) => After(_schedule.SmallDelay(), work);
 
+    /// <summary>Nothing can complete while the only thread blocks, so the caller must wait by itself.</summary>
+    bool IWorld.Block(Task task, TimeSpan limit) => true;
+
     /// <summary>Ends the process: events of it that are still scheduled do nothing.</summary>
     public void Kill() => IsKilled = true;
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 
@@ -28,8 +29,13 @@ public abstract class AutoCompactor : IDisposable
         Log = log;
         _compact = compact;
         _step = step;
-        _timer = clock.CreateTimer(static state => _ = ((AutoCompactor)state!).RunStepAsync(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = clock.CreateTimer(
+            _ => Tasks.Run("auto compaction", _ => RunStepAsync()), null,
+            Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    /// <summary>The owner of the background tasks.</summary>
+    internal MemberTasks Tasks { get; set; } = MemberTasks.Detached;
 
     /// <summary>Measures how long a run took.</summary>
     protected TimeProvider Clock { get; }

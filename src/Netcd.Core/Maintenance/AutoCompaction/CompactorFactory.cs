@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Core.World;
@@ -13,7 +14,8 @@ namespace Netcd.Core.Maintenance.AutoCompaction;
 internal static class CompactorFactory
 {
     /// <summary>Running compactors; none when automatic compaction is off.</summary>
-    public static AutoCompactor[] Start(MemberOptions options, MvccStore store, Proposer proposer, IWorld world, ILog log)
+    public static AutoCompactor[] Start(
+        MemberOptions options, MvccStore store, Proposer proposer, MemberTasks tasks, IWorld world, ILog log)
     {
         TimeProvider clock = world.ExpiryClock;
         AutoCompactor? byRetention = options switch
@@ -28,7 +30,13 @@ internal static class CompactorFactory
                 () => (store.CompactedRevision, store.CurrentRevision), CompactAsync, log)
             : null;
         AutoCompactor[] compactors = [.. new[] { byRetention, resumed }.OfType<AutoCompactor>()];
-        Array.ForEach(compactors, static compactor => compactor.Start());
+        foreach (AutoCompactor compactor in compactors)
+        {
+            compactor.Tasks = tasks;
+            tasks.Own(compactor);
+            compactor.Start();
+        }
+
         return compactors;
 
         long CurrentRevision() => store.CurrentRevision;

@@ -1,4 +1,5 @@
 using Netcd.Core.Api;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Rpc.Certificates;
 using Netcd.Telemetry.Logging;
@@ -46,7 +47,8 @@ internal sealed class QuorumMonitor : IDisposable
     private void Look()
     {
         // Early in the replay of the WAL, the member list is too incomplete for any advice.
-        if (_cluster.HasLeader || _cluster.IsWithdrawn || _cluster.Membership.Find(_cluster.MemberId) is null)
+        if (_cluster.HasLeader || _cluster.Rules.Status == MemberStatus.DirectoryLost
+            || _cluster.Membership.Find(_cluster.MemberId) is null)
         {
             _looks = 0;
             return;

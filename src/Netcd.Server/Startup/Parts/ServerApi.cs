@@ -54,11 +54,14 @@ internal sealed class ServerApi : IAsyncDisposable
         var stages = new SlowStages(metrics, TimeProvider.System);
         member.Raft.ViewChanged += stages.OnViewChanged;
         member.Raft.Disk.RefusingChanged += refuses => listeners.Clients.RefuseHttp2(refuses || member.IsRepairing);
-        member.Withdrawn += () =>
+        member.State.Changed += rules =>
         {
-            // Open watches would stay silent, so their connections end. New connections are needed for the snapshot.
-            listeners.Clients.RefuseHttp2(true);
-            listeners.Clients.RefuseHttp2(false);
+            // Open watches would stay silent, so their connections end. New connections are needed for a snapshot.
+            if (rules.Refusal is not null)
+            {
+                listeners.Clients.RefuseHttp2(true);
+                listeners.Clients.RefuseHttp2(member.IsRepairing);
+            }
         };
         CallAudit? callAudit = audit is null ? null : new CallAudit(audit, callers);
         MemberServices.Register(

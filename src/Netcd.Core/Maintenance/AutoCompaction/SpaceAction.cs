@@ -1,0 +1,10 @@
+namespace Netcd.Core.Maintenance.AutoCompaction;
+
+/// <summary>The results of <see cref="SpaceDecision"/>.</summary>
+internal enum SpaceAction
+{
+    Wait,
+    Compact,
+    Defragment,
+    ClearAlarm,
+}

@@ -1,0 +1,87 @@
+using Netcd.Core.Lifecycle;
+using Netcd.Core.World;
+using Netcd.TestSupport;
+
+namespace Netcd.Core.Tests.Lifecycle;
+
+public sealed class MemberTasksTests
+{
+    private readonly RecordingLog _log = new();
+    private readonly List<Exception> _faults = [];
+    private readonly MemberTasks _tasks;
+
+    public MemberTasksTests() => _tasks = new MemberTasks(_log, _faults.Add);
+
+    [Fact]
+    public void A_failure_is_logged_and_that_of_a_vital_task_stops_the_member()
+    {
+        _tasks.Run("ordinary", static _ => throw new IOException("first"));
+        _tasks.RunVital("vital", static _ => throw new IOException("second"));
+
+        Assert.True(_log.Has("task=ordinary error=first"));
+        Assert.Equal("second", Assert.Single(_faults).Message);
+        Assert.Empty(_tasks.Running);
+    }
+
+    [Fact]
+    public async Task A_stop_waits_for_running_tasks_ignores_their_failures_and_starts_no_others()
+    {
+        var end = new TaskCompletionSource();
+        _tasks.RunVital("slow", _ => end.Task);
+        _tasks.Cancel();
+        _tasks.Run("late", static _ => new TaskCompletionSource().Task);
+        Task idle = _tasks.WhenIdle();
+        Assert.Equal(["slow"], _tasks.Running);
+        Assert.False(idle.IsCompleted);
+
+        end.SetException(new ObjectDisposedException("database"));
+
+        await idle;
+        Assert.Empty(_faults);
+    }
+
+    [Fact]
+    public void Periodic_tasks_do_not_overlap_and_their_timers_end_with_the_stop()
+    {
+        var clock = new ManualTimeProvider();
+        int ticks = 0;
+        _tasks.Every(TimeSpan.FromSeconds(1), clock, () =>
+        {
+            ticks++;
+            _tasks.RunAlone("check", static _ => new TaskCompletionSource().Task);
+        });
+
+        clock.Advance(TimeSpan.FromSeconds(1));
+        clock.Advance(TimeSpan.FromSeconds(1));
+        _tasks.Cancel();
+        clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(2, ticks);
+        Assert.Equal(["check"], _tasks.Running);
+    }
+
+    [Fact]
+    public void The_description_names_loops_and_tasks()
+    {
+        new MemberWorld(new StepWorld(), _tasks).CreateLoop("raft", static () => { }, _faults.Add);
+        _tasks.Run("scrubber", static _ => new TaskCompletionSource().Task);
+        _tasks.RunVital("takeover", static _ => new TaskCompletionSource().Task);
+
+        Assert.Equal([("raft", "loop"), ("scrubber", "task"), ("takeover", "vital task")], _tasks.Describe());
+    }
+
+    [Fact]
+    public async Task Blocking_work_of_any_part_is_waited_for()
+    {
+        using var release = new ManualResetEventSlim();
+        IWorld world = new MemberWorld(new ThreadWorld(), _tasks);
+        world.RunInBackground("purge", release.Wait);
+        _tasks.Cancel();
+        Assert.False(world.Block(_tasks.WhenIdle(), TimeSpan.Zero));
+
+        release.Set();
+
+        await _tasks.WhenIdle();
+        Assert.Empty(_tasks.Running);
+    }
+}
