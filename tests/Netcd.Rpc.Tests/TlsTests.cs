@@ -128,6 +128,15 @@ public sealed class TlsTests
     }
 
     [Fact]
+    public async Task A_connection_that_sends_nothing_is_closed_at_the_handshake_timeout()
+    {
+        await using TestServer server =
+            await StartAsync(options: new RpcServerOptions { HandshakeTimeout = TimeSpan.FromMilliseconds(50) });
+        using Socket socket = await server.ConnectAsync();
+        Assert.Equal(0, await Soon.In(socket.ReceiveAsync(new byte[1])));
+    }
+
+    [Fact]
     public async Task A_changed_certificate_is_used_by_the_next_connection()
     {
         X509Certificate2 current = ServerCertificate;

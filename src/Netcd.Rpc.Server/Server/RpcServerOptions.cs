@@ -41,7 +41,7 @@ public sealed class RpcServerOptions : HttpServerOptions
     /// <summary>The number of connections beyond <see cref="MaxConnections"/> that later ones may replace.</summary>
     internal int MaxVisitors { get; init; }
 
-    /// <summary>How long a TLS handshake may take. Default: 10 s, etcd's.</summary>
+    /// <summary>The time from an accept to the end of the TLS handshake. Default: 10 s, as in etcd.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Status of the calls that are still open when the server stops waiting for them.</summary>

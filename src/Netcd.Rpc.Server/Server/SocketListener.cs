@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
@@ -224,6 +225,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
                 socket.NoDelay = true;
             }
 
+            long accepted = Stopwatch.GetTimestamp();
             (int seen, WireProtocol? protocol) = await PeekAsync(socket);
             if (protocol == WireProtocol.Http2)
             {
@@ -238,7 +240,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
             }
             else if (protocol == WireProtocol.Tls)
             {
-                isPassed = await ServeTlsAsync(socket);
+                isPassed = await ServeTlsAsync(socket, Stopwatch.GetElapsedTime(accepted));
             }
             else if (seen > 0)
             {
@@ -260,14 +262,14 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
     }
 
     /// <returns>Whether the connection is Kestrel's now.</returns>
-    private async Task<bool> ServeTlsAsync(Socket socket)
+    private async Task<bool> ServeTlsAsync(Socket socket, TimeSpan waited)
     {
         var transport = new TlsTransport(socket, _handshake.ScheduleOf(socket));
         var ssl = new SslStream(transport);
         bool isPassed = false;
         try
         {
-            if (!await _handshake.RunAsync(socket, ssl, server.RefusesGrpc, _stop.Token))
+            if (!await _handshake.RunAsync(socket, ssl, server.RefusesGrpc, waited, _stop.Token))
             {
                 return false;
             }
@@ -295,16 +297,18 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
 
     private async Task<(int Seen, WireProtocol? Protocol)> PeekAsync(Socket socket)
     {
-        using CancellationTokenSource limit = NewLimit();
+        // The time for a handshake begins at the accept, so that a silent connection cannot keep its place.
+        using CancellationTokenSource limit =
+            NewLimit(Listener.Tls is null ? _options.HeaderTimeout : _options.HandshakeTimeout);
         byte[] first = new byte[ProtocolSniffer.Needed];
         int seen = await socket.ReceiveAsync(first, SocketFlags.Peek, limit.Token);
         return (seen, seen == 0 ? null : ProtocolSniffer.Decide(new(first, 0, seen), Listener.Tls is not null, Listener.AllowClearText));
     }
 
-    private CancellationTokenSource NewLimit()
+    private CancellationTokenSource NewLimit(TimeSpan timeout)
     {
         var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        limit.CancelAfter(_options.HeaderTimeout);
+        limit.CancelAfter(timeout);
         return limit;
     }
 
@@ -320,7 +324,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
         bool isPassed = false;
         try
         {
-            using CancellationTokenSource limit = NewLimit();
+            using CancellationTokenSource limit = NewLimit(_options.HeaderTimeout);
             protocol ??= await SniffAsync(connection.Unread, limit.Token);
             if (protocol == WireProtocol.Http2)
             {

@@ -29,14 +29,17 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
     /// <param name="socket">The accepted socket.</param>
     /// <param name="ssl">The stream over that socket.</param>
     /// <param name="prefersHttp1">Whether a client that offers both HTTP versions gets HTTP/1.1.</param>
+    /// <param name="waited">The time that the client took to send its first byte, which counts too.</param>
     /// <param name="stop">Cancels the handshake.</param>
     /// <returns>False when it is refused, which goes to the log.</returns>
-    public async Task<bool> RunAsync(Socket socket, SslStream ssl, bool prefersHttp1, CancellationToken stop)
+    public async Task<bool> RunAsync(
+        Socket socket, SslStream ssl, bool prefersHttp1, TimeSpan waited, CancellationToken stop)
     {
         await Task.Yield();
         EndPoint? remote = DualStack.Unmap(socket.RemoteEndPoint);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(options.HandshakeTimeout);
+        TimeSpan timeout = options.HandshakeTimeout;
+        limit.CancelAfter(timeout > waited ? timeout - waited : timeout);
         List<LogField> details = [];
         if (await RefuseAsync(ssl, remote, prefersHttp1, details, limit.Token) is not { } reason)
         {
