@@ -1,6 +1,7 @@
 using Netcd.CommandLine.Commands;
 using Netcd.Etcd.Check;
 using Netcd.Etcd.Configuration;
+using Netcd.Etcd.Dump;
 using Netcd.Etcd.Heap;
 using Netcd.Etcd.Init;
 using Netcd.Etcd.Proxies;
@@ -64,6 +65,8 @@ internal sealed class EtcdCommand(
         AppDomain.CurrentDomain.UnhandledException += (_, e) =>
             loaded.Log.Fatal("unhandled exception", [("error", (e.ExceptionObject as Exception)?.Message), ("stacktrace", e.ExceptionObject.ToString())]);
         BackgroundTasks.ObserveDiscarded(loaded.Log);
+        using IDisposable dump = QuitDump.Listen(loaded.Log);
+        GoVariables.Report(environment, loaded.Log);
 
         // The JSON gateway's window would grow while a client's socket accepts data, and then fill once it does not.
         AppContext.SetSwitch("System.Net.SocketsHttpHandler.Http2FlowControl.DisableDynamicWindowSizing", true);

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
+using Netcd.CommandLine.Startup;
 using Netcd.Etcd;
 using Netcd.Etcd.Heap;
 using Netcd.Rpc.Certificates;
@@ -10,12 +11,14 @@ using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
 using Netcd.Server.World;
 
+InheritedState.Normalize();
 ProcessSignals.StopIgnoringInterrupts();
-ProcessSignals.IgnoreUnused();
 HomeDirectory.EnsureDefined();
 
 // Buffers and pools take their sizes from the heap limit, so it must be right before they are created.
 ProcessHeap.Limit = HeapLimit.OfProcess.Refresh();
+
+Processors.Count = Math.Min(Processors.Count, InheritedState.MaxProcessors);
 
 // The mount that hides the memory limit from the runtime (see HeapLimit) also hides a CPU quota.
 if (Environment.GetEnvironmentVariable("DOTNET_PROCESSOR_COUNT") is null or "")
@@ -28,7 +31,8 @@ if (Environment.GetEnvironmentVariable("DOTNET_PROCESSOR_COUNT") is null or "")
 // reads these variables once, before the first socket is created.
 const string InlineSockets = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 const string SocketThreads = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
-if (Environment.GetEnvironmentVariable(InlineSockets) is null && Environment.GetEnvironmentVariable(SocketThreads) is null)
+if (Environment.GetEnvironmentVariable(InlineSockets) is null or "1"
+    && Environment.GetEnvironmentVariable(SocketThreads) is null)
 {
     Environment.SetEnvironmentVariable(InlineSockets, "1");
     Environment.SetEnvironmentVariable(SocketThreads, Math.Max(1, Processors.Count / 2).ToString(CultureInfo.InvariantCulture));

@@ -1,15 +1,16 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
+using Netcd.CommandLine.Startup;
 using Netcd.Etcdctl;
 using Netcd.Etcdctl.Session;
 using Netcd.Rpc.Certificates;
 
+InheritedState.Normalize();
 HomeDirectory.EnsureDefined();
-ChildProcess.IgnoreUserSignals();
 var error = new StandardStream(2);
 var context = new CtlContext
 {
-    In = Console.OpenStandardInput(),
+    In = InheritedState.HasStream(0) ? Console.OpenStandardInput() : Stream.Null,
     InIsTerminal = !Console.IsInputRedirected,
     Out = new TextOutput(new StandardStream(1), !Console.IsOutputRedirected),
     Error = new TextOutput(error, !Console.IsErrorRedirected),

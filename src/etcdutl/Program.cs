@@ -1,7 +1,9 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
+using Netcd.CommandLine.Startup;
 using Netcd.Etcdutl;
 
+InheritedState.Normalize();
 var context = new ToolContext
 {
     Out = new TextOutput(new StandardStream(1), !Console.IsOutputRedirected),

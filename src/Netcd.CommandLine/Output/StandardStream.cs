@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Netcd.CommandLine.Startup;
 
 namespace Netcd.CommandLine.Output;
 
@@ -50,7 +51,7 @@ public sealed partial class StandardStream(int descriptor) : Stream
             return;
         }
 
-        while (!buffer.IsEmpty)
+        while (!buffer.IsEmpty && InheritedState.HasStream(descriptor))
         {
             nint written = WriteTo(descriptor, buffer, buffer.Length);
             if (written >= 0)

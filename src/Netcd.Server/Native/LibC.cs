@@ -9,6 +9,8 @@ internal static class LibC
     private const nint Default = 0;
     private const nint Ignored = 1;
 
+    private static nint _harmless;
+
     /// <summary>Gives the signal its default effect again and sends it to this process. Returns only when that did not end the process.</summary>
     public static void DieBySignal(int number)
     {
@@ -26,13 +28,44 @@ internal static class LibC
         }
     }
 
-    /// <summary>Ignores a signal unless the runtime or somebody else has a use for it.</summary>
-    public static void IgnoreUnused(int number)
+    /// <summary>Ignores a signal, also in the programs that this process starts.</summary>
+    public static void Ignore(int number) => Signal(number, Ignored);
+
+    /// <summary>
+    /// Makes a signal harmless, unless it has a handler. A handler is not inherited, so any C function without an
+    /// effect keeps this process alive and gives its children the default action.
+    /// </summary>
+    public static void IgnoreOnlyHere(int number)
     {
-        if (EffectOf(number) == Default)
+        if (EffectOf(number) is Default or Ignored && (_harmless != 0
+            || NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "getpid", out _harmless)))
         {
-            Signal(number, Ignored);
+            Signal(number, _harmless);
         }
+    }
+
+    /// <summary>Unblocks signals in this thread, and thereby in all threads that it starts later.</summary>
+    public static void Unblock(IEnumerable<int> numbers)
+    {
+        // This is as large as sigset_t on any system.
+        byte[] set = new byte[128];
+        foreach (int number in numbers)
+        {
+            _ = AddToSet(set, number);
+        }
+
+        _ = ChangeMask(OperatingSystem.IsLinux() ? 1 : 2, set, 0);
+    }
+
+    /// <summary>Opens /dev/null in place of a closed standard descriptor. All lower ones must be open.</summary>
+    /// <returns>False if the descriptor is not inherited, but one that this process has opened for itself.</returns>
+    public static bool EnsureOpen(int descriptor)
+    {
+        const int GetDescriptorFlags = 1;
+        const int CloseOnExec = 1;
+        const int ReadAndWrite = 2;
+        int flags = Control(descriptor, GetDescriptorFlags, 0);
+        return flags < 0 ? Open([.. "/dev/null\0"u8], ReadAndWrite) == descriptor : (flags & CloseOnExec) == 0;
     }
 
     /// <summary>Lets every write to an open file go to its end, wherever that is by then. Linux only.</summary>
@@ -88,6 +121,18 @@ internal static class LibC
 
     [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static extern int Control(SafeFileHandle file, int command, int value);
+
+    [DllImport("libc", EntryPoint = "fcntl")]
+    private static extern int Control(int descriptor, int command, int value);
+
+    [DllImport("libc", EntryPoint = "open")]
+    private static extern int Open(byte[] path, int flags);
+
+    [DllImport("libc", EntryPoint = "sigaddset")]
+    private static extern int AddToSet([In, Out] byte[] set, int number);
+
+    [DllImport("libc", EntryPoint = "sigprocmask")]
+    private static extern int ChangeMask(int how, byte[] set, nint before);
 
     [DllImport("libc", EntryPoint = "mlockall", SetLastError = true)]
     private static extern int LockAll(int flags);

@@ -30,6 +30,9 @@ internal sealed class CheckReport : ILog
     /// <summary>The etcd version to emulate, or null if the files and the settings do not determine it.</summary>
     public string? Version { get; set; }
 
+    /// <summary>The number of client connections that this process's limit of open files allows, if known.</summary>
+    public long? MaxClients { get; set; }
+
     public void Add(FindingKind kind, string text) => _findings.Add((kind, text));
 
     /// <summary>Runs one part of the check. Whatever would end a real start becomes an error.</summary>

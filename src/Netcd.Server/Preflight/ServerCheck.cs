@@ -18,6 +18,9 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
     public void Run()
     {
         report.Add(FindingKind.Unchecked, "whether the ports are free, and whether the peers accept this member");
+        DescriptorBudget? budget = DescriptorBudget.OfProcess();
+        budget?.Report(report);
+        report.MaxClients = budget?.Clients;
         report.Try(new PathCheck(options, report).Run);
         bool canUsePaths = report.Errors == 0;
         new CertificateCheck(options, clock.GetUtcNow(), report).Run();

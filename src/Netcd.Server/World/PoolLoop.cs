@@ -6,7 +6,8 @@ namespace Netcd.Server.World;
 /// A loop that runs on its member's <see cref="LoopThreads"/>, or on the thread pool when they are busy. A loop woken from inside another loop's turn runs next on that same
 /// thread (<see cref="LoopScheduler"/>), which saves the wake-up of another one.
 /// </summary>
-internal sealed class PoolLoop(Action turn, Action<Exception> onFault, bool blocks, LoopThreads? threads) : ILoop, IThreadPoolWorkItem
+internal sealed class PoolLoop(string name, Action turn, Action<Exception> onFault, bool blocks, LoopThreads? threads)
+    : ILoop, IThreadPoolWorkItem
 {
     private const int Idle = 0;
     private const int Scheduled = 1;
@@ -15,6 +16,7 @@ internal sealed class PoolLoop(Action turn, Action<Exception> onFault, bool bloc
     private const int Stopped = 4;
 
     private readonly ManualResetEventSlim _ended = new(false);
+    private readonly LoopActivity _activity = new(name);
     private int _state;
     private volatile bool _stopRequested;
     private int _runningThread;
@@ -44,6 +46,7 @@ internal sealed class PoolLoop(Action turn, Action<Exception> onFault, bool bloc
             {
                 if (seen == Idle)
                 {
+                    _activity.OnWoken();
                     LoopScheduler.Schedule(this);
                 }
 
@@ -67,6 +70,8 @@ internal sealed class PoolLoop(Action turn, Action<Exception> onFault, bool bloc
         {
             _ended.Wait();
         }
+
+        _activity.OnEnded();
     }
 
     void IThreadPoolWorkItem.Execute() => LoopScheduler.Run(this);
@@ -82,7 +87,7 @@ internal sealed class PoolLoop(Action turn, Action<Exception> onFault, bool bloc
         Volatile.Write(ref _runningThread, Environment.CurrentManagedThreadId);
         try
         {
-            turn();
+            _activity.Run(turn);
         }
         catch (Exception e)
         {
@@ -100,6 +105,7 @@ internal sealed class PoolLoop(Action turn, Action<Exception> onFault, bool bloc
         else if (Interlocked.CompareExchange(ref _state, Idle, Running) != Running)
         {
             Volatile.Write(ref _state, Scheduled);
+            _activity.OnWoken();
             LoopScheduler.Schedule(this);
         }
         else if (_stopRequested && Interlocked.CompareExchange(ref _state, Stopped, Idle) == Idle)
@@ -111,6 +117,7 @@ internal sealed class PoolLoop(Action turn, Action<Exception> onFault, bool bloc
     private void End()
     {
         Volatile.Write(ref _state, Stopped);
+        _activity.OnEnded();
         _ended.Set();
     }
 }

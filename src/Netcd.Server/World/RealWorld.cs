@@ -42,7 +42,7 @@ public sealed class RealWorld : IWorld, IDisposable
 
         // Threads of the pool wait for the disk in snapshots, large ranges and syncs of the log. Beyond its minimum the pool adds two a second.
         ThreadPool.GetMinThreads(out int workers, out int ports);
-        ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + WaitingThreads), ports);
+        ThreadPool.SetMinThreads(Math.Max(workers, Processors.Count + WaitingThreads), ports);
     }
 
     /// <inheritdoc/>
@@ -80,7 +80,9 @@ public sealed class RealWorld : IWorld, IDisposable
 
     /// <inheritdoc/>
     public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) =>
-        waits == LoopWaits.Long && _threads is not null ? new ThreadLoop(name, turn, onFault) : new PoolLoop(turn, onFault, blocks: waits != LoopWaits.Never, _threads);
+        waits == LoopWaits.Long && _threads is not null
+            ? new ThreadLoop(name, turn, onFault)
+            : new PoolLoop(name, turn, onFault, blocks: waits != LoopWaits.Never, _threads);
 
     /// <inheritdoc/>
     public void Deliver(ICompletion completion) => LoopScheduler.Deliver(completion);

@@ -7,6 +7,7 @@ internal sealed class ThreadLoop : ILoop
 {
     private readonly Action _turn;
     private readonly Action<Exception> _onFault;
+    private readonly LoopActivity _activity;
     private readonly Thread _thread;
     private readonly AutoResetEvent _signal = new(false);
     private int _wanted;
@@ -16,6 +17,7 @@ internal sealed class ThreadLoop : ILoop
     {
         _turn = turn;
         _onFault = onFault;
+        _activity = new LoopActivity(name);
         _thread = new Thread(Run) { Name = name, IsBackground = true };
         _thread.Start();
     }
@@ -50,13 +52,17 @@ internal sealed class ThreadLoop : ILoop
                     continue;
                 }
 
-                _turn();
+                _activity.Run(_turn);
             }
         }
         catch (Exception e)
         {
             _stopped = true;
             _onFault(e);
+        }
+        finally
+        {
+            _activity.OnEnded();
         }
     }
 }

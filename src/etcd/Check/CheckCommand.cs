@@ -91,6 +91,7 @@ internal sealed class CheckCommand(
             ("plan", report.Plan is { } plan ? $"{plan.Name} ({plan.Description})" : null),
             ("member", report.Identity is { } id ? $"{id.NodeId:x} of cluster {id.ClusterId:x}" : null),
             ("emulates", report.Version is { } version ? $"etcd {version}" : null),
+            ("clients", report.MaxClients is { } most ? $"{most} connections under this limit of open files" : null),
             .. report.Findings.Select(static finding => (NameOf(finding.Kind), finding.Text)),
         ];
         int warnings = report.Findings.Count(static finding => finding.Kind == FindingKind.Warning);
@@ -115,6 +116,7 @@ internal sealed class CheckCommand(
             _ = value is null ? json.Raw("null") : json.Text(value);
         }
 
+        json.Raw($",\"maxClientConnections\":{report.MaxClients?.ToString() ?? "null"}");
         json.Raw(",\"findings\":").List(report.Findings, static (item, finding) =>
             item.Raw("{\"kind\":").Text(NameOf(finding.Kind)).Raw(",\"text\":").Text(finding.Text).Raw("}"));
         return Encoding.UTF8.GetString(json.Raw("}\n").Utf8);

@@ -56,11 +56,6 @@ internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, s
     /// <summary>Logs the settings that do not protect the member as the operator may expect.</summary>
     public void Report(long heap, ILog log)
     {
-        if (variable("GOMEMLIMIT") is { Length: > 0 })
-        {
-            log.Warn($"GOMEMLIMIT has no effect; limit the memory of the container or service, or set {Explicit}");
-        }
-
         if (cgroup() is { } limit && heap > limit)
         {
             log.Warn(

@@ -4,6 +4,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Netcd.CommandLine.Flags;
+using Netcd.Etcd.Dump;
 using Netcd.Etcd.Proxies.Gateway;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Names;
@@ -28,6 +29,7 @@ internal sealed class GatewayProcess(FlagValues flags, StandardStreams streams, 
     {
         ILog log = LogSetup.Default(streams, clock);
         BackgroundTasks.ObserveDiscarded(log);
+        using IDisposable dump = QuitDump.Listen(log);
         log.Info("Running: ", [("args", words)]);
         try
         {

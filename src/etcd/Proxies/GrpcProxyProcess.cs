@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Netcd.CommandLine.Flags;
+using Netcd.Etcd.Dump;
 using Netcd.Etcd.Proxies.Grpc;
 using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
@@ -26,6 +27,7 @@ internal sealed class GrpcProxyProcess(FlagValues flags, StandardStreams streams
     {
         var log = new ZapJsonLog(streams.ErrorSink, new LogLevelSwitch(flags.Bool("debug") ? LogLevel.Debug : LogLevel.Info), clock);
         BackgroundTasks.ObserveDiscarded(log);
+        using IDisposable dump = QuitDump.Listen(log);
         try
         {
             var settings = new GrpcProxySettings(flags);

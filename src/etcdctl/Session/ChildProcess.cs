@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Startup;
 
 namespace Netcd.Etcdctl.Session;
 
@@ -10,9 +11,6 @@ internal static class ChildProcess
 {
     private const int FirstSignal = 128;
     private const int LastSignal = FirstSignal + 64;
-    private const int BrokenPipe = 13;
-    private const int LinuxUser1 = 10;
-    private const int LinuxUser2 = 12;
 
     /// <summary>Runs a command to its end.</summary>
     /// <param name="command">The program and its arguments.</param>
@@ -34,8 +32,6 @@ internal static class ChildProcess
             return null;
         }
 
-        // .NET ignores SIGPIPE, and a child would inherit that, so a pipeline in it would never end.
-        IgnoreOnlyHere(BrokenPipe);
         var start = new ProcessStartInfo(program, command.Skip(1)) { RedirectStandardInput = true, UseShellExecute = false };
         foreach ((string name, string value) in variables)
         {
@@ -44,7 +40,7 @@ internal static class ChildProcess
 
         try
         {
-            Process process = Process.Start(start) ?? throw new Win32Exception();
+            Process process = InheritedState.StartChild(start) ?? throw new Win32Exception();
             process.StandardInput.Close();
             return process;
         }
@@ -62,30 +58,4 @@ internal static class ChildProcess
         > FirstSignal and <= LastSignal => new ChildResult(code, $"signal: {code - FirstSignal}"),
         _ => new ChildResult(code, $"exit status {code}"),
     };
-
-    /// <summary>Lets this process survive SIGUSR1 and SIGUSR2 on Linux, as etcd's tools do.</summary>
-    public static void IgnoreUserSignals()
-    {
-        if (OperatingSystem.IsLinux())
-        {
-            IgnoreOnlyHere(LinuxUser1);
-            IgnoreOnlyHere(LinuxUser2);
-        }
-    }
-
-    /// <summary>
-    /// A handler is not inherited. Any harmless C function therefore gives children the signal's default action, and
-    /// keeps this process alive.
-    /// </summary>
-    private static void IgnoreOnlyHere(int signal)
-    {
-        if (!OperatingSystem.IsWindows()
-            && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "getpid", out nint harmless))
-        {
-            _ = SetHandler(signal, harmless);
-        }
-    }
-
-    [DllImport("libc", EntryPoint = "signal")]
-    private static extern nint SetHandler(int number, nint handler);
 }

@@ -54,7 +54,6 @@ public sealed class HeapLimitTests
 
     [Theory]
     [InlineData(1024, 768, "", null)]
-    [InlineData(1024, 768, "GOMEMLIMIT", "GOMEMLIMIT has no effect")]
     [InlineData(1024, 2048, "DOTNET_GCHeapHardLimit", "may exceed the memory limit")]
     [InlineData(256, 192, "", "only small loads")]
     public void Other_limits_stay_and_risky_ones_are_reported(int memory, int heap, string variable, string? warning)

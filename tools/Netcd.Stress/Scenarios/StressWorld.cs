@@ -22,7 +22,7 @@ internal sealed class StressWorld(bool hasOwnThreads) : IWorld, IDisposable
     public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) =>
         waits == LoopWaits.Long && _threads is not null
             ? new ThreadLoop(name, turn, onFault)
-            : new PoolLoop(turn, onFault, blocks: waits != LoopWaits.Never, _threads);
+            : new PoolLoop(name, turn, onFault, blocks: waits != LoopWaits.Never, _threads);
 
     public void Deliver(ICompletion completion) => LoopScheduler.Deliver(completion);
 

@@ -35,6 +35,7 @@ internal sealed class ServerListeners : IAsyncDisposable
     public ServerListeners(EtcdOptions options, TlsEndpoint? clientTls, TlsEndpoint? peerTls, MetricRegistry metrics, ILog log)
     {
         _log = log;
+        _budget?.Report(log);
         Status = new StatusEndpoints(options.Member.Release, metrics, log);
         InProcess = RpcListener.InProcess(Services);
         var early = new AccessControl(options.Http, new PathRouter([.. Status.All, Status.Version]), log);

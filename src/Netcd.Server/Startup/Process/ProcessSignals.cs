@@ -30,7 +30,7 @@ public sealed class ProcessSignals : ISignalSource
 
         foreach (int number in SignalNumbers.Unnoticed)
         {
-            LibC.IgnoreUnused(number);
+            LibC.IgnoreOnlyHere(number);
         }
     }
 
