@@ -40,13 +40,7 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
     }
 
     /// <summary>Records a loop for <see cref="Describe"/>. The member stops its loops itself, in order.</summary>
-    public void AddLoop(string name)
-    {
-        lock (_gate)
-        {
-            _loops.Add((name, Loop));
-        }
-    }
+    public void AddLoop(string name) => Add(_loops, (name, Loop));
 
     /// <summary>Starts a task whose failure is logged.</summary>
     public void Run(string name, Func<CancellationToken, Task> work) => _ = RunAsync(name, work);
@@ -61,11 +55,7 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
     public void RunBlocking(IWorld world, string name, Action work)
     {
         (string, string) entry = (name, "blocking work");
-        lock (_gate)
-        {
-            _running.Add(entry);
-        }
-
+        Add(_running, entry);
         try
         {
             world.RunInBackground(name, () =>
@@ -140,6 +130,14 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
         finally
         {
             OnEnded(entry);
+        }
+    }
+
+    private void Add(List<(string, string)> list, (string, string) entry)
+    {
+        lock (_gate)
+        {
+            list.Add(entry);
         }
     }
 

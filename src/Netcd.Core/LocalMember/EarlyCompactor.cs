@@ -12,12 +12,8 @@ namespace Netcd.Core.LocalMember;
 
 /// <summary>Compacts when the space loop asks for it, and warns about history that is never compacted.</summary>
 internal sealed class EarlyCompactor(
-    MemberEnvironment environment, MvccStore store, SpaceAlarmTracker alarm, Proposer proposer, SpaceLevels levels,
-    Func<bool> isLeader)
+    MemberEnvironment environment, MvccStore store, SpaceAlarmTracker alarm, Proposer proposer, SpaceLevels levels)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(15);
-
     private readonly Counter _compactions = environment.Metrics.Counter(
         "netcd_early_compactions_total", "Compactions that this member started to stay below the quota or size limit.");
 
@@ -32,7 +28,6 @@ internal sealed class EarlyCompactor(
     private readonly long _sizeLimit = environment.Options.AutoCompactionBytes;
     private long _examined;
     private bool _wasCompacted;
-    private long? _ownAlarmSince;
 
     public required HistoryMeter Meter { get; init; }
 
@@ -41,15 +36,6 @@ internal sealed class EarlyCompactor(
     public bool DiscardsHistory => environment.Options.HasRetention || _wasCompacted;
 
     private EarlyCompactionRule Rule => field ??= new(Meter, _recent, levels, _sizeLimit, _clock);
-
-    /// <summary>Looks at the database once, and returns whether compacting is up to this member.</summary>
-    public async Task<bool> SampleAsync(CancellationToken cancellation)
-    {
-        _recent.Sample(store.CurrentRevision, store.Backend.SizeInUse);
-        ExamineLastCompaction();
-        await WarnIfNeededAsync(cancellation);
-        return IsResponsible();
-    }
 
     // A restore with --mark-compacted and a takeover with loss mark a revision at which nothing was written. That is
     // no consent to discard history. A requested compaction keeps the writes of its own revision.
@@ -64,8 +50,11 @@ internal sealed class EarlyCompactor(
         }
     }
 
-    private async Task WarnIfNeededAsync(CancellationToken cancellation)
+    /// <summary>Notes the recent writes and compactions, and warns if a retention is needed.</summary>
+    public async Task SampleAsync(CancellationToken cancellation)
     {
+        _recent.Sample(store.CurrentRevision, store.Backend.SizeInUse);
+        ExamineLastCompaction();
         long half = levels.Quota / 2;
         if (DiscardsHistory || _sizeLimit > 0)
         {
@@ -101,22 +90,15 @@ internal sealed class EarlyCompactor(
         }
 
         long revision = await Backups.LimitAsync(wanted, isFull, cancellation);
-        if (revision > Math.Max(0, store.CompactedRevision) && IsResponsible())
+        if (revision > Math.Max(0, store.CompactedRevision) && alarm.MayCompact)
         {
             await ProposeAsync(revision, isForQuota: forQuota >= wanted);
         }
 
         if (store.CompactedRevision < wanted)
         {
-            await Task.Delay(Interval, _clock, cancellation);
+            await Task.Delay(TimeSpan.FromSeconds(1), _clock, cancellation);
         }
-    }
-
-    // A follower acts if its alarm lasts, because the leader may have a larger quota or run another release.
-    private bool IsResponsible()
-    {
-        _ownAlarmSince = alarm.HasOwn ? _ownAlarmSince ?? _clock.GetTimestamp() : null;
-        return isLeader() || (_ownAlarmSince is { } since && _clock.GetElapsedTime(since) >= LeaderTimeout);
     }
 
     private async Task ProposeAsync(long revision, bool isForQuota)

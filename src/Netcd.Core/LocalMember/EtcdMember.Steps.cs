@@ -201,8 +201,8 @@ public sealed partial class EtcdMember
     {
         var (options, world, _, peers, calls, _, log) = _environment;
         var levels = new SpaceLevels(Quota.LimitBytes, options.MaxRequestBytes);
-        var alarm = new SpaceAlarmTracker(_environment, Store, Alarms, _spaceAlarm, Raft);
-        var compactor = new EarlyCompactor(_environment, Store, alarm, Proposer, levels, () => Raft.View.IsLeader)
+        var alarm = new SpaceAlarmTracker(_environment, Store, Alarms, _spaceAlarm, Raft, levels);
+        var compactor = new EarlyCompactor(_environment, Store, alarm, Proposer, levels)
         {
             Meter = new HistoryMeter(Store, () => Lessor.Count, world),
             Backups = new BackupHold(_watchHub.BackupPosition, Membership, peers, calls, world.Clock, log),
@@ -210,7 +210,7 @@ public sealed partial class EtcdMember
         if (State.HasDatabase)
         {
             alarm.Start(AppliedIndex);
-            var keeper = new SpaceKeeper(_environment, Store, Alarms, Proposer, levels, alarm, compactor);
+            var keeper = new SpaceKeeper(_environment, Store, Alarms, _spaceAlarm, levels, alarm, compactor);
             Tasks.Run("space keeper", keeper.RunAsync);
         }
     }

@@ -3,8 +3,6 @@ using Netcd.Core.Maintenance.AutoCompaction;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
-using Netcd.Protocol.Codec;
-using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
 
@@ -12,7 +10,7 @@ namespace Netcd.Core.LocalMember;
 
 /// <summary>Keeps the database below its quota, by doing what <see cref="SpaceDecision"/> chooses.</summary>
 internal sealed class SpaceKeeper(
-    MemberEnvironment environment, MvccStore store, AlarmStore alarms, Proposer proposer, SpaceLevels levels,
+    MemberEnvironment environment, MvccStore store, AlarmStore alarms, SpaceAlarm proposals, SpaceLevels levels,
     SpaceAlarmTracker alarm, EarlyCompactor compactor)
 {
     private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(100);
@@ -21,9 +19,10 @@ internal sealed class SpaceKeeper(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider _clock = environment.Clock;
+    private readonly ILog _log = environment.Log;
     private readonly SpaceDecision _decision = new(levels);
     private (long Revision, long Bytes) _tombstones;
-    private (long At, long InUse)? _failedDefragmentation;
+    private (long At, SpaceFacts Facts)? _failedDefragmentation;
 
     private bool IsSound => !alarms.IsActive(AlarmType.Corrupt) && !store.Backend.Damage.IsFound;
 
@@ -36,10 +35,10 @@ internal sealed class SpaceKeeper(
         {
             try
             {
-                (long revision, long inUse, bool hadAlarm) = (store.CurrentRevision, store.Backend.SizeInUse, Sample());
+                var (revision, inUse, hadAlarm) = (store.CurrentRevision, store.Backend.SizeInUse, alarm.Sample());
                 await Task.Delay(delay, _clock, stopping);
                 bool isFilling = store.CurrentRevision != revision && store.Backend.Size > levels.Quota / 4;
-                delay = !Sample() && isFilling && compactor.DiscardsHistory ? BusyInterval : Interval;
+                delay = !alarm.Sample() && isFilling && compactor.DiscardsHistory ? BusyInterval : Interval;
                 await ActAsync(isSettled: hadAlarm && store.Backend.SizeInUse >= inUse, stopping);
             }
             catch (Exception e) when (!stopping.IsCancellationRequested)
@@ -47,25 +46,18 @@ internal sealed class SpaceKeeper(
                 delay = alarm.IsActive ? Grace : RetryDelay;
                 if (!store.Backend.Damage.IsFound)
                 {
-                    BackgroundTasks.Report(e, environment.Log, "space keeper");
+                    BackgroundTasks.Report(e, _log, "space keeper");
                 }
             }
         }
     }
 
-    /// <returns>Whether the alarm is active.</returns>
-    private bool Sample()
-    {
-        _failedDefragmentation = alarm.Update(store.Backend.Size > levels.Roomy) ? null : _failedDefragmentation;
-        return alarm.IsActive;
-    }
-
     /// <summary>Takes each action at most once, so that a futile one does not block the next.</summary>
     private async Task ActAsync(bool isSettled, CancellationToken stopping)
     {
-        bool mayCompact = IsSound && await compactor.SampleAsync(stopping), mayDefragment = true;
+        await (IsSound ? compactor.SampleAsync(stopping) : Task.CompletedTask);
         long began = _clock.GetTimestamp();
-        while (IsSound)
+        for (bool mayCompact = true, mayDefragment = true; IsSound;)
         {
             SpaceFacts facts = Gather(mayCompact, mayDefragment, isSettled);
             switch (_decision.Decide(facts))
@@ -92,21 +84,18 @@ internal sealed class SpaceKeeper(
         (long size, long inUse, bool hasAlarm) = (store.Backend.Size, store.Backend.SizeInUse, alarm.IsActive);
 
         // During an alarm, a further compaction can make the next attempt succeed, so it ends the pause.
-        bool isPaused = _failedDefragmentation is { } failed && _clock.GetElapsedTime(failed.At) < DefragmentationPause
-            && !(hasAlarm && inUse <= failed.InUse * 0.9);
-        var facts = new SpaceFacts(size, inUse, SizeLimit: environment.Options.AutoCompactionBytes, HasAlarm: hasAlarm)
+        bool isPaused = _failedDefragmentation is var (at, then) && then.HasAlarm == hasAlarm
+            && _clock.GetElapsedTime(at) < DefragmentationPause && !(hasAlarm && inUse <= then.InUse * 0.9);
+        return new(size, inUse, SizeLimit: environment.Options.AutoCompactionBytes, HasAlarm: hasAlarm)
         {
+            Tombstones = hasAlarm && size > levels.Roomy ? MeasureTombstones() : 0,
             CompactsEarly = environment.Options.CompactsEarly && compactor.DiscardsHistory && levels.CanMakeRoom,
-            MayCompact = mayCompact,
+            MayCompact = mayCompact && alarm.MayCompact,
             MayDefragment = mayDefragment && !isPaused && (hasAlarm || !IsCompacting()),
-        };
-        return !hasAlarm ? facts : facts with
-        {
-            Tombstones = size > levels.Roomy ? MeasureTombstones() : 0,
             MayRecover = isSettled && environment.Options.AutoDisarmNoSpace && levels.CanMakeRoom,
             IsAlarmOld = alarm.IsOld,
-            WasAlarmNeeded = alarm.WasNeeded,
-            OwnsAlarm = alarm.Owned.Any(),
+            WasAlarmNeeded = hasAlarm && alarm.WasNeeded,
+            OwnsAlarm = hasAlarm && alarm.Owned.Any(),
         };
     }
 
@@ -144,22 +133,20 @@ internal sealed class SpaceKeeper(
     {
         try
         {
-            environment.Log.Info(
-                $"defragmenting to {(before.HasAlarm ? "recover from the NOSPACE alarm" : "stay below the quota")}");
+            string goal = before.HasAlarm ? "recover from the NOSPACE alarm" : "stay below the quota";
+            _log.Info($"defragmenting to {goal}");
             await store.Backend.DefragmentAsync();
         }
         catch (IOException e)
         {
-            environment.Log.Warn(
-                "failed to defragment", [("error", e.Message), ("retry-interval", DefragmentationPause)]);
+            _log.Warn("failed to defragment", [("error", e.Message), ("retry-interval", DefragmentationPause)]);
         }
 
         // If writes have filled the new file, it has few free pages, and the attempt has not failed.
         SpaceFacts after = Gather();
-        bool hasFailed = before.HasAlarm
-            ? !_decision.IsFileSmall(after)
+        bool hasFailed = before.HasAlarm ? !_decision.IsFileSmall(after)
             : after.Size >= before.Size && after.Size - after.InUse >= before.Size / 10;
-        _failedDefragmentation = hasFailed ? (_clock.GetTimestamp(), before.InUse) : null;
+        _failedDefragmentation = hasFailed ? (_clock.GetTimestamp(), before) : null;
     }
 
     /// <summary>First gives the others time to shrink their files, and a restarting owner time to return.</summary>
@@ -173,15 +160,9 @@ internal sealed class SpaceKeeper(
 
         foreach (AlarmRecord owned in IsSound && _decision.HasRoom(Gather()) ? due.Intersect(alarm.Owned) : [])
         {
-            var request = new AlarmRequest
+            if (await proposals.ProposeAsync(AlarmRequest.Types.AlarmAction.Deactivate, owned.MemberId))
             {
-                Action = AlarmRequest.Types.AlarmAction.Deactivate,
-                MemberID = owned.MemberId,
-                Alarm = owned.Alarm,
-            };
-            if ((await proposer.ProposeAsync(InternalRequestKind.Alarm, request)).Error == EtcdError.None)
-            {
-                environment.Log.Info(
+                _log.Info(
                     "cleared the NOSPACE alarm because the database has room again",
                     [
                         ("current-db-size-bytes", store.Backend.Size), ("quota-size-bytes", levels.Quota),

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Proposals;
@@ -22,22 +23,23 @@ public sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore ala
         if (!alarms.IsActive(AlarmType.Nospace) && Interlocked.Exchange(ref _raising, 1) == 0)
         {
             Volatile.Write(ref _wasRaised, true);
-            Tasks.Run("NOSPACE alarm", _ => ProposeAsync());
+            Tasks.Run("NOSPACE alarm", _ => RaiseAsync());
         }
     }
 
     /// <summary>Returns whether this member has proposed its alarm since the previous call.</summary>
     internal bool TakeRaised() => Interlocked.Exchange(ref _wasRaised, false);
 
-    private async Task ProposeAsync()
+    /// <summary>Proposes to raise or clear a member's alarm, and returns whether that was applied.</summary>
+    internal async Task<bool> ProposeAsync(AlarmRequest.Types.AlarmAction action, ulong owner)
     {
-        var request = new AlarmRequest
-        {
-            Action = AlarmRequest.Types.AlarmAction.Activate,
-            MemberID = memberId,
-            Alarm = AlarmType.Nospace,
-        };
-        await proposer.ProposeAsync(InternalRequestKind.Alarm, request);
+        var request = new AlarmRequest { Action = action, MemberID = owner, Alarm = AlarmType.Nospace };
+        return (await proposer.ProposeAsync(InternalRequestKind.Alarm, request)).Error == EtcdError.None;
+    }
+
+    private async Task RaiseAsync()
+    {
+        await ProposeAsync(AlarmRequest.Types.AlarmAction.Activate, memberId);
         Volatile.Write(ref _raising, 0);
     }
 }

@@ -1,10 +1,4 @@
 namespace Netcd.Core.Maintenance.AutoCompaction;
 
 /// <summary>The results of <see cref="SpaceDecision"/>.</summary>
-internal enum SpaceAction
-{
-    Wait,
-    Compact,
-    Defragment,
-    ClearAlarm,
-}
+internal enum SpaceAction { Wait, Compact, Defragment, ClearAlarm }

@@ -14,9 +14,7 @@ internal sealed class SpaceDecision(SpaceLevels levels)
         {
             // The quota counts the whole file. Large values need adjacent pages, so it grows despite its free pages.
             bool isWasteful = facts.Size > levels.LargestFile && facts.Size - facts.InUse >= facts.Size / 10;
-            return facts is { CompactsEarly: true, MayDefragment: true } && isWasteful
-                ? SpaceAction.Defragment
-                : SpaceAction.Wait;
+            return facts.CompactsEarly && facts.MayDefragment && isWasteful ? SpaceAction.Defragment : SpaceAction.Wait;
         }
 
         bool isDataSmall = Fits(facts, facts.InUse, levels.Roomy);
