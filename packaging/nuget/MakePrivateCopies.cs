@@ -10,7 +10,7 @@ using Mono.Cecil;
 namespace Netcd.Packaging;
 
 /// <summary>
-/// An MSBuild task that copies libraries under new names, and makes a copy of their consumer refer to those names.
+/// An MSBuild task that copies libraries under new names, and makes copies of their consumers refer to those names.
 /// The types of the libraries become internal, so that an application's compiler does not confuse them with those of
 /// the originals. MSBuild compiles this file for .NET Standard 2.0.
 /// </summary>
@@ -20,11 +20,11 @@ public sealed class MakePrivateCopies : Task
     [Required]
     public string[] Libraries { get; set; }
 
-    /// <summary>The path of the assembly that uses the libraries. Its symbols must be beside it.</summary>
+    /// <summary>The paths of the assemblies that use the libraries. Their symbols must be beside them.</summary>
     [Required]
-    public string Consumer { get; set; }
+    public string[] Consumers { get; set; }
 
-    /// <summary>The paths of all assemblies that the libraries and the consumer refer to.</summary>
+    /// <summary>The paths of all assemblies that the libraries and the consumers refer to.</summary>
     [Required]
     public string[] References { get; set; }
 
@@ -40,16 +40,16 @@ public sealed class MakePrivateCopies : Task
     public override bool Execute()
     {
         string[] names = Libraries.Select(Path.GetFileNameWithoutExtension).ToArray();
-        string consumer = Path.GetFileNameWithoutExtension(Consumer);
+        string[] consumers = Consumers.Select(Path.GetFileNameWithoutExtension).ToArray();
         using var resolver = new OriginalResolver(Prefix);
         foreach (string directory in References.Select(Path.GetDirectoryName).Distinct())
         {
             resolver.AddSearchDirectory(directory);
         }
 
-        foreach (string path in Libraries.Append(Consumer))
+        foreach (string path in Libraries.Concat(Consumers))
         {
-            bool isConsumer = path == Consumer;
+            bool isConsumer = Consumers.Contains(path);
             using ModuleDefinition module = ModuleDefinition.ReadModule(
                 path, new ReaderParameters { AssemblyResolver = resolver, ReadSymbols = isConsumer });
             foreach (AssemblyNameReference reference in module.AssemblyReferences.Where(r => names.Contains(r.Name)))
@@ -63,7 +63,7 @@ public sealed class MakePrivateCopies : Task
                 module.Name = Prefix + module.Name;
                 module.Attributes &= ~ModuleAttributes.StrongNameSigned;
                 RenameInTrimmerFiles(module);
-                MakeInternal(module, names.Select(name => Prefix + name).Append(consumer));
+                MakeInternal(module, names.Select(name => Prefix + name).Concat(consumers));
             }
 
             module.Write(

@@ -14,10 +14,7 @@ namespace Netcd.Core.Mvcc;
 internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
 {
     // Leaves are stored in their memory layout, so any change to that layout needs a new format number.
-    private const int Format = 3;
-
-    // The leaves of this format have no lease IDs, so those are added from the list of leased keys.
-    private const int FormatWithoutLeases = 2;
+    private const int Format = 4;
 
     private enum Item
     {
@@ -82,8 +79,7 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
     {
         using var file = new BlockFile(disk.Open(path, OpenMode.Read));
         var input = new PackedReader(file.Read());
-        long format = input.Number();
-        Require(format is Format or FormatWithoutLeases, "it was written in a different format version");
+        Require(input.Number() == Format, "it was written in a different format version");
         ulong stamp = (ulong)input.Number();
         long revision = input.Number();
         var checkpoint = new IndexCheckpoint(revision, new KeyIndex(firstPlace: input.Number())) { Stamp = stamp };
@@ -100,12 +96,7 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
                     break;
                 case Item.LeasedKey:
                     byte[] key = input.Bytes().ToArray();
-                    long lease = checkpoint.Leased[key] = input.Number();
-                    if (format == FormatWithoutLeases)
-                    {
-                        checkpoint.Index.SetLease(key, lease);
-                    }
-
+                    checkpoint.Leased[key] = input.Number();
                     break;
                 case var last:
                     Require(last == Item.End, "it holds an unknown item");

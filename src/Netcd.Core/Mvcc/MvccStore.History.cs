@@ -63,6 +63,21 @@ public sealed partial class MvccStore
         }
     }
 
+    /// <inheritdoc cref="Fingerprint.At"/>
+    /// <remarks>It is thread-safe. Run it in the background unless the revision is recent.</remarks>
+    internal long? FingerprintAt(long revision)
+    {
+        MvccView view = AcquireView();
+        try
+        {
+            return Fingerprint.At(view.State, revision);
+        }
+        finally
+        {
+            view.Release();
+        }
+    }
+
     HistoryPin IRevisionHistory.Pin(long revision) => new(this, revision);
 
     /// <summary>

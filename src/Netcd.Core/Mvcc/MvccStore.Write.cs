@@ -32,13 +32,18 @@ public sealed partial class MvccStore
     /// <summary>The revision of the last applied change, whether or not it is published.</summary>
     internal long AppliedRevision => _revision;
 
+    /// <summary>The <see cref="Fingerprint"/> after the last applied change.</summary>
+    internal long AppliedFingerprint => _index.Fingerprint;
+
     /// <summary>Whether a key exists now.</summary>
     internal bool Exists(ReadOnlySpan<byte> key) => _index.TryGetNewest(key, out var state) && state.IsLive;
 
     internal void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long lease)
     {
         var revision = new Revision(NextRevision, _sub++);
-        var state = _index.Put(key, revision, lease, out KeyState old);
+        PendingPut put = _index.BeginPut(key, revision, lease);
+        ref readonly KeyState state = ref put.State;
+        ref readonly KeyState old = ref put.Old;
         var pair = new KeyValueView
         {
             Key = key,
@@ -51,6 +56,7 @@ public sealed partial class MvccStore
         var buffer = _backend.Revisions;
         var encoded = buffer.Allocate(pair.EncodedSize);
         pair.WriteTo(encoded.Span);
+        _index.EndPut(key, ref put, Fingerprint.OfRecord(encoded.Span));
         buffer.Append(revision, isTombstone: false, encoded.Length);
         if (lease != 0 || old.Lease != 0)
         {

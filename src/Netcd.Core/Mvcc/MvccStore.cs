@@ -164,7 +164,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
         // Keep the published revision instead of taking the writer's. A batch may be partly applied, and it must become
         // visible as a whole.
         var published = _view;
-        var state = published is null ? new ReadState(_index, snapshot, _revision, _compacted) : published.State with { Snapshot = snapshot };
+        ReadState state = published is null ? AppliedState(snapshot) : published.State with { Snapshot = snapshot };
         Volatile.Write(ref _view, new MvccView(state));
     }
 
@@ -180,8 +180,11 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
         _newJobs.Clear();
     }
 
+    private ReadState AppliedState(BackendSnapshot snapshot) =>
+        new(_index, snapshot, _revision, _compacted) { Fingerprint = _index.Fingerprint };
+
     private void PublishView(BackendSnapshot snapshot) =>
-        Volatile.Write(ref _view, new MvccView(new ReadState(_index, snapshot, _revision, _compacted)));
+        Volatile.Write(ref _view, new MvccView(AppliedState(snapshot)));
 
     private void NotifyObserver()
     {

@@ -23,6 +23,9 @@ internal readonly record struct ReadState(KeyIndex Index, BackendSnapshot Snapsh
     /// <summary>Whether this is the apply loop's state, which may use the writer's members of the index.</summary>
     public bool IsWriter { get; init; }
 
+    /// <summary>The <see cref="Mvcc.Fingerprint"/> at the latest revision of a published state.</summary>
+    public long Fingerprint { get; init; }
+
     /// <summary>Checks that a revision can be read. Zero or a negative value means the latest revision.</summary>
     public EtcdError Check(long revision) =>
         revision <= 0 ? EtcdError.None

@@ -162,6 +162,7 @@ public class CheckpointTests
         Assert.Equal((rebuilt.Revision, rebuilt.Store.LiveKeys), (fixture.Revision, fixture.Store.LiveKeys));
         Assert.Equal(rebuilt.Leases.Attached, fixture.Leases.Attached);
         Assert.Equal(rebuilt.Store.HashKv(0), fixture.Store.HashKv(0));
+        Assert.Equal(rebuilt.Store.AppliedFingerprint, fixture.Store.AppliedFingerprint);
         Assert.Empty(fixture.Backend.Check());
         var all = new RangeRequest { Key = StoreFixture.Bytes("a"), RangeEnd = StoreFixture.Bytes("z") };
         Assert.All(rebuilt.Range(all).Response.Kvs, pair => Assert.Equal(rebuilt.Store.Index.Find(pair.Key.Span, long.MaxValue), fixture.Store.Index.Find(pair.Key.Span, long.MaxValue)));

@@ -42,6 +42,18 @@ internal sealed partial class IndexLeaf
         }
     }
 
+    /// <summary>Adds up the hashes of the live keys, so that loading a checkpoint need not decode every key.</summary>
+    public long SumOfHashes()
+    {
+        long sum = 0;
+        for (int i = 0; i < Count; i++)
+        {
+            sum += this[i].Hash;
+        }
+
+        return sum;
+    }
+
     /// <summary>
     /// Reader: copies the keys and states into the caller's leaf. The copy is valid only if the version is unchanged
     /// afterward.

@@ -16,7 +16,7 @@ internal sealed partial class IndexLeaf(bool isPinned = false) : IndexNode
     private const int MaxEntryBytes = 64 << 10;
 
     // The typical encoded size of a new key's state.
-    private const int SmallEntry = 8;
+    private const int SmallEntry = 8 + KeyState.HashBytes;
 
     // Leaves room for each state to grow by a few bytes when its key is first changed.
     private const int Slack = 4 * MaxEntries;

@@ -33,7 +33,7 @@ internal sealed partial class KeyIndex
 
     /// <summary>
     /// Serializes one leaf as it was at a revision. A key that has changed since then lacks its version, create
-    /// revision and lease, so the later changes must be applied after unpacking.
+    /// revision, lease and hash, so the later changes must be applied after unpacking.
     /// </summary>
     /// <param name="start">Empty for the first leaf, and otherwise the result of the previous call.</param>
     /// <param name="revision">The revision.</param>
@@ -50,6 +50,7 @@ internal sealed partial class KeyIndex
 
         output.Bytes(start);
         copy.Pack(output);
+        output.Number(copy.SumOfHashes());
         return upper;
     }
 
@@ -59,6 +60,7 @@ internal sealed partial class KeyIndex
         byte[] start = input.Bytes().ToArray();
         IndexLeaf leaf = NewLeaf();
         leaf.Unpack(ref input);
+        Fingerprint += input.Number();
         _liveKeys += leaf.LiveCount;
         if (start.Length == 0)
         {

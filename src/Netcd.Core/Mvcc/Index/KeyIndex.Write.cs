@@ -35,46 +35,51 @@ internal sealed partial class KeyIndex
         ? new KeyAt(state.IsLive, state.Revision, IsNewest: true, state.Created, state.Version)
         : default;
 
-    /// <summary>Records a put.</summary>
+    /// <summary>Records a put whose record has the hash 0.</summary>
     /// <returns>The key's new state.</returns>
-    public KeyState Put(ReadOnlySpan<byte> key, Revision revision) => Put(key, revision, lease: 0, out _);
-
-    /// <summary>Records a put. <paramref name="old"/> is not live if the key did not exist.</summary>
-    /// <returns>The key's new state.</returns>
-    public KeyState Put(ReadOnlySpan<byte> key, Revision revision, long lease, out KeyState old)
+    public KeyState Put(ReadOnlySpan<byte> key, Revision revision)
     {
-        IndexLeaf leaf = Locate(key, out int position, out bool found);
-        var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = revision.Main, Version = 1, Lease = lease };
-        old = found ? leaf[position] : default;
-        if (old.IsLive)
-        {
-            state.Created = old.Created;
-            state.Version = old.Version + 1;
-        }
+        PendingPut put = BeginPut(key, revision, lease: 0);
+        EndPut(key, ref put, hash: 0);
+        return put.State;
+    }
 
-        Store(key, leaf, position, found, old, ref state);
-        return state;
+    /// <summary>Computes a key's state after a put. The writer's next call must be <see cref="EndPut"/>.</summary>
+    public PendingPut BeginPut(ReadOnlySpan<byte> key, Revision revision, long lease)
+    {
+        PendingPut put = default;
+        put.Leaf = Locate(key, out put.Position, out put.IsFound);
+        put.Old = put.IsFound ? put.Leaf[put.Position] : default;
+        (put.State.Modified, put.State.Sub, put.State.Lease) = (revision.Main, (int)revision.Sub, lease);
+        put.State.Created = put.Old.IsLive ? put.Old.Created : revision.Main;
+        put.State.Version = put.Old.Version + 1;
+        return put;
+    }
+
+    /// <summary>Records a put, with the hash of its record.</summary>
+    public void EndPut(ReadOnlySpan<byte> key, ref PendingPut put, long hash)
+    {
+        // Version 0 makes it a deletion, which has no hash.
+        put.State.Hash = put.State.IsLive ? hash : 0;
+        if (put.IsFound)
+        {
+            Supersede(put.Leaf, put.Position, put.Old, ref put.State);
+        }
+        else
+        {
+            InsertKey(key, put.Leaf, put.Position, put.State);
+        }
     }
 
     /// <summary>
     /// Records a change with a given create revision and version, for restoring. Version 0 is a deletion.
     /// </summary>
-    public void Set(ReadOnlySpan<byte> key, Revision revision, long created, long version, long lease = 0)
+    public void Set(
+        ReadOnlySpan<byte> key, Revision revision, long created, long version, long lease = 0, long hash = 0)
     {
-        var state = new KeyState { Modified = revision.Main, Sub = (int)revision.Sub, Created = created, Version = version, Lease = lease };
-        IndexLeaf leaf = Locate(key, out int position, out bool found);
-        Store(key, leaf, position, found, found ? leaf[position] : default, ref state);
-    }
-
-    /// <summary>Sets the lease of a key's newest change, if the key exists. The index must not have readers yet.</summary>
-    public void SetLease(ReadOnlySpan<byte> key, long lease)
-    {
-        IndexLeaf leaf = Descend(key, out _, out _);
-        int position = leaf.View.LowerBound(key, out bool found);
-        if (found && leaf[position] is { IsLive: true } state)
-        {
-            leaf.Replace(position, state with { Lease = lease });
-        }
+        PendingPut put = BeginPut(key, revision, lease);
+        (put.State.Created, put.State.Version) = (created, version);
+        EndPut(key, ref put, hash);
     }
 
     /// <summary>Records the deletion of a key. Returns false if the key does not exist.</summary>
@@ -148,7 +153,8 @@ internal sealed partial class KeyIndex
                 visitor.Visit(view.KeyAt(first + i, keyBuffer), state);
                 state.History = _history.Append(state, next.Main);
                 (state.Modified, state.Sub) = (next.Main, (int)next.Sub + deleted++);
-                (state.Created, state.Version, state.Lease) = (0, 0, 0);
+                Fingerprint -= state.Hash;
+                (state.Created, state.Version, state.Lease, state.Hash) = (0, 0, 0, 0);
             }
         }
 
@@ -182,22 +188,10 @@ internal sealed partial class KeyIndex
         return leaf;
     }
 
-    private void Store(
-        ReadOnlySpan<byte> key, IndexLeaf leaf, int position, bool found, in KeyState old, ref KeyState state)
-    {
-        if (found)
-        {
-            Supersede(leaf, position, old, ref state);
-        }
-        else
-        {
-            InsertKey(key, leaf, position, state);
-        }
-    }
-
     private void Supersede(IndexLeaf leaf, int position, in KeyState state, ref KeyState next)
     {
         Changes++;
+        Fingerprint += next.Hash - state.Hash;
         next.History = _history.Append(state, next.Modified);
         int lives = (next.IsLive ? 1 : 0) - (state.IsLive ? 1 : 0);
         leaf.Version.Begin();
@@ -209,6 +203,7 @@ internal sealed partial class KeyIndex
     private void InsertKey(ReadOnlySpan<byte> key, IndexLeaf leaf, int position, in KeyState state)
     {
         Changes++;
+        Fingerprint += state.Hash;
         if (leaf.IsFull)
         {
             DescendForInsert(key, out bool isLast);

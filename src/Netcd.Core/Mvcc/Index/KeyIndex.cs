@@ -23,6 +23,9 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
     /// <summary>Writer: the number of changes recorded since the index was created or unpacked.</summary>
     public long Changes { get; private set; }
 
+    /// <summary>Writer: the sum of the hashes of the live keys.</summary>
+    public long Fingerprint { get; private set; }
+
     /// <summary>Writer: the number of superseded changes that are held.</summary>
     public long HistoryCount => _history.Count;
 

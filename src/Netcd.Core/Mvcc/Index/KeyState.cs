@@ -5,6 +5,14 @@ namespace Netcd.Core.Mvcc.Index;
 /// <summary>The newest change of one key.</summary>
 internal struct KeyState
 {
+    /// <summary>
+    /// The size of <see cref="Hash"/>. Five bytes make different data look equal once in 10^12 comparisons, and cost
+    /// less than eight for each key even in leaves that are two thirds full.
+    /// </summary>
+    public const int HashBytes = 5;
+
+    public const long HashMask = (1L << (8 * HashBytes)) - 1;
+
     /// <summary>Main revision of the newest change.</summary>
     public long Modified;
 
@@ -21,6 +29,9 @@ internal struct KeyState
 
     /// <summary>The ID of the lease that the newest change gave the key, or 0.</summary>
     public long Lease;
+
+    /// <summary>The hash of the key's record, or 0 if the key is deleted.</summary>
+    public long Hash;
 
     /// <summary>Sub revision of the newest change.</summary>
     public int Sub;

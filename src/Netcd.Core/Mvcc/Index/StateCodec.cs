@@ -7,12 +7,13 @@ namespace Netcd.Core.Mvcc.Index;
 
 /// <summary>
 /// Encodes a <see cref="KeyState"/> as a group varint: two bytes with the widths of its five numbers (three bits each),
-/// then the numbers without leading zeros. The remaining bit says whether eight bytes with a lease ID follow. Every span
-/// must have at least <see cref="MaxSize"/> bytes. Decoding never throws, whatever the content.
+/// then the numbers without leading zeros. The remaining bit says whether eight bytes with a lease ID follow. A live
+/// key ends with its hash. Every span must have at least <see cref="MaxSize"/> bytes. Decoding never throws, whatever
+/// the content.
 /// </summary>
 internal static class StateCodec
 {
-    public const int MaxSize = sizeof(ushort) + ((Numbers + 1) * sizeof(long));
+    public const int MaxSize = sizeof(ushort) + ((Numbers + 2) * sizeof(long));
 
     private const int Numbers = 5;
     private const int CodeBits = 3;
@@ -43,6 +44,8 @@ internal static class StateCodec
             size += sizeof(long);
         }
 
+        BinaryPrimitives.WriteInt64LittleEndian(buffer[size..], state.Hash);
+        size += state.IsLive ? KeyState.HashBytes : 0;
         BinaryPrimitives.WriteUInt16LittleEndian(buffer, (ushort)codes);
         return buffer[..size];
     }
@@ -65,6 +68,8 @@ internal static class StateCodec
         state.History = Next(bytes, ref at, ref codes);
         state.Created = state.Modified - Next(bytes, ref at, ref codes);
         state.Lease = codes == 0 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[at..]);
+        at += codes == 0 ? 0 : sizeof(long);
+        state.Hash = state.Version == 0 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[at..]) & KeyState.HashMask;
     }
 
     /// <summary>Decodes only <see cref="KeyState.Revision"/>, which is all that most scans need.</summary>
@@ -85,6 +90,7 @@ internal static class StateCodec
     {
         int codes = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
         return sizeof(ushort) + ((codes & HasLease) == 0 ? 0 : sizeof(long))
+            + ((codes & VersionCode) == 0 ? 0 : KeyState.HashBytes)
             + WidthAt(codes, 0) + WidthAt(codes, 1) + WidthAt(codes, 2) + WidthAt(codes, 3) + WidthAt(codes, 4);
     }
 

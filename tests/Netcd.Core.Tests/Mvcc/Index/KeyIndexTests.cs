@@ -217,8 +217,13 @@ public class KeyIndexTests
             foreach (byte[] key in random.GetItems(keys, 400))
             {
                 long lease = random.Next(2) * revision;
-                ranged.Put(key, new Revision(revision, sub), lease, out _);
-                single.Put(key, new Revision(revision, sub++), lease, out _);
+                foreach (KeyIndex index in (KeyIndex[])[ranged, single])
+                {
+                    PendingPut put = index.BeginPut(key, new Revision(revision, sub), lease);
+                    index.EndPut(key, ref put, hash: sub);
+                }
+
+                sub++;
             }
 
             int first = random.Next(keys.Length - 1);
