@@ -33,7 +33,7 @@ internal sealed record CallReport(IReadOnlyList<FailedAttempt> Attempts, bool Ma
 
     /// <summary>Returns whether a member rejected a call unread, for a reason that applies only to itself.</summary>
     public static bool NeedsAnotherMember(RpcException e) =>
-        e.Message is MemberRefusals.Repairing or MemberRefusals.DirectoryGone
+        e.Message is MemberRefusals.Repairing or MemberRefusals.DirectoryGone or MemberRefusals.Divergent
         || e.Message == EtcdError.NotSupportedForLearner.Message();
 
     /// <summary>Returns whether a failure may be due to the member or the way to it, and not to the request.</summary>

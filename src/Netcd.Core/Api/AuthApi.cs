@@ -172,7 +172,7 @@ public sealed class AuthApi
     {
         // Retry once after a leader change. etcd's client logs in when it reopens its watch stream, and cancels all its
         // watches if that login fails.
-        EtcdError error = IsDirectoryLost ? EtcdError.None : await _raft.Reads.WaitAsync();
+        EtcdError error = LogsInLocally ? EtcdError.None : await _raft.Reads.WaitAsync();
         while (error == EtcdError.None)
         {
             AuthView view = View;
@@ -304,7 +304,7 @@ public sealed class AuthApi
     public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, Google.Protobuf.IMessage request, in AuthCaller caller) =>
         _proposer.ProposeAsync(kind, request, caller);
 
-    private bool IsDirectoryLost => _raft.State.Status == MemberStatus.DirectoryLost;
+    private bool LogsInLocally => _raft.State.Status is MemberStatus.DirectoryLost or MemberStatus.Divergent;
 
     private bool StoresHashes => _membership.View.ClusterVersion is { } version && version >= FirstWithHashes;
 
@@ -312,10 +312,10 @@ public sealed class AuthApi
     /// <returns>Neither a token nor an error if users or roles changed in the meantime.</returns>
     private async ValueTask<(EtcdError Error, long Revision, string? Token)> IssueAsync(AuthView view, string user)
     {
-        if (IsDirectoryLost)
+        if (LogsInLocally)
         {
-            // Saving the snapshot that rescues the data needs a login, but the log takes no more entries. The apply
-            // loop changes tokens under the same lock.
+            // Saving the snapshot that rescues the data needs a login, but the log may take no more entries. The
+            // apply loop changes tokens under the same lock.
             lock (_mvcc.Backend.Gate)
             {
                 string assigned = _tokens.Assign(user, _tokens.NewSeed(), index: 0);

@@ -50,9 +50,9 @@ public sealed class MaintenanceApi(
     public string? Damage =>
         raft.State.Rules.Problem ?? (backend.Damage.IsFound ? "the database is damaged; see the member's log" : null);
 
-    /// <summary>A sentence that says that a majority disagrees with this member's keys, or null.</summary>
-    internal string? Divergence => raft.IsDivergent(membership.LocalId)
-        ? "this member has different keys than the majority; replace it with `etcdctl member replace`"
+    /// <summary>A sentence that says that other members disagree with this member's keys, or null.</summary>
+    internal string? Divergence => raft.State.Rules.KeepsOwnData || raft.IsDivergent(membership.LocalId)
+        ? "this member has different keys than other members; run `etcdctl doctor`"
         : null;
 
     /// <summary>Raised with true when defragmentation begins, and with false when it ends.</summary>

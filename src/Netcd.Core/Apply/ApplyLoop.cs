@@ -101,6 +101,9 @@ internal sealed class ApplyLoop : IApplier
     /// <summary>Takes the apply rules from a received database.</summary>
     public required RuleSwitch Rules { get; init; }
 
+    /// <summary>Receives the state of the keys after each entry.</summary>
+    public required FingerprintHistory Fingerprints { get; init; }
+
     /// <summary>Trims the in-memory Raft log.</summary>
     public required MemoryLogTrimmer MemoryLog { get; init; }
 
@@ -131,7 +134,11 @@ internal sealed class ApplyLoop : IApplier
     }
 
     /// <summary>Lets the loop run. Call it after all properties are set, and before the first entry arrives.</summary>
-    public void Start() => _isStarted = true;
+    public void Start()
+    {
+        RecordFingerprint();
+        _isStarted = true;
+    }
 
     /// <summary>Stops the loop after the current turn.</summary>
     public void Stop() => _loop.Stop();
@@ -201,6 +208,7 @@ internal sealed class ApplyLoop : IApplier
         Failpoint.Reach("raftAfterApplySnap");
         _confChanges.Restore(snapshot.Metadata.ConfState);
         (_index, _term) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
+        RecordFingerprint();
         _applied.Advance(_index);
         _metrics.Applied.Set(_index);
     }
@@ -237,9 +245,19 @@ internal sealed class ApplyLoop : IApplier
     {
         _index = index;
         _term = term;
+        RecordFingerprint();
         if (_position >= _batch.Entries.Length)
         {
             _finished.Add(_batch);
+        }
+    }
+
+    /// <summary>During a replay, and after some snapshots, the database is ahead of the applied index.</summary>
+    private void RecordFingerprint()
+    {
+        if (_index > 0 && _index >= _backend.ConsistentIndex)
+        {
+            Fingerprints.Add(new(_index, _store.AppliedRevision, _store.AppliedFingerprint));
         }
     }
 

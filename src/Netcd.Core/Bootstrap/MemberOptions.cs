@@ -179,6 +179,9 @@ public sealed record MemberOptions
     /// <summary><c>--scrub-rate</c>: the bytes per second that a scrub reads at most. It must be positive.</summary>
     public long ScrubRate { get; init; } = 16 << 20;
 
+    /// <summary><c>--divergence-report-only</c>: the member serves its keys even if they differ from others'.</summary>
+    public bool OnlyReportsDivergence { get; init; }
+
     /// <summary>The arguments with which <c>etcdutl restore</c> finds the continuous backup, for messages.</summary>
     public string BackupArguments { get; init; } = "";
 

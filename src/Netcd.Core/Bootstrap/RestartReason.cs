@@ -7,4 +7,5 @@ internal enum RestartReason
     Takeover,
     RejoinAfterTakeover,
     DirectoryReturned,
+    KeyIndex,
 }

@@ -45,7 +45,7 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
         {
             case MessageType.MsgSnap:
                 if (world.Buggify(BuggifyPoint.SnapshotRefused) || !Repairs.MaySendSnapshot
-                    || !Applier.TrySendSnapshot(message))
+                    || !Repairs.TryOfferSnapshot(message.To) || !Applier.TrySendSnapshot(message))
                 {
                     node.ReportSnapshot(message.To, failed: true);
                 }

@@ -28,6 +28,9 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
 
     // What the followers have said since the last tick, while this member wants to hand over.
     private readonly SortedDictionary<ulong, DatabaseState> _followerDatabases = [];
+
+    // At the leader: when each member that calls itself divergent may be offered the next snapshot.
+    private readonly Dictionary<ulong, TimeSpan> _nextOffer = [];
     private TimeSpan? _leavingSince;
     private TimeSpan _nextHandover;
     private ulong _termOfIntactLeader;
@@ -74,6 +77,18 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     public bool HasIntactLeader(RaftView view) =>
         view is { Leader: not RaftId.None, IsLeader: false } && view.Term == Volatile.Read(ref _termOfIntactLeader);
 
+    /// <summary>A divergent member may refuse a snapshot, and Raft would repeat the offer at every heartbeat.</summary>
+    public bool TryOfferSnapshot(ulong member)
+    {
+        if (!_nextOffer.TryGetValue(member, out TimeSpan at))
+        {
+            return true;
+        }
+
+        _nextOffer[member] = clock.Now < at ? at : clock.Now + (RepairPause * options.ElectionTimeout);
+        return clock.Now >= at;
+    }
+
     /// <summary>Returns whether Raft may see an append from the leader.</summary>
     public bool Admits(in Message append) => Request?.Admits(append, node, clock.Now) != false;
 
@@ -112,6 +127,15 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     public void OnHeartbeatResponse(in Message response, MembershipView members, IApplier applier)
     {
         DatabaseState state = MessageHints.DatabaseStateOf(response);
+        if (state == DatabaseState.Divergent && members.Find(response.From) is not null)
+        {
+            _nextOffer.TryAdd(response.From, clock.Now);
+        }
+        else
+        {
+            _nextOffer.Remove(response.From);
+        }
+
         if (_leavingSince is not null && members.Find(response.From) is not null)
         {
             _followerDatabases[response.From] =

@@ -21,7 +21,7 @@ internal sealed class DamageResponse(
     /// <summary>The policy and its helpers.</summary>
     public required RepairContext Context { get; init; }
 
-    private bool CanBeRepaired => options.RepairsDatabase && hasOtherVoters();
+    private bool CanBeRepaired => options.RepairsDatabase && hasOtherVoters() && !raft.State.Rules.KeepsOwnData;
 
     /// <summary>Waits for damage and deals with it.</summary>
     /// <returns>The reason why the member must now be restarted.</returns>

@@ -7,8 +7,8 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Integrity;
 
 /// <summary>
-/// Compares this member's keys with those of the others, and names the members in the minority. It never
-/// raises an alarm. Each compaction leaves a hash behind, so the comparison is free in a cluster that compacts.
+/// Compares the hashes of the keys while a member runs etcd or an earlier release, and so has no fingerprint. It names
+/// the members in the minority, but stops none. Each compaction leaves a hash behind, which makes the comparison free.
 /// </summary>
 internal sealed class DivergenceCheck(
     MvccStore store, ClusterMembership membership, PeerHashes peers, IWorld world, ILog log)
@@ -17,6 +17,9 @@ internal sealed class DivergenceCheck(
 
     /// <summary>Receives the result of each comparison.</summary>
     public required DivergentMembers Divergent { get; init; }
+
+    /// <summary>Tells whether this comparison is needed.</summary>
+    public required AgreementCheck Fingerprints { get; init; }
 
     /// <summary>Compares the hash of the newest compaction at an interval, until it is canceled.</summary>
     public async Task RunAsync(TimeSpan interval, CancellationToken cancellation)
@@ -27,7 +30,7 @@ internal sealed class DivergenceCheck(
             // The wait lets the other members finish the same compaction.
             HashKvResult newest = store.CompactionHashes.LastOrDefault();
             await world.Clock.DelayAsync(interval, cancellation);
-            if (newest.HashRevision > compared)
+            if (IsNeeded() && newest.HashRevision > compared)
             {
                 compared = newest.HashRevision;
                 _hasComparedCompaction |= await CompareAsync(newest, cancellation);
@@ -39,11 +42,7 @@ internal sealed class DivergenceCheck(
     /// <exception cref="IOException">The database is damaged.</exception>
     public async Task CompareAllIfNeededAsync(CancellationToken cancellation)
     {
-        if (membership.View.Members.Length <= 1)
-        {
-            Divergent.Update([], isComplete: true);
-        }
-        else if (!_hasComparedCompaction && !store.Backend.Damage.IsFound)
+        if (IsNeeded() && !_hasComparedCompaction && !store.Backend.Damage.IsFound)
         {
             HashKvResult own = await world.RunAsync("hash", () => store.HashKv(0));
             if (own.Error == EtcdError.None)
@@ -53,6 +52,18 @@ internal sealed class DivergenceCheck(
         }
 
         _hasComparedCompaction = false;
+    }
+
+    /// <summary>Also drops the findings of this check once the fingerprints have taken its place.</summary>
+    private bool IsNeeded()
+    {
+        bool? isCovered = Fingerprints.CoversAll;
+        if (isCovered == true)
+        {
+            Divergent.Update([], isComplete: true);
+        }
+
+        return isCovered == false;
     }
 
     /// <returns>Whether every member gave a hash that could be compared.</returns>

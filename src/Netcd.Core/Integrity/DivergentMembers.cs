@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Storage.Disk;
@@ -17,36 +18,69 @@ internal sealed class DivergentMembers
     private readonly Lock _gate = new();
     private readonly SideFile _file;
     private readonly ILog _log;
+    private string[] _byHash = [];
+    private Difference[] _byFingerprint = [];
     private volatile string[] _ids = [];
 
     public DivergentMembers(IDisk disk, string dataDirectory, ILog log)
     {
         (_file, _log) = (new SideFile(disk, dataDirectory, "divergent"), log);
-        Try(() => _ids = [.. _file.Read().Where(static id => MemberIds.TryParse(id, out _))]);
+        string[] lines = [];
+        Try(() => lines = _file.Read());
+        Set([.. lines.Where(static id => MemberIds.TryParse(id, out _))],
+            [.. lines.Select(Difference.Parse).OfType<Difference>()]);
     }
 
     /// <summary>The hexadecimal IDs, or <see cref="Unknown"/>.</summary>
     public IReadOnlyList<string> Ids => _ids;
 
+    /// <summary>What the comparison of fingerprints has found.</summary>
+    public ImmutableArray<Difference> Differences => [.. Volatile.Read(ref _byFingerprint)];
+
     /// <summary>Whether members are known to differ, but no majority has agreed.</summary>
-    public bool IsUndecided => _ids is [Unknown];
+    public bool IsUndecided => _ids is [.., Unknown];
 
     /// <summary>Returns whether a member is known to differ.</summary>
     public bool Contains(ulong id) => _ids is { Length: > 0 } ids && ids.Contains(MemberIds.ToText(id));
 
-    /// <summary>Takes the result of a comparison. Silence clears no finding, so an incomplete one only adds.</summary>
+    /// <summary>Takes a comparison of hashes. Silence clears no finding, so an incomplete one only adds.</summary>
     public void Update(string[] differing, bool isComplete)
     {
         lock (_gate)
         {
-            string[] ids = isComplete ? differing : [.. _ids.Union(differing)];
+            string[] ids = isComplete ? differing : [.. _byHash.Union(differing)];
             ids = ids.Length > 1 ? [.. ids.Where(static id => id != Unknown)] : ids;
-            if (!ids.SequenceEqual(_ids))
+            if (!ids.SequenceEqual(_byHash))
             {
-                _ids = ids;
-                Try(ids.Length > 0 ? () => _file.Write(ids) : _file.Delete);
+                Save(ids, _byFingerprint);
             }
         }
+    }
+
+    /// <summary>Takes the differences between fingerprints that now stand.</summary>
+    public void Update(ImmutableArray<Difference> differences)
+    {
+        lock (_gate)
+        {
+            Save(_byHash, [.. differences]);
+        }
+    }
+
+    private void Set(string[] byHash, Difference[] byFingerprint)
+    {
+        (_byHash, _byFingerprint) = (byHash, byFingerprint);
+        _ids =
+        [
+            .. byFingerprint.Select(static each => each.IsOutvoted ? MemberIds.ToText(each.Member) : Unknown)
+                .Union(byHash).OrderBy(static id => id == Unknown),
+        ];
+    }
+
+    private void Save(string[] byHash, Difference[] byFingerprint)
+    {
+        Set(byHash, byFingerprint);
+        string[] lines = [.. byHash, .. byFingerprint.Select(static each => each.ToLine())];
+        Try(lines.Length > 0 ? () => _file.Write(lines) : _file.Delete);
     }
 
     private void Try(Action access)

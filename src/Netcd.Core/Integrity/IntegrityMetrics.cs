@@ -1,3 +1,5 @@
+using Netcd.Core.Lifecycle;
+using Netcd.Core.Membership;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Integrity;
@@ -47,4 +49,38 @@ internal sealed class IntegrityMetrics(MetricRegistry registry)
             ["member_id"],
             () => [.. divergent().Select(static id => KeyValuePair.Create(new[] { id }, 1.0))]);
     }
+
+    /// <summary>Registers the metrics of the comparison of fingerprints.</summary>
+    public void Observe(AgreementOutcome outcome, MemberState state)
+    {
+        registry.GaugeFrom(
+            "netcd_divergence_refusing",
+            "1 while the member refuses requests for keys because its keys differ, otherwise 0.",
+            () => state.Status == MemberStatus.Divergent ? 1 : 0);
+        registry.GaugesFrom(
+            "netcd_divergence_revision",
+            "For each member whose keys differ, the revision at which they last agreed (0 if unknown) and first "
+            + "differed.",
+            ["member_id", "bound"],
+            () =>
+            [
+                .. outcome.Verdict.Differences.SelectMany(static each => new[]
+                {
+                    Series(each.Agreed, MemberIds.ToText(each.Member), "agreed"),
+                    Series(each.Differed, MemberIds.ToText(each.Member), "differed"),
+                }),
+            ]);
+        registry.GaugesFrom(
+            "netcd_peer_agreed_revision",
+            "For each member that the last comparison reached, the last revision at which it had the same keys as "
+            + "this one (0 if none).",
+            ["member_id"],
+            () =>
+            [
+                .. outcome.Compared.Select(
+                    id => Series(outcome.Verdict.Agreed.GetValueOrDefault(id), MemberIds.ToText(id))),
+            ]);
+    }
+
+    private static KeyValuePair<string[], double> Series(long value, params string[] labels) => new(labels, value);
 }

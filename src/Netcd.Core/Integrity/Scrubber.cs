@@ -25,7 +25,10 @@ internal sealed class Scrubber(
     /// <summary>Replaces a damaged WAL or snapshot file.</summary>
     public required LogRenewal Renewal { get; init; }
 
-    /// <summary>Compares the keys with those of the other members after each scrub.</summary>
+    /// <summary>Recomputes the fingerprint of the keys after each scrub.</summary>
+    public required FingerprintAudit Audit { get; init; }
+
+    /// <summary>Compares the keys with those of members that have no fingerprints, after each scrub.</summary>
     public required DivergenceCheck Divergence { get; init; }
 
     /// <summary>Saves the key index, without which a member cannot start on a damaged database after a crash.</summary>
@@ -43,6 +46,7 @@ internal sealed class Scrubber(
             {
                 SaveKeyIndex();
                 await ScrubAsync(cancellation);
+                await Audit.RunAsync(cancellation);
                 await Divergence.CompareAllIfNeededAsync(cancellation);
             }
             catch (IOException e)

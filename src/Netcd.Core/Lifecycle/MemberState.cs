@@ -13,6 +13,7 @@ internal sealed class MemberState(bool hasDatabase)
     private readonly Lock _gate = new();
     private volatile StatusRules _rules = StatusRules.Of(hasDatabase ? MemberStatus.Starting : MemberStatus.Repairing);
     private volatile bool _hasPublished;
+    private bool _isDivergent;
 
     /// <summary>Raised after each change, on the thread that made it.</summary>
     public event Action<StatusRules>? Changed;
@@ -29,7 +30,10 @@ internal sealed class MemberState(bool hasDatabase)
     public bool HasPublished => _hasPublished;
 
     private MemberStatus Usual =>
-        !hasDatabase ? MemberStatus.Repairing : _hasPublished ? MemberStatus.Serving : MemberStatus.Starting;
+        !hasDatabase ? MemberStatus.Repairing
+        : _isDivergent ? MemberStatus.Divergent
+        : _hasPublished ? MemberStatus.Serving
+        : MemberStatus.Starting;
 
     /// <summary>Keeps a member without history out of Raft, because it may have run before under its ID.</summary>
     public bool Hold() => Move(() => (MemberStatus.Unconfirmed, Status == Usual && !_hasPublished));
@@ -42,6 +46,14 @@ internal sealed class MemberState(bool hasDatabase)
     {
         _hasPublished = true;
         return (Status == MemberStatus.Starting ? Usual : Status, hasDatabase && Status != MemberStatus.Unconfirmed);
+    });
+
+    /// <summary>Notes whether the member must refuse its keys, because they differ from those of others.</summary>
+    public bool SetDivergent(bool isDivergent) => Move(() =>
+    {
+        bool isUsual = Status == Usual;
+        _isDivergent = isDivergent;
+        return (isUsual ? Usual : Status, hasDatabase);
     });
 
     /// <summary>Notes the proof that the member has run before under its ID, and has lost that data.</summary>

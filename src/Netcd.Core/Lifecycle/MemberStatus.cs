@@ -7,6 +7,7 @@ internal enum MemberStatus
     Starting,
     Repairing,
     Serving,
+    Divergent,
 
     // The remaining statuses end a run. A member moves among them only in this order.
     DataLost,

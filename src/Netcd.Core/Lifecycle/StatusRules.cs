@@ -12,6 +12,11 @@ internal sealed record StatusRules(
         new(MemberStatus.Starting, true, true, KeyService.OnceReady, true, false),
         new(MemberStatus.Repairing, true, false, KeyService.None, false, false) { Refusal = MemberRefusals.Repairing },
         new(MemberStatus.Serving, true, true, KeyService.All, true, true),
+        new(MemberStatus.Divergent, true, false, KeyService.None, false, false)
+        {
+            Refusal = MemberRefusals.Divergent,
+            KeepsOwnData = true,
+        },
         new(MemberStatus.DataLost, false, false, KeyService.None, false, false),
         new(MemberStatus.DirectoryLost, false, false, KeyService.SerializableReads, false, false)
         {
@@ -27,6 +32,12 @@ internal sealed record StatusRules(
 
     /// <summary>The sentence with which health checks fail because of this status, or null.</summary>
     public string? Problem { get; private init; }
+
+    /// <summary>
+    /// Whether the member's data may be the only copy of some writes. It then takes no snapshot from its leader, and
+    /// an operator can still use it to inspect and change the cluster.
+    /// </summary>
+    public bool KeepsOwnData { get; private init; }
 
     public static StatusRules Of(MemberStatus status) => Table.Single(row => row.Status == status);
 }

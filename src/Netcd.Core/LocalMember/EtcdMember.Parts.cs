@@ -28,7 +28,7 @@ public sealed partial class EtcdMember
             Connections = Connections,
             DatabaseCommitTime = () => Backend.CommitTime,
             IsDatabaseDamaged = () => Backend.Damage.IsFound,
-            IsDivergent = divergent.Contains,
+            IsDivergent = id => divergent.Contains(id) && !(id == MemberId && member.OnlyReportsDivergence),
             KnowsDispute = () => divergent.IsUndecided,
 
             // A write that leaves its queue needs time to be committed, or a long queue would complete no write at all.
@@ -54,10 +54,12 @@ public sealed partial class EtcdMember
         LeaseOwners = Kv.Quotas.Owners,
     };
 
-    private ApplyLoop NewApplyLoop(EntryApplier applier, ConfChangeApplier confChanges, SnapshotTaker snapshots, ForeignEntries foreign, MemoryLogTrimmer memoryLog, RaftMetrics raftMetrics)
+    private ApplyLoop NewApplyLoop(
+        EntryApplier applier, ConfChangeApplier confChanges, SnapshotTaker snapshots, ForeignEntries foreign,
+        MemoryLogTrimmer memoryLog, SharedParts shared)
     {
         BootstrappedMember files = _environment.Files;
-        return new ApplyLoop(applier, confChanges, Backend, Store, _pending, AppliedIndex, Raft, raftMetrics, _environment.World, Fault)
+        return new ApplyLoop(applier, confChanges, Backend, Store, _pending, AppliedIndex, Raft, shared.RaftMetrics, _environment.World, Fault)
         {
             StartTerm = files.AppliedTerm,
             Outgoing = _outgoing,
@@ -67,6 +69,7 @@ public sealed partial class EtcdMember
             Storage = Storage,
             Rules = _rules,
             MemoryLog = memoryLog,
+            Fingerprints = shared.Fingerprints,
             FirstElection = new SoleVoterElection(Raft, MemberId, files.CommitIndex),
         };
     }

@@ -151,7 +151,7 @@ public sealed partial class EtcdMember
             DropsFirstEntry = () => foreign.HasUnrepeatable,
         };
         _snapshots = NewSnapshotTaker(memoryLog);
-        _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, shared.RaftMetrics);
+        _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, shared);
         _applyLoop.Start();
         _purger = new FilePurger(options, files, _snapshots, Tasks, world, log);
         return applier;
@@ -159,17 +159,19 @@ public sealed partial class EtcdMember
 
     /// <summary>Builds the checks that the member must pass before it announces itself to its cluster.</summary>
     [MemberNotNull(nameof(_bootstrap), nameof(_lostData), nameof(Announcer), nameof(_corruption))]
-    [MemberNotNull(nameof(_takeover))]
+    [MemberNotNull(nameof(_takeover), nameof(_agreement))]
     private void BuildStartupChecks(SharedParts shared)
     {
         var (options, world, files, _, _, _, log) = _environment;
         _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
         _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap);
         _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store) { HasLeader = () => Members.HasLeader };
+        _agreement = new AgreementParts(_environment, shared, AppliedIndex, _bootstrap, _takeover.Fence, Releases);
         Announcer = new MemberAnnouncer(options, Membership, Proposer, world.Clock, log)
         {
             Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),
             Permission = _takeover.Fence.IsIsolated ? new TaskCompletionSource().Task : _lostData.Passed,
+            Compare = _agreement.Check.WaitForFirstAsync,
             State = State,
             Stopping = Stopping,
         };
@@ -231,6 +233,7 @@ public sealed partial class EtcdMember
             Takeover = _takeover,
             Bootstrap = _bootstrap,
             LostData = _lostData,
+            Fingerprints = _agreement.Exchange,
             Repair = repair,
             Rejoins = new RejoinHandler(Members, Raft, options, world, log),
         };

@@ -6,6 +6,7 @@ using Netcd.Core.Auth;
 using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
+using Netcd.Core.Integrity;
 using Netcd.Core.Leases;
 using Netcd.Core.Lifecycle;
 using Netcd.Core.Maintenance;
@@ -53,6 +54,7 @@ public sealed partial class EtcdMember
     private BootstrapGuard _bootstrap;
     private LostDataCheck _lostData;
     private Takeover _takeover;
+    private AgreementParts _agreement;
 
     private EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, MemberFaults faults)
     {
@@ -72,7 +74,7 @@ public sealed partial class EtcdMember
             StartDuties(shared, applier);
         }
 
-        _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, shared.Divergent)
+        _integrity = new IntegrityTasks(environment, Store, Raft, _walLoop, _snapshots, Proposer, _agreement, Fault)
         {
             Applied = AppliedIndex,
         };
@@ -217,6 +219,12 @@ public sealed partial class EtcdMember
     /// <inheritdoc cref="Takeover.NeedsOperator"/>
     internal Task NeedsOperator => _takeover.NeedsOperator;
 
+    /// <inheritdoc cref="AgreementParts.Refusing"/>
+    internal Task RefusesKeys => _agreement.Refusing;
+
+    /// <summary>What the comparisons of fingerprints have shown.</summary>
+    internal AgreementVerdict Agreement => _agreement.Outcome.Verdict;
+
     /// <inheritdoc cref="BootstrapGuard.BeganEmpty"/>
     internal bool BeganEmpty => _bootstrap.BeganEmpty;
 
@@ -266,6 +274,7 @@ public sealed partial class EtcdMember
         Tasks.RunVital("takeover", _takeover.RunAsync);
         Tasks.Run("election head start", stopping => _headStart.RunAsync(_lostData.Released, stopping));
         _integrity.Start();
+        _agreement.Start(Raft);
         if (_environment.Options.AutoPromoteLearners)
         {
             LearnerPromoter.Start(_environment, Members);

@@ -30,16 +30,23 @@ internal sealed class IntegrityTasks
         WalLoop wal,
         SnapshotTaker snapshots,
         Proposer proposer,
-        DivergentMembers divergent)
+        AgreementParts agreement,
+        Action<Exception> restart)
     {
+        DivergentMembers divergent = agreement.Divergent;
         _environment = environment;
         (MemberOptions options, IWorld world, BootstrappedMember files, _, _, _, ILog log) = environment;
         var peers = new PeerHashes(files.Membership, environment.Calls);
         var metrics = new IntegrityMetrics(environment.Metrics);
-        _divergence = new DivergenceCheck(store, files.Membership, peers, world, log) { Divergent = divergent };
+        _divergence = new DivergenceCheck(store, files.Membership, peers, world, log)
+        {
+            Divergent = divergent,
+            Fingerprints = agreement.Check,
+        };
         _scrubber = new Scrubber(options, files, wal, world, metrics, log)
         {
             Renewal = new LogRenewal(files, wal, snapshots, proposer, world, log) { Metrics = metrics },
+            Audit = new FingerprintAudit(options, store, world, log) { Restart = restart },
             Divergence = _divergence,
             SaveKeyIndex = () => store.RequestCheckpoint(onlyIfStale: true),
         };
@@ -50,6 +57,7 @@ internal sealed class IntegrityTasks
         Repair = environment.State.HasDatabase ? null
             : new(options, files, raft, wal, world, log) { Context = context };
         metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);
+        metrics.Observe(agreement.Outcome, environment.State);
         metrics.Repairing.Set(Repair is null ? 0 : 1);
         metrics.Progress.Set(1);
         _setAside = new SetAsideMonitor(environment, store);

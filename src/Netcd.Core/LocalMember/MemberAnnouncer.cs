@@ -25,6 +25,9 @@ public sealed class MemberAnnouncer(MemberOptions options, ClusterMembership mem
     /// <summary>Completes when this member may announce itself (see <see cref="LostDataCheck"/>).</summary>
     internal Task Permission { get; init; } = Task.CompletedTask;
 
+    /// <summary>Compares the keys with those of the other members, before the member may serve them.</summary>
+    internal Func<Task> Compare { get; init; } = static () => Task.CompletedTask;
+
     /// <summary>Knows what the other members can read.</summary>
     public required AnnouncementForm Form { get; init; }
 
@@ -50,6 +53,7 @@ public sealed class MemberAnnouncer(MemberOptions options, ClusterMembership mem
             cancellation.ThrowIfCancellationRequested();
             if (result.Error == EtcdError.None)
             {
+                await Compare().WaitOrCancelAsync(cancellation);
                 State?.Publish();
                 log.Info("published local member to cluster through raft", [
                     ("local-member-id", MemberIds.ToText(membership.LocalId)),

@@ -54,6 +54,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     /// <summary>Finds out whether this member has lost its data.</summary>
     public required LostDataCheck LostData { get; init; }
 
+    /// <summary>Answers questions about this member's fingerprint.</summary>
+    public required FingerprintExchange Fingerprints { get; init; }
+
     /// <summary>Replaces other members that have lost their data.</summary>
     public required RejoinHandler Rejoins { get; init; }
 
@@ -77,6 +80,8 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
 
     /// <inheritdoc/>
     public PeerVersions Versions => PeerVersions.Of(membership, Storage.Current);
+
+    private bool TakesSnapshots => raft.State.Rules is { Votes: true, KeepsOwnData: false };
 
     /// <inheritdoc/>
     public void OnRelease(ulong from, EtcdVersion version) => Releases.Learn(from, version);
@@ -126,7 +131,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public IIncomingSnapshot? BeginSnapshot(in Message message, out PeerReceipt refused)
     {
         refused = message is { Type: MessageType.MsgSnap, Snapshot.IsEmpty: false } ? Check(message) : PeerReceipt.Invalid;
-        if (refused == PeerReceipt.Accepted && (!raft.State.Rules.Votes || IsIgnored(message)))
+        if (refused == PeerReceipt.Accepted && (!TakesSnapshots || IsIgnored(message)))
         {
             refused = PeerReceipt.Invalid;
         }
@@ -203,6 +208,10 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
             })
             : PeerResult<PeerHash>.Failed(hash.Error);
     }
+
+    /// <inheritdoc/>
+    public FingerprintAnswer FingerprintFor(FingerprintQuestion question) =>
+        IsOfAnotherHistory(question.From) ? new(null) : Fingerprints.Answer(question);
 
     /// <inheritdoc/>
     public ValueTask<PeerResult<ImmutableArray<Member>>> PromoteAsync(ulong id) => Members.PromoteHereAsync(id);

@@ -1,3 +1,4 @@
+using Netcd.Core.Apply;
 using Netcd.Core.Auth;
 using Netcd.Core.Auth.Passwords;
 using Netcd.Core.Auth.Tokens;
@@ -43,6 +44,8 @@ internal sealed class SharedParts
     public RaftMetrics RaftMetrics { get; }
 
     public DivergentMembers Divergent { get; }
+
+    public FingerprintHistory Fingerprints { get; } = new();
 
     public RaftLoopOptions Timing { get; }
 }

@@ -13,7 +13,9 @@ namespace Netcd.Core.Mvcc;
 internal static class Fingerprint
 {
     /// <summary>Returns the low 40 bits of the XXH3 of a stored key-value pair.</summary>
-    public static long OfRecord(ReadOnlySpan<byte> pair) => (long)XxHash3.HashToUInt64(pair) & KeyState.HashMask;
+    /// <remarks>The empty record of a bumped revision is no key, and members drop it at different times.</remarks>
+    public static long OfRecord(ReadOnlySpan<byte> pair) =>
+        pair.IsEmpty ? 0 : (long)XxHash3.HashToUInt64(pair) & KeyState.HashMask;
 
     /// <summary>Derives an earlier fingerprint from the current one, by reading the changes in between.</summary>
     /// <returns>Null if the state does not have the revision, because it is compacted or in the future.</returns>

@@ -21,6 +21,11 @@ public interface IPeerCalls
     internal Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
         Task.FromResult(PeerResult<bool>.Of(false));
 
+    /// <summary>Asks for a member's fingerprint, in a probe that etcd and older releases also accept.</summary>
+    internal Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
+        string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
+        Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));
+
     /// <summary>GET /downgrade/enabled; no answer from members before 3.5.</summary>
     Task<PeerResult<bool>> IsDowngradeEnabledAsync(string url, TimeSpan timeout, CancellationToken cancellation);
 

@@ -84,6 +84,9 @@ public interface IPeerHandler
     /// <summary>Answers <see cref="IPeerCalls.GetHashKvAsync"/>. May scan the whole history.</summary>
     PeerResult<PeerHash> HashKv(long revision);
 
+    /// <summary>Answers <see cref="IPeerCalls.GetFingerprintAsync"/>.</summary>
+    internal FingerprintAnswer FingerprintFor(FingerprintQuestion question) => FingerprintAnswer.Unsupported;
+
     /// <summary>Answers <see cref="IPeerCalls.PromoteAsync"/>.</summary>
     ValueTask<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(ulong id);
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using Netcd.Core.Alarms;
 using Netcd.Core.Consensus;
+using Netcd.Core.Integrity;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Protocol.Sharing;
@@ -34,6 +35,7 @@ internal sealed class EventRecorder : IDisposable
     private readonly double[] _storage = new double[StorageEvents.Length];
     private readonly Dictionary<ulong, bool> _isConnected = [];
     private ImmutableArray<AlarmRecord> _alarms;
+    private ImmutableArray<Difference> _differences = [];
     private ulong _ledTerm;
 
     public EventRecorder(EtcdMember member, EventJournal journal, MetricRegistry metrics, TimeProvider clock)
@@ -136,11 +138,25 @@ internal sealed class EventRecorder : IDisposable
         }
     }
 
+    private void CheckDifferences()
+    {
+        ImmutableArray<Difference> now = _member.Agreement.Differences;
+        foreach (Difference difference in now.Except(_differences))
+        {
+            string other = difference.IsOutvoted ? "the majority" : "another member";
+            Add("alarm", difference.Member, $"began to have different keys than {other} {difference.Period}");
+        }
+
+        _differences = now;
+    }
+
     private void Poll()
     {
         CheckAlarms();
         lock (_polling)
         {
+            CheckDifferences();
+
             // A member gets an entry with its first connection, which is no event.
             MembershipView view = _member.Membership.View;
             foreach (ulong id in view.Members.Select(static member => member.Id).Union(_isConnected.Keys).ToArray())

@@ -41,7 +41,8 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)
     {
-        if (_cluster.Rules is var rules && Refuses(rules.Keys, call.Method))
+        if (_cluster.Rules is var rules && Refuses(rules.Keys, call.Method)
+            && !(rules.KeepsOwnData && ManagesCluster(call.Method)))
         {
             call.Fail(RpcStatusCode.Unavailable, rules.Refusal ?? EtcdError.Stopped.Message());
             return;
@@ -103,6 +104,10 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
             ? keys == KeyService.None
             : !IsServedByLearner(method)
                 && method.Path is not ("/etcdserverpb.Auth/Authenticate" or "/etcdserverpb.Cluster/MemberList"));
+
+    /// <summary>If no majority agrees, all members may refuse keys, and one must still be replaced.</summary>
+    private static bool ManagesCluster(RpcMethod method) =>
+        method.Service is "etcdserverpb.Cluster" or "etcdserverpb.Maintenance";
 
     private async ValueTask HoldAsync(RpcCall call, Func<RpcCall, ValueTask> next)
     {

@@ -315,8 +315,9 @@ public sealed class EtcdServer : IAsyncDisposable
         await RootAccount.EnableAsync(Member.Auth, Member.Members, password, _log, ending.Token);
     }
 
-    private Task PublishAsync(CancellationToken cancellation) =>
-        WaitAsync(Member.Announcer.PublishAttributesAsync(cancellation), cancellation);
+    /// <summary>A divergent member may never catch up, but must accept clients so that its data can be saved.</summary>
+    private Task PublishAsync(CancellationToken cancellation) => WaitAsync(
+        Task.WhenAny(Member.Announcer.PublishAttributesAsync(cancellation), Member.RefusesKeys).Unwrap(), cancellation);
 
     private async Task WaitAsync(Task attempt, CancellationToken cancellation)
     {

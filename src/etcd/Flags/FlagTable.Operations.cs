@@ -86,6 +86,9 @@ internal static partial class FlagTable
         new("scrub-rate", FlagKind.Int64, "16777216", FlagGroup.Maintenance,
             "Maximum bytes per second that a scrub reads.")
             { Unit = FlagUnit.Bytes, Set = Into.Member((o, v) => o with { ScrubRate = (long)v.Number }) },
+        new("divergence-report-only", FlagKind.Bool, "false", FlagGroup.Maintenance,
+            "Keep serving keys that differ from those of other members, and only report the difference.")
+            { Set = Into.Member((o, v) => o with { OnlyReportsDivergence = v.IsTrue }) },
         new("experimental-enable-lease-checkpoint", FlagKind.Bool, "false", FlagGroup.Maintenance,
             "Have the leader send the remaining TTLs of leases to the other members, so that a leader change does not "
             + "reset them.")

@@ -31,6 +31,9 @@ internal sealed class TestNetwork(SimSchedule schedule)
     /// <summary>What a member that stands for another release says of its version, by its URL.</summary>
     public Dictionary<string, PeerVersions> OtherReleases { get; } = [];
 
+    /// <summary>The URLs of the members that stand for etcd or an earlier release in comparisons of keys.</summary>
+    public HashSet<string> WithoutFingerprints { get; } = [];
+
     public void Attach(string url, TestTransport transport) => _byUrl[url] = transport;
 
     public void Detach(string url) => _byUrl.Remove(url);

@@ -104,6 +104,13 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public Task<PeerResult<PeerHash>> GetHashKvAsync(string to, ulong clusterId, long revision, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => new ValueTask<PeerResult<PeerHash>>(handler.HashKv(revision)));
 
+    public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
+        string to, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync<FingerprintAnswer>(to, handler => new(PeerResult<FingerprintAnswer>.Of(
+            network.WithoutFingerprints.Overlaps([url, to])
+                ? FingerprintAnswer.Unsupported
+                : handler.FingerprintFor(question))));
+
     public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string to, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => handler.PromoteAsync(id));
 

@@ -152,6 +152,17 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<PeerHash>> GetHashKvAsync(string url, ulong clusterId, long revision, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync<PeerHash>(url, h => new(h.HashKv(revision)), timeout, cancellation);
 
+    /// <summary>A member that stands for etcd 3.4 has no fingerprint.</summary>
+    public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
+        string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync<FingerprintAnswer>(
+            url,
+            h => new(PeerResult<FingerprintAnswer>.Of(Machine.IsOldest || _cluster.MachineAt(url) is { IsOldest: true }
+                ? FingerprintAnswer.Unsupported
+                : h.FingerprintFor(question))),
+            timeout,
+            cancellation);
+
     public Task<PeerResult<ImmutableArray<Core.Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, h => h.PromoteAsync(id), timeout, cancellation);
 

@@ -336,6 +336,7 @@ BUGS = [
         (CORE + "Integrity/Scrubber.cs", "string? segment = await", "string? segment = $BUG ? null : await")]),
     ("database-not-scrubbed", "a scrub neither reads nor hashes the database", "cold-damage", [
         (CORE + "Integrity/Scrubber.cs", "int pages = await", "int pages = $BUG ? 0 : await"),
+        (CORE + "Integrity/Scrubber.cs", "await Audit.", "if (!$BUG) await Audit."),
         (CORE + "Integrity/Scrubber.cs", "await Divergence.", "if (!$BUG) await Divergence.")]),
     ("wal-set-aside-early", "damaged WAL segments are removed before a snapshot replaces them", "damage", [
         (CORE + "Integrity/LogRenewal.cs", "while (snapshots.Durable", "while (!$BUG && snapshots.Durable")]),

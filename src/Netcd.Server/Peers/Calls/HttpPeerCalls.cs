@@ -133,6 +133,13 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                 : PeerResult<EncodedLease>.NoAnswer("lease: renew id mismatch");
         });
 
+    Task<PeerResult<FingerprintAnswer>> IPeerCalls.GetFingerprintAsync(
+        string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync(url, FingerprintText.PathOf(question), HttpMethod.Get, null, timeout, cancellation, static answer =>
+            answer.Status == HttpStatusCode.OK
+                ? PeerResult<FingerprintAnswer>.Of(FingerprintText.ReadAnswer(answer.Text))
+                : answer.Unexpected<FingerprintAnswer>());
+
     // Only netcd has this path, and it accepts no GET there. Since 0.5, the refusal names the cluster.
     Task<PeerResult<bool>> IPeerCalls.IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
         AskAsync(url, RejoinPrefix + "0", HttpMethod.Get, null, timeout, default, static answer =>

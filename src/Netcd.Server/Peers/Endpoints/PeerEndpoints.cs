@@ -33,7 +33,7 @@ public sealed class PeerEndpoints : IHttpHandler
             new("/raft/stream/", new StreamEndpoint(transport)),
             new("/raft/snapshot", new SnapshotEndpoint(transport)),
             new(SnapshotUpload.ProgressPath, new SnapshotProgressEndpoint(transport.Uploads)),
-            new("/raft/probing", new ProbingEndpoint(transport.Clock)),
+            new("/raft/probing", new ProbingEndpoint(transport)),
             new("/members", new MembersEndpoint(transport)),
             new(PromoteEndpoint.Prefix, new PromoteEndpoint(transport)),
             new(HttpPeerCalls.RejoinPrefix, new RejoinEndpoint(transport)),

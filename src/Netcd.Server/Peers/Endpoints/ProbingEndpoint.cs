@@ -1,16 +1,24 @@
 using System.Globalization;
 using Netcd.Network.Http;
+using Netcd.Network.Peers;
 using Netcd.Rpc.Http;
 
 namespace Netcd.Server.Peers.Endpoints;
 
-/// <summary>/raft/probing: alive, and what time it is here.</summary>
-internal sealed class ProbingEndpoint(TimeProvider clock) : IHttpHandler
+/// <summary>/raft/probing: responds with the local time, or with the fingerprint if the query asks for it.</summary>
+internal sealed class ProbingEndpoint(HttpPeerTransport transport) : IHttpHandler
 {
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange)
     {
-        string now = clock.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
+        if (FingerprintText.ReadQuestion(exchange.QueryString) is { } question
+            && transport.Handler!.FingerprintFor(question) is { IsSupported: true } answer)
+        {
+            return exchange.WriteAsync(200, PlainResponses.Text, FingerprintText.Write(answer));
+        }
+
+        string now = transport.Clock.GetUtcNow()
+            .ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
         return exchange.WriteAsync(200, PlainResponses.Text, $"{{\"OK\":true,\"Now\":\"{now}\"}}\n");
     }
 }

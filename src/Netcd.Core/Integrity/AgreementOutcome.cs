@@ -1,0 +1,83 @@
+using Netcd.Core.Lifecycle;
+using Netcd.Core.Membership;
+using Netcd.Core.World;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Integrity;
+
+/// <summary>Holds the verdict of <see cref="AgreementCheck"/>, reports it, and sets the status. One writer.</summary>
+internal sealed class AgreementOutcome
+{
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(1);
+
+    private readonly DivergentMembers _divergent;
+    private readonly MemberState _state;
+    private readonly bool _onlyReports;
+    private readonly IWorld _world;
+    private readonly ILog _log;
+    private volatile AgreementVerdict _verdict;
+    private volatile ulong[] _compared = [];
+    private long? _loggedAt;
+
+    /// <summary>Starts from the stored verdict, so that no snapshot replaces the data of a divergent member.</summary>
+    public AgreementOutcome(
+        ulong self, DivergentMembers divergent, MemberState state, bool onlyReports, IWorld world, ILog log)
+    {
+        (_divergent, _state, _onlyReports, _world, _log) = (divergent, state, onlyReports, world, log);
+        _verdict = new AgreementVerdict(self, divergent.Differences);
+        SetStatus();
+    }
+
+    /// <summary>The current verdict. Thread-safe.</summary>
+    public AgreementVerdict Verdict => _verdict;
+
+    /// <summary>The other members that the last round could compare. Thread-safe.</summary>
+    public IReadOnlyList<ulong> Compared => _compared;
+
+    /// <summary>Takes the result of a round.</summary>
+    public async Task UpdateAsync(AgreementVerdict verdict, ulong[] compared)
+    {
+        bool hasChanged = !verdict.Differences.SequenceEqual(_verdict.Differences);
+        (_verdict, _compared) = (verdict, compared);
+        SetStatus();
+        if (verdict.Differences.IsEmpty)
+        {
+            if (hasChanged)
+            {
+                _log.Info("the keys of the members no longer differ");
+            }
+        }
+        else if (hasChanged || _loggedAt is not { } at || _world.Clock.GetElapsedTime(at) >= ReminderInterval)
+        {
+            _loggedAt = _world.Clock.GetTimestamp();
+            foreach (Difference difference in verdict.Differences)
+            {
+                Log(difference);
+            }
+        }
+
+        if (hasChanged)
+        {
+            await _world.RunAsync("save divergent members", () => _divergent.Update(verdict.Differences));
+        }
+    }
+
+    private void SetStatus()
+    {
+        if (_state.HasDatabase)
+        {
+            _state.SetDivergent(_verdict.Refuses && !_onlyReports);
+        }
+    }
+
+    private void Log(Difference difference) => _log.Error(
+        difference.IsOutvoted
+            ? "a member has different keys than the majority; run `etcdctl doctor` to save its data and replace it"
+            : "the members have different keys, and no majority agrees; run `etcdctl doctor` for the next steps",
+        [
+            (difference.IsOutvoted ? "divergent-member-ids" : "other-member-id", MemberIds.ToText(difference.Member)),
+            ("began", difference.Period),
+            ("local-member-id", MemberIds.ToText(_verdict.Self)),
+            ("refuses-keys", _state.Status == MemberStatus.Divergent),
+        ]);
+}

@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using Netcd.Core.Peers;
+
+namespace Netcd.Core.Integrity;
+
+/// <summary>What one member has concluded from all comparisons since its start. Immutable and pure.</summary>
+/// <param name="Self">The member.</param>
+/// <param name="Differences">The differences that stand, ordered by member. Silence clears none.</param>
+internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> Differences)
+{
+    /// <summary>Whether the member has agreed with a majority of the voters since its start.</summary>
+    public bool IsConfirmed { get; private init; }
+
+    /// <summary>The last revision at which each other member had the same keys as this one.</summary>
+    public ImmutableDictionary<ulong, long> Agreed { get; private init; } = ImmutableDictionary<ulong, long>.Empty;
+
+    /// <summary>Whether the member must not serve its keys.</summary>
+    public bool Refuses => Differences.Any(each => each.IsOutvoted ? each.Member == Self : !IsConfirmed && HasDisputed);
+
+    // A dispute that was only read from the disk may be with a member that never returns.
+    private bool HasDisputed { get; init; }
+
+    /// <summary>Forgets the members that have left the cluster.</summary>
+    public AgreementVerdict Among(IReadOnlyCollection<ulong> members) => this with
+    {
+        Differences = Differences.RemoveAll(each => !members.Contains(each.Member)),
+        Agreed = Agreed.RemoveRange(Agreed.Keys.Except(members)),
+    };
+
+    /// <summary>Notes the members that had the same keys as this one, each at an index of its own.</summary>
+    /// <param name="matches">Those members, including this one.</param>
+    /// <param name="voters">All voters of the cluster.</param>
+    public AgreementVerdict AfterMatches(
+        IReadOnlyDictionary<ulong, FingerprintPoint> matches, IReadOnlyCollection<ulong> voters)
+    {
+        ulong[] agreeing = [.. matches.Keys.Where(id => IsNews(id, matches[id].Index))];
+        bool isMajority = IsMajority(agreeing, voters);
+        return this with
+        {
+            IsConfirmed = IsConfirmed || isMajority,
+            Agreed = Agreed.SetItems(
+                agreeing.Where(id => id != Self).Select(id => KeyValuePair.Create(id, matches[id].Revision))),
+            Differences = Differences.RemoveAll(
+                each => agreeing.Contains(each.Member) && (isMajority || !each.IsOutvoted)),
+        };
+    }
+
+    /// <summary>Judges states that were all taken at the same applied index.</summary>
+    /// <param name="states">The state of this member and of those that gave one.</param>
+    /// <param name="voters">All voters of the cluster, including silent ones and those that run etcd.</param>
+    public AgreementVerdict AfterVote(
+        IReadOnlyDictionary<ulong, FingerprintPoint> states, IReadOnlyCollection<ulong> voters)
+    {
+        FingerprintPoint own = states[Self];
+        ulong[] differing = [.. states.Keys.Where(id => states[id] != own)];
+        IGrouping<FingerprintPoint, ulong>? majority =
+            states.Keys.GroupBy(id => states[id]).FirstOrDefault(group => IsMajority(group, voters));
+        if (majority is null)
+        {
+            // Neither a learner nor a member that a majority has named casts doubt on another member.
+            ulong[] rivals = IsNamed(Self) ? [] : [.. differing.Where(id => voters.Contains(id) && !IsNamed(id))];
+            return With(Differences, rivals.Select(id => Describe(id, isOutvoted: false, [id])))
+                with { HasDisputed = HasDisputed || rivals.Length > 0 };
+        }
+
+        return With(
+            Differences.Where(each => each.IsOutvoted && (!majority.Contains(each.Member) || own.Index < each.Index)),
+            states.Keys.Except(majority).Select(id => Describe(id, isOutvoted: true, id == Self ? majority : [id])));
+
+        Difference Describe(ulong id, bool isOutvoted, IEnumerable<ulong> others) =>
+            Differences.FirstOrDefault(each => each.Member == id) is { } known
+                ? known with { IsOutvoted = isOutvoted }
+                : new(id, isOutvoted, own.Index, others.Max(other => Agreed.GetValueOrDefault(other)),
+                    Math.Max(own.Revision, others.Max(other => states[other].Revision)));
+    }
+
+    private static bool IsMajority(IEnumerable<ulong> members, IReadOnlyCollection<ulong> voters) =>
+        members.Count(voters.Contains) > voters.Count / 2;
+
+    private bool IsNamed(ulong id) => Differences.Any(each => each.Member == id && each.IsOutvoted);
+
+    /// <summary>A member that lags can match at an index before the difference, which proves nothing.</summary>
+    private bool IsNews(ulong id, ulong index) =>
+        !Differences.Any(each => (each.Member == id || each.Member == Self) && index < each.Index);
+
+    private AgreementVerdict With(IEnumerable<Difference> kept, IEnumerable<Difference> found) => this with
+    {
+        Differences = [.. found.UnionBy(kept, static each => each.Member).OrderBy(static each => each.Member)],
+    };
+}

@@ -1,0 +1,43 @@
+using Netcd.Core.Apply;
+using Netcd.Core.Membership;
+using Netcd.Core.Peers;
+
+namespace Netcd.Core.Integrity;
+
+/// <summary>Asks other members for the state of their keys, and answers their questions. Thread-safe.</summary>
+internal sealed class FingerprintExchange(
+    ClusterMembership membership, FingerprintHistory history, IPeerCalls calls, TimeSpan timeout)
+{
+    /// <summary>
+    /// Returns whether this member knows its cluster. It does not while it replays its log, waits for the confirmation
+    /// of its first start, or takes over.
+    /// </summary>
+    public required Func<bool> IsSettled { get; init; }
+
+    /// <summary>Returns the <see cref="IPeerHandler.BootstrapId"/>.</summary>
+    public required Func<ulong> BootstrapId { get; init; }
+
+    /// <summary>Returns this member's state at an index or its newest one, or null if it cannot be compared.</summary>
+    public FingerprintPoint? OwnUpTo(ulong index) =>
+        IsSettled() && membership.View.Find(membership.LocalId) is not null ? history.UpTo(index) : null;
+
+    /// <summary>Answers only a member of the same cluster, because equal indexes mean nothing between two.</summary>
+    public FingerprintAnswer Answer(FingerprintQuestion question)
+    {
+        ulong bootstrap = BootstrapId();
+        bool isPeer = question.ClusterId == membership.ClusterId && question.To == membership.LocalId
+            && membership.View.Find(question.From) is not null
+            && (question.BootstrapId == bootstrap || question.BootstrapId == 0 || bootstrap == 0);
+        return new(isPeer ? OwnUpTo(question.Index) : null);
+    }
+
+    /// <summary>Asks a member for its state at an index, or for its newest one if it is behind.</summary>
+    /// <returns>Null if it is silent.</returns>
+    public async Task<FingerprintAnswer?> AskAsync(Member member, ulong index, CancellationToken cancellation)
+    {
+        FingerprintQuestion question = new(membership.ClusterId, BootstrapId(), membership.LocalId, member.Id, index);
+        PeerResult<FingerprintAnswer> result =
+            await PeerSurvey.AskAsync(member, url => calls.GetFingerprintAsync(url, question, timeout, cancellation));
+        return result.Succeeded ? result.Value : null;
+    }
+}

@@ -1,0 +1,67 @@
+using Netcd.Core.Consensus;
+using Netcd.Core.Integrity;
+using Netcd.Core.Lifecycle;
+using Netcd.Core.Peers;
+
+namespace Netcd.Core.LocalMember;
+
+/// <summary>Builds and runs the parts that compare this member's fingerprint with those of the others.</summary>
+internal sealed class AgreementParts
+{
+    private readonly MemberEnvironment _environment;
+    private readonly AppliedIndex _applied;
+    private readonly TaskCompletionSource _refusing = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public AgreementParts(
+        MemberEnvironment environment,
+        SharedParts shared,
+        AppliedIndex applied,
+        BootstrapGuard bootstrap,
+        TakeoverFence fence,
+        PeerReleases releases)
+    {
+        (_environment, _applied) = (environment, applied);
+        var (options, world, files, peers, calls, _, log) = environment;
+        MemberState state = environment.State;
+        state.Changed += rules => _ = rules.KeepsOwnData && _refusing.TrySetResult();
+        Divergent = shared.Divergent;
+        Outcome = new AgreementOutcome(files.MemberId, Divergent, state, options.OnlyReportsDivergence, world, log);
+        TimeSpan timeout = PeerSurvey.TimeoutFor(options.ElectionTimeout);
+        Exchange = new FingerprintExchange(files.Membership, shared.Fingerprints, calls, timeout)
+        {
+            IsSettled = () => applied.Value >= files.CommitIndex && state is { HasDatabase: true, Rules.Votes: true }
+                && fence is { IsPending: false, IsIsolated: false },
+            BootstrapId = () => bootstrap.Id,
+        };
+        Check = new AgreementCheck(files.Membership, Exchange, Outcome, world.Clock)
+        {
+            Connections = new PeerConnections(files.Membership, peers, world.Clock),
+            Releases = releases,
+        };
+    }
+
+    public DivergentMembers Divergent { get; }
+
+    public AgreementOutcome Outcome { get; }
+
+    public FingerprintExchange Exchange { get; }
+
+    public AgreementCheck Check { get; }
+
+    /// <summary>Completes when the member first refuses its keys.</summary>
+    public Task Refusing => _refusing.Task;
+
+    /// <summary>Compares after the replay of the log, after each change of leader, and at an interval.</summary>
+    public void Start(RaftLoop raft)
+    {
+        raft.ViewChanged += view =>
+        {
+            if (view.Leader != 0)
+            {
+                Check.Wake();
+            }
+        };
+        _environment.Tasks.Run("fingerprint check", Check.RunAsync);
+        _applied.WhenReached(_environment.Files.CommitIndex, Check.Wake);
+    }
+}

@@ -1,0 +1,9 @@
+namespace Netcd.Core.Peers;
+
+/// <summary>The answer to a <see cref="FingerprintQuestion"/>.</summary>
+/// <param name="Point">The state, or null if the member has none that can be compared.</param>
+/// <param name="IsSupported">False if the member runs etcd or a netcd release before 0.7.</param>
+internal readonly record struct FingerprintAnswer(FingerprintPoint? Point, bool IsSupported = true)
+{
+    public static FingerprintAnswer Unsupported => new(null, IsSupported: false);
+}
