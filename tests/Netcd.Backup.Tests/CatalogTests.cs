@@ -12,6 +12,7 @@ public sealed class CatalogTests
     private static readonly DateTimeOffset Monday = new(2026, 1, 5, 0, 0, 0, TimeSpan.Zero);
 
     private readonly FolderStore _store = new(new MemoryDisk(), "/b");
+    private readonly Dictionary<TimelineId, Lineage> _lineages = [];
     private Retention _retention = new(TimeSpan.FromDays(7), weeks: 4);
 
     [Fact]
@@ -28,10 +29,10 @@ public sealed class CatalogTests
         }
 
         Chain[] chains = Chain.AllIn(_store);
-
-        // The first copy of the second cluster stays, because it shows that the cluster began without the other's data.
-        Assert.Equal([stranger, Timeline(2, 0), current], TimelineId.AllIn(_store));
-        Assert.Equal([0, 0, 14, 21, 28, .. Enumerable.Range(32, 9)], chains.Select(static chain => (chain.Copy.Time - Monday).Days));
+        Assert.Equal([stranger, current], TimelineId.AllIn(_store));
+        Assert.Equal(
+            [0, 14, 21, 28, .. Enumerable.Range(32, 9)],
+            chains.Select(static chain => (chain.Copy.Time - Monday).Days));
         Assert.DoesNotContain(chains, static chain => chain.LacksSegment);
         Assert.Equal(3300, Choose(new(Day(33.01))).Copy.Revision);
         Assert.Equal(1400, Choose(new(Revision: 1400)).LastRevision);
@@ -115,7 +116,6 @@ public sealed class CatalogTests
         for (int day = 2; day < 50; day++)
         {
             AddDay(empty, day, (day - 2) * 100);
-            Expire(empty, Day(day));
             Assert.Contains("choose with --timeline", Refusal(new()));
         }
     }
@@ -168,8 +168,21 @@ public sealed class CatalogTests
     private void Expire(TimelineId current, DateTimeOffset now)
     {
         var catalog = BackupCatalog.Read(_store);
-        var run = new RecorderRun(current, 0, now - current.Began, now);
-        Array.ForEach(_retention.Expired(catalog, current, catalog.Chains[^1].Copy, run), _store.Delete);
+        if (!_lineages.TryGetValue(current, out Lineage? lineage))
+        {
+            // A recorder proves these relations when it begins.
+            _lineages[current] = lineage = new();
+            foreach (TimelineExtent earlier in catalog.Extents.Where(extent => extent.Id != current))
+            {
+                var relation = new Relation(long.MaxValue, 0, (current.Began - earlier.End).Ticks);
+                lineage.Add(earlier.Id, relation);
+                lineage.Inherit(_lineages.GetValueOrDefault(earlier.Id, new()), relation);
+            }
+
+            lineage.Add(current, Relation.Self);
+        }
+
+        Array.ForEach(_retention.Expired(catalog, lineage, catalog.Chains[^1], now), _store.Delete);
         Array.ForEach(TimelineId.AllIn(_store), id => _store.DeleteIfEmpty(id.Folder));
     }
 

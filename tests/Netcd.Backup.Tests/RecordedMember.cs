@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using Google.Protobuf;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
@@ -18,6 +20,7 @@ internal sealed class RecordedMember
     private readonly SimSchedule _time = new(1);
     private readonly IBackupStore _store;
     private BackupRecorder? _recorder;
+    private MetricRegistry _metrics = new();
 
     public RecordedMember(IBackupStore store, TimeSpan calendarOffset = default)
     {
@@ -37,13 +40,23 @@ internal sealed class RecordedMember
 
     public bool IsUpToDate => !Status.IsFailing && Status.Revision == Machine.Member!.Store.CurrentRevision;
 
+    public string Metrics
+    {
+        get
+        {
+            var page = new ArrayBufferWriter<byte>();
+            PrometheusText.Write(_metrics, page);
+            return Encoding.UTF8.GetString(page.WrittenSpan);
+        }
+    }
+
     public Chain[] Chains => Chain.AllIn(_store);
 
     public void Record(BackupSchedule schedule, bool waits = true)
     {
         var archive = new BackupArchive(_store, BackupKey.None);
         var source = new MemberBackupSource(Machine.Member!);
-        _recorder = new(source, archive, schedule, Machine.Process!, new MetricRegistry(), Log);
+        _recorder = new(source, archive, schedule, Machine.Process!, _metrics = new MetricRegistry(), Log);
         Machine.Process!.After(TimeSpan.Zero, _recorder.Start);
         Until(() => !waits || IsUpToDate);
     }

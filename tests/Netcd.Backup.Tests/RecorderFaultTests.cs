@@ -168,19 +168,6 @@ public sealed class RecorderFaultTests
     }
 
     [Fact]
-    public void A_put_that_has_survived_a_compaction_continues_the_history()
-    {
-        _member.Record(Hasty);
-        _member.Save("old");
-        TimelineId old = _member.Chains[0].Timeline;
-        _member.StopRecording();
-        _member.Put(ByteString.Empty, "another key");
-        _member.Compact();
-        _member.Record(Hasty);
-        _member.Until(() => _member.Chains.All(chain => chain.Timeline != old));
-    }
-
-    [Fact]
     public void The_timeline_before_a_restart_expires()
     {
         _member.Record(Hasty);

@@ -193,6 +193,21 @@ public sealed class VerdictTests
     public void A_cluster_that_began_empty_beside_its_backup_is_not_healthy() =>
         Assert.Equal("degraded", OverviewWith("netcd_backup_has_other_history 1").State);
 
+    [Fact]
+    public void Backups_that_cannot_expire_are_listed_with_their_sizes()
+    {
+        RiskAnswer risk = Assert.Single(OverviewWith(
+            "netcd_backup_revision 9\nnetcd_backup_kept_bytes{timeline=\"1-ab\"} 200\n"
+            + "netcd_backup_kept_bytes{timeline=\"2-cd\"} 300").Risks);
+
+        Assert.Equal("2 backup timelines with 500 B will never expire", risk.Title);
+        Assert.Contains("2-cd (300 B) and 1-ab (200 B)", risk.Reason);
+    }
+
+    [Fact]
+    public void A_replaced_backup_location_is_a_warning() =>
+        Assert.Contains("have vanished", Assert.Single(OverviewWith("netcd_backup_location_replaced 1").Risks).Title);
+
     private static OverviewAnswer OverviewWith(string metrics)
     {
         var page = new MetricsPage(System.Text.Encoding.UTF8.GetBytes($"\n{metrics}\nnetcd_scrub_progress_ratio 1\n"));

@@ -61,23 +61,6 @@ public sealed class BackupCatalog
 
     internal History HistoryOf(TimelineId timeline) => _histories[timeline];
 
-    internal FullCopy? FirstCopyOf(History history) =>
-        Array.Find(Extents, extent => HistoryOf(extent.Id) == history && extent.First is not null)?.First;
-
-    /// <summary>Returns the furthest earlier timeline if a history began below its end and lacks its data.</summary>
-    internal TimelineExtent? AbandonedBy(History history) =>
-        Extents.TakeWhile(extent => HistoryOf(extent.Id) != history).MaxBy(static e => (e.Revision, e.Id.Number))
-            is { } earlier && earlier.Revision > FirstCopyOf(history)?.Revision
-            ? earlier
-            : null;
-
-    /// <summary>Returns the furthest timeline with data of each history that a timeline may not continue.</summary>
-    internal IEnumerable<TimelineExtent> RivalsOf(TimelineId timeline) => Extents
-        .Where(static extent => extent is { First: not null, Revision: > 1 })
-        .GroupBy(extent => (HistoryOf(extent.Id), extent.Id.Epoch))
-        .Where(group => group.Key != (HistoryOf(timeline), timeline.Epoch))
-        .Select(static group => group.MaxBy(static extent => (extent.Revision, extent.Id.Number))!);
-
     /// <summary>The chain with the newest restorable state of a history, or null if it has no chain.</summary>
     internal Chain? Furthest(History history)
     {
@@ -125,7 +108,7 @@ public sealed class BackupCatalog
         }
 
         // Each restart advances the position, so that alone is no evidence unless the timeline recorded a change.
-        return extent.First is null && extent.LastWrite is null
+        return extent.First is null && !extent.HasWrites
             ? extent.Revision > furthest.LastRevision
             : extent.IsBeyond(furthest.Timeline.MemberId, furthest.LastPosition, furthest.LastRevision);
     }

@@ -1,6 +1,6 @@
 namespace Netcd.Backup.Catalog;
 
-/// <summary>Thins the backups of one history by age.</summary>
+/// <summary>Thins the backups by age.</summary>
 /// <param name="keep">An explicit <see cref="RetentionPeriod.Keep"/>, or null to respect that of each timeline.</param>
 /// <param name="weeks">An explicit <see cref="RetentionPeriod.Weeks"/>, or null likewise.</param>
 internal sealed class Retention(TimeSpan? keep, int? weeks)
@@ -8,52 +8,48 @@ internal sealed class Retention(TimeSpan? keep, int? weeks)
     // This is more than the one copy that has just arrived, so that a backlog shrinks.
     private const int MaxChainsPerPass = 2;
 
-    /// <summary>Returns the files to delete, in order: expired ones that a verified copy replaces.</summary>
-    /// <remarks>
-    /// The chain of that copy stays, and so does anything newer. Other histories stay forever, because no copy of
-    /// this history contains their data.
-    /// </remarks>
+    private delegate bool Replaced(Timeline timeline, DateTimeOffset time, long revision);
+
+    /// <summary>Returns the expired files that a verified copy is proven to contain, in order of deletion.</summary>
     /// <param name="catalog">The backups.</param>
-    /// <param name="current">The timeline of the copy.</param>
-    /// <param name="verified">The copy.</param>
-    /// <param name="run">The recorder that asks.</param>
-    public string[] Expired(BackupCatalog catalog, TimelineId current, FullCopy verified, RecorderRun run)
+    /// <param name="lineage">What the running timeline has proven.</param>
+    /// <param name="verified">The chain of the copy, in a timeline that is the same up to it. It stays.</param>
+    /// <param name="now">The time of the running timeline.</param>
+    public string[] Expired(BackupCatalog catalog, Lineage lineage, Chain verified, DateTimeOffset now)
     {
-        if (!catalog.Chains.Any(chain => chain.Timeline == current && chain.Copy == verified))
-        {
-            return [];
-        }
-
-        History history = catalog.HistoryOf(current);
-        Timeline[] timelines =
-            [.. catalog.Timelines.Where(t => catalog.HistoryOf(t.Id) == history && t.Id.Epoch == current.Epoch)];
-        var ages = new RecordedTime(timelines, run);
-
-        // The first copy of a cluster that started over is the evidence that it does not continue the earlier history.
-        FullCopy[] origin = catalog.AbandonedBy(history) is null ? [] : [catalog.FirstCopyOf(history)!];
+        Timeline[] timelines = [.. catalog.Timelines.Where(t => t.Id.ClusterId == verified.Timeline.ClusterId)];
         var expired = timelines.GroupBy(timeline => PeriodOf(timeline, timelines)).SelectMany(group =>
         {
-            HashSet<FullCopy> kept = [.. Weekly(group, group.Key, ages, run.Now), .. origin];
-            return group.SelectMany(timeline => Expired(timeline, group.Key.Keep, kept, verified, ages));
+            bool IsReplaced(Timeline timeline, DateTimeOffset time, long revision) =>
+                revision <= Math.Min(lineage.Of(timeline.Id).Through, verified.Copy.Revision)
+                && AgeOf(timeline.Id, time) > group.Key.Keep.Ticks
+                && AgeOf(timeline.Id, time) >= AgeOf(verified.Timeline, verified.Copy.Time);
+
+            HashSet<FullCopy> kept = [.. Weekly(group, lineage, group.Key, IsReplaced, now)];
+            return group.SelectMany(timeline => Expired(timeline, kept, verified.Copy, IsReplaced));
         });
         return
         [
-            .. expired.Where(static group => group.Files.Length > 0).OrderBy(static group => group.End)
+            .. expired.Where(static group => group.Files.Length > 0).OrderBy(static group => group.Revision)
                 .Take(MaxChainsPerPass).SelectMany(static group => group.Files),
         ];
+
+        long AgeOf(TimelineId id, DateTimeOffset time) => now.UtcTicks - time.UtcTicks - lineage.Of(id).Offset;
     }
 
     private static long WeekOf(DateTimeOffset time) => time.UtcTicks / (7 * TimeSpan.TicksPerDay);
 
     // A weekly copy stays until its date has passed and enough later ones have provably aged to take its place.
     private static IEnumerable<FullCopy> Weekly(
-        IEnumerable<Timeline> timelines, RetentionPeriod period, RecordedTime ages, DateTimeOffset now)
+        IEnumerable<Timeline> all, Lineage lineage, RetentionPeriod period, Replaced isReplaced, DateTimeOffset now)
     {
-        FullCopy[] firsts =
-            [.. timelines.SelectMany(static t => t.Copies).OrderBy(static c => c.Time).DistinctBy(c => WeekOf(c.Time))];
-        return firsts.Where(copy => ages.IsOlder(copy.Time, copy.Revision, period.Keep))
+        var firsts = all.SelectMany(static t => t.Copies, static (timeline, copy) => (timeline, copy))
+            .Where(it => it.copy.Revision <= lineage.Of(it.timeline.Id).Through)
+            .OrderBy(static it => it.copy.Time).DistinctBy(static it => WeekOf(it.copy.Time)).ToArray();
+        return firsts.Where(it => isReplaced(it.timeline, it.copy.Time, it.copy.Revision))
             .TakeLast(period.Weeks - (period.Keep.Days / 7))
-            .Concat(firsts.Where(copy => (now - copy.Time).TotalDays < 7.0 * period.Weeks));
+            .Concat(firsts.Where(it => Math.Max(0, (now - it.copy.Time).TotalDays) < 7.0 * period.Weeks))
+            .Select(static it => it.copy);
     }
 
     // Releases before 0.6 stored no period. It is known once the same member has recorded with a later release.
@@ -69,8 +65,8 @@ internal sealed class Retention(TimeSpan? keep, int? weeks)
     }
 
     /// <summary>The files that each copy's expiry makes needless, the newest first: a pass that is cut short leaves a shorter chain, not a broken one.</summary>
-    private static IEnumerable<(DateTimeOffset End, string[] Files)> Expired(
-        Timeline timeline, TimeSpan keep, HashSet<FullCopy> kept, FullCopy verified, RecordedTime ages)
+    private static IEnumerable<(long Revision, string[] Files)> Expired(
+        Timeline timeline, HashSet<FullCopy> kept, FullCopy verified, Replaced isReplaced)
     {
         int taken = 0;
         for (int i = 0; i < Math.Max(1, timeline.Copies.Length); i++)
@@ -79,8 +75,7 @@ internal sealed class Retention(TimeSpan? keep, int? weeks)
             FullCopy? next = timeline.Copies.ElementAtOrDefault(i + 1);
             DateTimeOffset end = next?.Time ?? timeline.Segments.Select(static segment => segment.To).Append(copy?.Time ?? timeline.Id.Began).Max();
             long revision = next?.Revision ?? TimelineExtent.Of(timeline).Revision;
-            if (copy == verified || end > verified.Time || revision > verified.Revision
-                || !ages.IsOlder(end, revision, keep))
+            if (copy == verified || !isReplaced(timeline, end, revision))
             {
                 yield break;
             }
@@ -92,7 +87,7 @@ internal sealed class Retention(TimeSpan? keep, int? weeks)
                 files.Add(copy.Name);
             }
 
-            yield return (end, [.. files.Select(timeline.Id.PathOf)]);
+            yield return (revision, [.. files.Select(timeline.Id.PathOf)]);
         }
     }
 }

@@ -11,6 +11,9 @@ internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segm
     /// <summary>The retention that its recorder has stored, or null if there is none.</summary>
     public RetentionPeriod? Period { get; init; }
 
+    /// <summary>The names of its <see cref="Lineage"/> files.</summary>
+    public string[] Lineages { get; init; } = [];
+
     /// <summary>Lists a folder. Segments that are older than <paramref name="from"/> may be left out.</summary>
     /// <exception cref="IOException">The store failed.</exception>
     public static Timeline Read(IBackupStore store, TimelineId id, Segment? from = null)
@@ -23,6 +26,7 @@ internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segm
             [.. names.Select(Segment.Parse).OfType<Segment>().OrderBy(static segment => (segment.After, segment.Last, segment.To))])
         {
             Period = names.Select(RetentionPeriod.Parse).FirstOrDefault(static period => period is not null),
+            Lineages = [.. names.Where(static name => name.StartsWith(Lineage.Prefix, StringComparison.Ordinal))],
         };
     }
 

@@ -6,9 +6,9 @@ namespace Netcd.Backup.Catalog;
 /// <param name="Position">The highest position that a file names, or 0.</param>
 /// <param name="Revision">The highest revision that a file names, or 0.</param>
 /// <param name="End">The latest time that a name contains.</param>
-/// <param name="LastWrite">The newest segment that changes keys, or null.</param>
+/// <param name="HasWrites">Whether a segment has a change.</param>
 internal sealed record TimelineExtent(
-    TimelineId Id, FullCopy? First, long Position, long Revision, DateTimeOffset End, Segment? LastWrite)
+    TimelineId Id, FullCopy? First, long Position, long Revision, DateTimeOffset End, bool HasWrites)
 {
     /// <summary>Summarizes a listing.</summary>
     public static TimelineExtent Of(Timeline timeline)
@@ -21,7 +21,7 @@ internal sealed record TimelineExtent(
             Math.Max(copies.LastOrDefault()?.Position ?? 0, segments.LastOrDefault()?.Last ?? 0),
             Math.Max(copies.LastOrDefault()?.Revision ?? 0, revision),
             segments.Select(static s => s.To).Concat(copies.Select(static c => c.Time)).Append(id.Began).Max(),
-            segments.FirstOrDefault(segment => segment.Revision == revision && segment.After < segment.Last));
+            segments.Any(segment => segment.Revision == revision && segment.After < segment.Last));
     }
 
     /// <summary>Returns whether the timeline reaches beyond a state that a member, or a client (0), has seen.</summary>

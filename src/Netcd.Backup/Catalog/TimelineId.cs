@@ -26,10 +26,7 @@ public sealed record TimelineId(long Number, string Tag, ulong ClusterId, ulong 
     /// <summary>The generation of its <see cref="History"/>, or null if an earlier release recorded it.</summary>
     internal int? Generation => Counters % EpochUnit;
 
-    /// <summary>
-    /// Counts the gaps in its history that may have hidden a restore. A copy replaces only backups of its own epoch.
-    /// Most such gaps are plain outages, so they do not make a restore ask for a timeline, as a generation does.
-    /// </summary>
+    /// <summary>Counts the gaps that may have hidden a restore. Release 0.6 expires nothing across one.</summary>
     internal int Epoch => Counters / EpochUnit ?? 0;
 
     private int? Counters =>

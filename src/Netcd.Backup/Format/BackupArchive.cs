@@ -23,8 +23,9 @@ public sealed class BackupArchive(IBackupStore store, BackupKey key)
 
     private static ReadOnlySpan<byte> Magic => "netcdbk1"u8;
 
-    /// <summary>Returns whether a read failed because of the file's content, not of the store.</summary>
-    internal static bool IsDamage(IOException failure) => failure.InnerException is InvalidDataException;
+    /// <summary>Returns whether a read failed because the file is missing or damaged, and not the store.</summary>
+    internal static bool IsLost(Exception failure) =>
+        failure is FileNotFoundException or IOException { InnerException: InvalidDataException };
 
     /// <summary>Writes a file.</summary>
     /// <param name="name">The file.</param>

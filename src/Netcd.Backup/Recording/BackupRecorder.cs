@@ -23,7 +23,6 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
     private volatile ChangeBuffer? _changes;
-    private (TimelineId Id, long Revision, long Timestamp)? _first;
 
     /// <summary>How it is doing.</summary>
     public BackupStatus Status => _context.Status;
@@ -71,12 +70,11 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
     {
         // Partly filled blocks can take up to twice the bytes that are counted.
         long backlog = _context.World.BytesOf(MemoryPlan.BackupBacklog, _context.Schedule.MaxBacklogBytes);
-        while (!stop.IsCancellationRequested)
+        for (TimelineStart? start = null; !stop.IsCancellationRequested;)
         {
             var changes = new ChangeBuffer(_context.World.Clock, backlog);
-            TimelineId? id = null;
-            if (!await Status.TryAsync(BeginStep, async () => id = await BeginAsync(changes, stop), stop)
-                || !await TryRecordAsync(id!, changes, stop))
+            async Task BeginAsync() => start = await TimelineStart.BeginAsync(_context, changes, start, stop);
+            if (!await Status.TryAsync(BeginStep, BeginAsync, stop) || !await TryRecordAsync(start!, stop))
             {
                 changes.Close("the timeline has failed");
                 TimeSpan interval = _context.Schedule.Interval;
@@ -85,34 +83,14 @@ public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, 
         }
     }
 
-    private async Task<TimelineId> BeginAsync(ChangeBuffer changes, CancellationToken stop)
+    private async Task<bool> TryRecordAsync(TimelineStart start, CancellationToken stop)
     {
-        Predecessors? earlier = null;
-        await _context.InBackgroundAsync(() => earlier = Predecessors.Read(_context));
-        (ulong cluster, ulong member) = await _context.Source.FollowAsync(changes, stop);
-        DateTimeOffset began = changes.Now;
-        (int generation, int epoch) = await earlier!.PlaceAsync(cluster, member, changes, stop);
-        string tag = TimelineId.TagOf(_context.RandomBytes(2), generation, epoch);
-        var id = new TimelineId(earlier.NextNumber, tag, cluster, member, began);
-        Status.Abandoned = _context.Source is MemberBackupSource { BeganEmpty: true }
-            ? await earlier.FindAbandonedAsync(id, changes.StartRevision, stop)
-            : null;
-        return id;
-    }
-
-    private async Task<bool> TryRecordAsync(TimelineId id, ChangeBuffer changes, CancellationToken stop)
-    {
+        (TimelineId id, ChangeBuffer changes, Lineage lineage) = start;
         _context.Log.Info("began a backup timeline", [("location", _context.Archive.Store.Location), ("timeline", id.Name)]);
         using CancellationTokenRegistration stopping = stop.Register(() => changes.Close("stopped"));
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         _changes = changes;
-        TimeProvider clock = _context.World.Clock;
-        var first = _first ??= (id, changes.StartRevision, clock.GetTimestamp());
-        var files = new TimelineFiles(
-            _context,
-            id,
-            changes,
-            () => new(first.Id, first.Revision, clock.GetElapsedTime(first.Timestamp), changes.Now));
+        var files = new TimelineFiles(_context, id, changes, lineage);
         var copies = new FullCopyWriter(_context, id, changes, files);
         Task copying = copies.RunAsync(ended.Token);
         try

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Netcd.Backup.Catalog;
+using Netcd.Backup.Stores;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -19,6 +20,8 @@ public sealed class BackupStatus
     private readonly Gauge _lastBackup;
     private readonly Gauge _revision;
     private readonly Counter _gaps;
+    private volatile Dictionary<TimelineExtent, long> _kept = [];
+    private volatile Lineage? _vanished;
     private long _safeUntil;
 
     internal BackupStatus(TimeProvider clock, MetricRegistry metrics, ILog log)
@@ -33,6 +36,15 @@ public sealed class BackupStatus
             "netcd_backup_has_other_history",
             "1 if this member began empty although its backup location has data of an earlier cluster, otherwise 0.",
             () => Abandoned is null ? 0 : 1);
+        metrics.GaugesFrom(
+            "netcd_backup_kept_bytes",
+            "The size of each timeline that cannot expire, because this member's backup is not proven to contain it.",
+            ["timeline"],
+            () => [.. _kept.Select(static it => new KeyValuePair<string[], double>([it.Key.Id.Name], it.Value))]);
+        metrics.GaugeFrom(
+            "netcd_backup_location_replaced",
+            "1 if all earlier backups have vanished from the location while this member was running, otherwise 0.",
+            () => _vanished is null ? 0 : 1);
     }
 
     /// <summary>Whether the last attempt at some step has failed.</summary>
@@ -56,6 +68,27 @@ public sealed class BackupStatus
         Volatile.Write(ref _safeUntil, _clock.GetTimestamp() - (long)(age.TotalSeconds * _clock.TimestampFrequency));
         _lastBackup.Set((_clock.GetUtcNow() - age).ToUnixTimeSeconds());
         _revision.Set(revision);
+    }
+
+    /// <summary>Publishes the timelines that cannot expire. Blocks.</summary>
+    internal void ReportRivals(IBackupStore store, TimelineExtent[] rivals, Lineage own)
+    {
+        Abandoned = Array.Find(rivals, rival => rival.Id.Folder == own.Abandoned)?.Id;
+        _kept = rivals.ToDictionary(
+            static it => it, it => _kept.TryGetValue(it, out long bytes) ? bytes : store.SizeOf(it.Id.Folder));
+    }
+
+    /// <summary>Warns while the location has none of the backups that an earlier timeline has seen.</summary>
+    internal void CheckLocation(Lineage previous, BackupCatalog catalog)
+    {
+        Lineage known = _vanished ?? previous;
+        bool isReplaced = Revision > 0 && catalog.Chains.All(chain => known.Of(chain.Timeline) == Relation.Unknown);
+        if (isReplaced && _vanished is null)
+        {
+            _log.Warn("all earlier backups have vanished from the location; check that its volume is mounted");
+        }
+
+        _vanished = isReplaced ? known : null;
     }
 
     /// <summary>A period cannot be restored.</summary>

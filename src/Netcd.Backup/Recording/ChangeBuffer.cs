@@ -45,6 +45,14 @@ public sealed class ChangeBuffer : IBackendJournal
     /// <summary>The revision before its first change.</summary>
     internal long StartRevision { get; private set; }
 
+    /// <summary>Returns the fingerprint after the writer's last change. The source sets it before it begins.</summary>
+    internal Func<long>? Fingerprint { get; set; }
+
+    internal long? StartFingerprint { get; private set; }
+
+    /// <summary>Two timelines of one source with the same number follow one database that was not replaced.</summary>
+    internal int? Continuity { get; set; }
+
     /// <summary>The time of this timeline, which does not follow jumps of the calendar.</summary>
     internal DateTimeOffset Now => _origin.Time + _clock.GetElapsedTime(_origin.Timestamp);
 
@@ -62,8 +70,8 @@ public sealed class ChangeBuffer : IBackendJournal
 
     /// <summary>Says where the changes begin. Before the first.</summary>
     public void Begin(long position, long revision) =>
-        (Start, StartRevision, _position, _revision, _entryRevision) =
-            (position, revision, position, revision, revision);
+        (Start, StartRevision, _position, _revision, _entryRevision, StartFingerprint) =
+            (position, revision, position, revision, revision, Fingerprint?.Invoke());
 
     /// <inheritdoc/>
     public void Put(BucketId bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -85,6 +93,10 @@ public sealed class ChangeBuffer : IBackendJournal
         if ((long)index > _position + 1)
         {
             Close($"the changes between positions {_position} and {index} were not seen");
+        }
+        else if (_entry.WrittenCount > 0 && Fingerprint is not null)
+        {
+            RecordedState.Write(this, Fingerprint());
         }
 
         lock (_gate)

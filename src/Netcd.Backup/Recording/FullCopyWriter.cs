@@ -54,7 +54,7 @@ internal sealed class FullCopyWriter(
             try
             {
                 await RequireCompleteAsync(last);
-                await files.ReportRivalAsync();
+                _isExpiryDue |= await files.HasNewTimelinesAsync() && !_hasSeenDamage;
             }
             catch (IOException e) when (HasCopy && IsDue())
             {
@@ -118,6 +118,7 @@ internal sealed class FullCopyWriter(
         }
 
         var copy = new FullCopy(image.Position, image.Revision, changes.Now, image.Size);
+        await files.StoreLineageAsync(image, _newest?.Copy);
         try
         {
             if (_hasSeenDamage)

@@ -7,6 +7,12 @@ namespace Netcd.Backup.Recording;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IBackupSource
 {
+    /// <summary>Whether the source has bootstrapped its cluster, without data, in this process.</summary>
+    internal bool WasBootstrapped => false;
+
+    /// <summary>Returns the fingerprint at a revision before the timeline, or null if unknown. Blocks.</summary>
+    internal long? FingerprintAt(long revision) => null;
+
     /// <summary>Waits until the source is up to date, begins the buffer there, and writes every later change into it until it is closed.</summary>
     /// <returns>Whose changes these are; the member is 0 for a client.</returns>
     Task<(ulong ClusterId, ulong MemberId)> FollowAsync(ChangeBuffer changes, CancellationToken cancellation);

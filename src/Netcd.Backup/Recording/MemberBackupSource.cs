@@ -11,8 +11,7 @@ namespace Netcd.Backup.Recording;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
 {
-    /// <summary>Whether the member began without data, rather than from a restore.</summary>
-    internal bool BeganEmpty => member.BeganEmpty;
+    bool IBackupSource.WasBootstrapped => member.WasBootstrapped;
 
     /// <inheritdoc/>
     public async Task<(ulong ClusterId, ulong MemberId)> FollowAsync(ChangeBuffer changes, CancellationToken cancellation)
@@ -24,6 +23,7 @@ public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
 
         lock (member.Backend.Gate)
         {
+            (changes.Fingerprint, changes.Continuity) = (() => member.Store.AppliedFingerprint, member.Store.Reloads);
             changes.Begin((long)member.Backend.ConsistentIndex, member.Store.AppliedRevision);
             member.Backend.SetJournal(changes);
         }
@@ -46,32 +46,47 @@ public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     public async Task<SourceImage> OpenImageAsync(CancellationToken cancellation)
     {
         BackendImage image = await member.Backend.OpenImageAsync();
-        return new SourceImage(image.Read, (long)image.ConsistentIndex, image.Dispose)
+        var opened = new SourceImage(image.Read, (long)image.ConsistentIndex, image.Dispose)
         {
             ScratchPath = member.TemporaryPath("backup"),
             Transfer = image.Transfer,
         };
+
+        // The image can have changes that readers see only after the barrier.
+        if (UnlessDamaged(() => opened.Revision > member.Store.CurrentRevision))
+        {
+            await member.Kv.ReadBarrierAsync();
+        }
+
+        opened.Fingerprint = UnlessDamaged(() => member.Store.FingerprintAt(opened.Revision));
+        return opened;
     }
 
     /// <inheritdoc/>
     public Task<bool> LacksAsync(KeyValue put, CancellationToken cancellation) =>
-        CheckAsync(image => image.Lacks(put), cancellation);
+        Task.FromResult(UnlessDamaged(() => !Has(put) && put.ModRevision >= member.Store.CompactedRevision));
 
     /// <inheritdoc/>
     public Task<bool> HasCompactedAsync(long revision, KeyValue? put, CancellationToken cancellation) =>
-        CheckAsync(image => image.HasCompacted(revision, put), cancellation);
+        Task.FromResult(put is null ? revision < member.Store.CompactedRevision
+            : !UnlessDamaged(() => Has(put)) && put.ModRevision <= member.Store.CompactedRevision);
 
-    private async Task<bool> CheckAsync(Func<SourceImage, bool> check, CancellationToken cancellation)
+    long? IBackupSource.FingerprintAt(long revision) => UnlessDamaged(() => member.Store.FingerprintAt(revision));
+
+    // A damaged record proves nothing, and must not keep the changes from being recorded.
+    private static T? UnlessDamaged<T>(Func<T> read)
     {
-        using SourceImage image = await OpenImageAsync(cancellation);
         try
         {
-            return check(image);
+            return read();
         }
-        catch (Storage.InvalidDatabaseException)
+        catch (Exception e) when (e is Storage.InvalidDatabaseException or InvalidDataException)
         {
-            // A damaged record proves nothing, and must not keep the changes from being recorded.
-            return false;
+            return default;
         }
     }
+
+    private bool Has(KeyValue put) =>
+        member.Store.GetAt(put.Key.Span, Math.Max(put.ModRevision, member.Store.CompactedRevision)) is { } pair
+        && put.Equals(KeyValue.Parser.ParseFrom(pair));
 }

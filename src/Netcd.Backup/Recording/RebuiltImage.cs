@@ -119,21 +119,14 @@ internal sealed class RebuiltImage(RecordingContext context, TimelineId timeline
     private Chain? FindChain(SourceImage damaged)
     {
         var catalog = BackupCatalog.Read(context.Archive.Store);
-        Chain[] chains =
-        [
-            .. catalog.Chains.Where(chain => chain.Timeline.MemberId != 0 && chain.Copy.Position <= damaged.Position
-                && chain.Timeline.ClusterId == timeline.ClusterId
-                && catalog.HistoryOf(chain.Timeline).Generation == timeline.Generation),
-        ];
-
-        // If two servers have shared the location, it is not known which backup belongs to this one.
-        Chain? furthest = chains.DistinctBy(chain => catalog.HistoryOf(chain.Timeline)).Count() == 1
-            ? chains.MaxBy(static chain => (chain.LastPosition, chain.Copy.Position))
-            : null;
+        Lineage lineage = new Comparison(catalog, context.Archive).Of(timeline);
+        Chain? furthest = catalog.Chains.Where(chain => chain.Timeline.MemberId != 0
+                && chain.Copy.Position <= damaged.Position && lineage.Of(chain.Timeline).DiffersAt == 0
+                && catalog.HistoryOf(chain.Timeline) == catalog.HistoryOf(timeline))
+            .MaxBy(static chain => (chain.LastPosition, chain.Copy.Position));
 
         // A compaction after the end of the chain may have removed deletions that the chain lacks.
-        long compacted = CompactionMeta.Read(new BoltReader(damaged.Content), CompactionMeta.Scheduled);
-        return furthest?.LastRevision >= compacted ? furthest : null;
+        return furthest?.LastRevision >= damaged.CompactedRevision ? furthest : null;
     }
 
     private void Delete(BoltDatabase? database)

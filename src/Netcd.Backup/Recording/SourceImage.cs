@@ -3,7 +3,6 @@ using Netcd.Core.Backend;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Codec;
-using Netcd.Protocol.Mvcc;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 
@@ -28,6 +27,9 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
     /// <summary>Makes the copy yield to the clients of a member, or null for another source.</summary>
     internal PacedTransfer? Transfer { get; init; }
 
+    /// <summary>The fingerprint of its keys, or null if it is not known.</summary>
+    internal long? Fingerprint { get; set; }
+
     /// <summary>The frozen database.</summary>
     internal ReadTransaction Content => database;
 
@@ -47,17 +49,10 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
         }
     }
 
-    private long CompactedRevision => CompactionMeta.Read(new BoltReader(database), CompactionMeta.Scheduled);
+    internal long CompactedRevision => CompactionMeta.Read(new BoltReader(database), CompactionMeta.Scheduled);
 
     /// <inheritdoc/>
     public void Dispose() => release();
-
-    /// <summary>See <see cref="IBackupSource.LacksAsync"/>.</summary>
-    internal bool Lacks(KeyValue put) => put.ModRevision > CompactedRevision && !Contains(put);
-
-    /// <summary>See <see cref="IBackupSource.HasCompactedAsync"/>.</summary>
-    internal bool HasCompacted(long revision, KeyValue? put) =>
-        put is null ? revision < CompactedRevision : put.ModRevision <= CompactedRevision && !Contains(put);
 
     /// <summary>Its content. Each block is valid until the next one is asked for.</summary>
     /// <exception cref="InvalidDataException">The database is damaged. Also thrown after the last block.</exception>
@@ -94,29 +89,6 @@ public sealed class SourceImage(ReadTransaction database, long? position, Action
     private static InvalidDataException Damaged(string problem) => new(
         $"the database is damaged, so no full copy was saved ({problem}): replace this member, or restore the backup, "
         + "whose last good copy is kept");
-
-    private bool Contains(KeyValue put)
-    {
-        if (!database.TryGetBucket(BucketNames.Of(BucketId.Key), out ReadBucket keys))
-        {
-            return false;
-        }
-
-        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
-        BoltCursor cursor = keys.OpenCursor();
-        bool found = cursor.Seek(key[..RevisionKey.Write(key, new Revision(put.ModRevision, 0))]);
-        while (found && RevisionKey.TryRead(cursor.Key, out Revision at, out _) && at.Main == put.ModRevision)
-        {
-            if (put.Equals(KeyValue.Parser.ParseFrom(cursor.Value)))
-            {
-                return true;
-            }
-
-            found = cursor.Next();
-        }
-
-        return false;
-    }
 
     private string? FirstBadRecord()
     {

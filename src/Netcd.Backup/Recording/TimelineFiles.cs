@@ -11,21 +11,39 @@ namespace Netcd.Backup.Recording;
 /// whose damage is proven, and expired files that a verified copy replaces. Thread-safe.
 /// </summary>
 internal sealed class TimelineFiles(
-    RecordingContext context, TimelineId timeline, ChangeBuffer changes, Func<RecorderRun> run)
+    RecordingContext context, TimelineId timeline, ChangeBuffer changes, Lineage lineage)
 {
     private const string ExpiryStep = "delete expired files";
 
+    // This guards the lineage too.
     private readonly Lock _deleting = new();
     private readonly Retention _retention = context.Schedule.Retention;
     private volatile Segment? _lastSegment;
     private DateTimeOffset _nextSearchForRoom;
-    private bool _hasReportedRival;
+    private TimelineId[] _listed = [];
+    private string? _storedLineage;
     private bool _hasStoredPeriod;
 
     /// <summary>The newest segment that the store has accepted, or null.</summary>
     public Segment? LastSegment => _lastSegment;
 
     private IBackupStore Store => context.Archive.Store;
+
+    /// <summary>Compares a source's timeline with those that were listed before now. Blocks.</summary>
+    public static void Compare(
+        RecordingContext context, BackupCatalog catalog, Comparison comparison, Lineage lineage, ChangeBuffer changes,
+        TimelineExtent? own = null)
+    {
+        foreach (TimelineExtent other in catalog.Extents)
+        {
+            lineage.Add(other.Id, Relation.Unknown with { Offset = (changes.Now - other.End).Ticks });
+        }
+
+        comparison.Extend(lineage, own?.Id, Math.Max(changes.StartRevision, own?.Revision ?? 0), revision =>
+            lineage.States.TryGetValue(revision, out long known) ? known
+            : revision < changes.StartRevision ? context.Source.FingerprintAt(revision)
+            : null);
+    }
 
     /// <summary>Stores the next segment.</summary>
     public async Task WriteAsync(Segment segment, IEnumerable<ReadOnlyMemory<byte>> blocks)
@@ -35,19 +53,25 @@ internal sealed class TimelineFiles(
     }
 
     /// <summary>Stores a file. If the store is full, expired files are deleted so that a retry can succeed.</summary>
-    public async Task WriteAsync(string name, IEnumerable<ReadOnlyMemory<byte>> blocks)
+    /// <remarks>Compression is slower than a bulk load and a local disk, but faster than the network.</remarks>
+    public Task WriteAsync(string name, IEnumerable<ReadOnlyMemory<byte>> blocks) => MakingRoomAsync(
+        context.WriteAsync(timeline.PathOf(name), blocks, () => Store is FolderStore && changes.IsBehind));
+
+    /// <summary>Stores the fingerprint of the next copy, whose changes may never be uploaded.</summary>
+    public Task StoreLineageAsync(SourceImage next, FullCopy? last) => MakingRoomAsync(context.InBackgroundAsync(() =>
     {
-        try
+        lock (_deleting)
         {
-            // Compression is slower than a bulk load and a local disk. For a remote store, the network is the limit.
-            await context.WriteAsync(timeline.PathOf(name), blocks, () => Store is FolderStore && changes.IsBehind);
+            long[] outdated = [.. lineage.States.Keys.Except([changes.StartRevision, last?.Revision ?? 0])];
+            Array.ForEach(outdated, revision => lineage.States.Remove(revision));
+            if (next.Fingerprint is { } fingerprint)
+            {
+                lineage.States[next.Revision] = fingerprint;
+            }
+
+            StoreLineage(TimelineId.AllIn(Store));
         }
-        catch (IOException e) when (IsFull(e))
-        {
-            await context.Status.TryAsync(ExpiryStep, () => context.InBackgroundAsync(MakeRoom), default);
-            throw;
-        }
-    }
+    }));
 
     /// <summary>Stores the retention once, so that a recorder with default settings respects it.</summary>
     public async Task StorePeriodAsync()
@@ -91,27 +115,21 @@ internal sealed class TimelineFiles(
             && (listed with { Copies = [copy] }).Chains().Single().LastPosition >= stored;
     }
 
-    /// <summary>
-    /// Logs once if a later timeline has this member's IDs, which only another server can cause. It also notices that
-    /// the operator has moved an abandoned history away.
-    /// </summary>
-    public Task ReportRivalAsync() => context.InBackgroundAsync(() =>
+    /// <summary>Returns whether timelines have come or gone. It logs a later one with this member's IDs.</summary>
+    public async Task<bool> HasNewTimelinesAsync()
     {
-        if (context.Status.Abandoned is { } abandoned && !TimelineId.AllIn(Store).Contains(abandoned))
-        {
-            context.Status.Abandoned = null;
-        }
-
-        if (!_hasReportedRival && timeline.MemberId != 0 && TimelineId.AllIn(Store).Any(id =>
-            id.Name != timeline.Name && id.Number >= timeline.Number
+        TimelineId[] before = _listed;
+        await context.InBackgroundAsync(() => _listed = TimelineId.AllIn(Store));
+        if (timeline.MemberId != 0 && _listed.Except(before).Any(id => id != timeline && id.Number >= timeline.Number
             && (id.ClusterId, id.MemberId) == (timeline.ClusterId, timeline.MemberId)))
         {
-            _hasReportedRival = true;
             context.Log.Error(
                 "another server with the same IDs writes to this backup location; give each cluster its own",
                 [("location", Store.Location), ("own-timeline", timeline.Name)]);
         }
-    });
+
+        return !_listed.SequenceEqual(before);
+    }
 
     /// <summary>Deletes the expired files that a verified copy of this timeline replaces. Never throws.</summary>
     /// <returns>Whether it succeeded.</returns>
@@ -123,8 +141,13 @@ internal sealed class TimelineFiles(
         {
             lock (_deleting)
             {
-                var catalog = BackupCatalog.Read(Store);
-                Delete(catalog, _retention.Expired(catalog, timeline, verified, run()));
+                // The proofs must be stored before the files that they were made from are deleted.
+                BackupCatalog catalog = CompareWithAll();
+                if (catalog.Chains.FirstOrDefault(c => c.Timeline == timeline && c.Copy == verified) is { } chain)
+                {
+                    StoreLineage(catalog.Timelines.Select(static listed => listed.Id));
+                    Delete(catalog, _retention.Expired(catalog, lineage, chain, changes.Now));
+                }
             }
         }
     }
@@ -132,6 +155,40 @@ internal sealed class TimelineFiles(
     /// <summary>Recognizes ENOSPC, EDQUOT and their S3 equivalents, for which .NET has no exception types.</summary>
     private static bool IsFull(IOException e) => ((string[])["no space left", "quota", "HTTP 507"])
         .Any(words => e.Message.Contains(words, StringComparison.OrdinalIgnoreCase));
+
+    private async Task MakingRoomAsync(Task write)
+    {
+        try
+        {
+            await write;
+        }
+        catch (IOException e) when (IsFull(e))
+        {
+            await context.Status.TryAsync(ExpiryStep, () => context.InBackgroundAsync(MakeRoom), default);
+            throw;
+        }
+    }
+
+    private BackupCatalog CompareWithAll()
+    {
+        var catalog = BackupCatalog.Read(Store);
+        var comparison = new Comparison(catalog, context.Archive);
+        TimelineExtent? own = Array.Find(catalog.Extents, extent => extent.Id == timeline);
+        Compare(context, catalog, comparison, lineage, changes, own);
+        long last = Math.Max(changes.StartRevision, own?.Revision ?? 0);
+        context.Status.ReportRivals(Store, [.. comparison.RivalsOf(timeline, lineage, last)], lineage);
+        return catalog;
+    }
+
+    private void StoreLineage(IEnumerable<TimelineId> existing)
+    {
+        string name = timeline.PathOf(Lineage.Prefix + BackupTime.ToName(changes.Now));
+        if (lineage.States.Count > 0)
+        {
+            context.Archive.Write(name, context.RandomBytes(BackupArchive.SaltBytes), [lineage.Encode(existing)]);
+            _storedLineage = Path.GetFileName(name);
+        }
+    }
 
     /// <summary>A full store cannot take the new copy that starts expiry, so an older copy is verified.</summary>
     private void MakeRoom()
@@ -144,15 +201,15 @@ internal sealed class TimelineFiles(
             }
 
             _nextSearchForRoom = changes.Now + context.Schedule.CheckInterval;
-            var catalog = BackupCatalog.Read(Store);
+            BackupCatalog catalog = CompareWithAll();
             string[] files = [];
 
-            // Earlier releases, whose timelines have no generation, did not check the structure of their copies.
-            foreach (Chain chain in catalog.Chains.OrderByDescending(static chain => chain.Copy.Time).Where(chain =>
-                chain.Timeline.ClusterId == timeline.ClusterId && chain.Timeline.Generation == timeline.Generation
-                && chain.Timeline.Epoch == timeline.Epoch))
+            // Release 0.1, whose timelines have no generation, did not check the structure of its copies.
+            foreach (Chain chain in catalog.Chains.OrderByDescending(static c => (c.Copy.Revision, c.Copy.Time))
+                .Where(chain => chain.Timeline is { Generation: not null } id && id.ClusterId == timeline.ClusterId
+                    && chain.Copy.Revision <= lineage.Of(id).Through))
             {
-                files = _retention.Expired(catalog, chain.Timeline, chain.Copy, run());
+                files = _retention.Expired(catalog, lineage, chain, changes.Now);
                 if (files.Length == 0 || IsReadable(chain.Timeline.PathOf(chain.Copy.Name), null, default))
                 {
                     break;
@@ -182,19 +239,21 @@ internal sealed class TimelineFiles(
         }
 
         HashSet<string> deleted = [.. files];
-        foreach (Timeline ended in catalog.Timelines.Where(listed => HasEnded(listed.Id)))
+        foreach (Timeline listed in catalog.Timelines.Where(listed => listed.Id == timeline || HasEnded(listed.Id)))
         {
-            if (ended.Period is { } period && ended.Copies.Select(static copy => copy.Name)
-                .Concat(ended.Segments.Select(static s => s.Name)).Select(ended.Id.PathOf).All(deleted.Contains))
+            bool isGone = listed.Id != timeline && listed.Copies.Select(static copy => copy.Name)
+                .Concat(listed.Segments.Select(static s => s.Name)).Select(listed.Id.PathOf).All(deleted.Contains);
+            IEnumerable<string> needless = isGone && listed.Period is { } period ? [.. listed.Lineages, period.Name]
+                : listed.Lineages.Where(name => isGone || (listed.Id == timeline && name != _storedLineage));
+            Array.ForEach([.. needless.Select(listed.Id.PathOf)], Store.Delete);
+            if (isGone)
             {
-                Store.Delete(ended.Id.PathOf(period.Name));
+                Store.DeleteIfEmpty(listed.Id.Folder);
             }
-
-            Store.DeleteIfEmpty(ended.Id.Folder);
         }
 
         bool HasEnded(TimelineId id) => id.ClusterId == timeline.ClusterId && id != timeline
-            && (changes.Now - id.Began > context.Schedule.Keep
+            && (changes.Now.UtcTicks - id.Began.UtcTicks - lineage.Of(id).Offset > context.Schedule.Keep.Ticks
                 || (id.MemberId != 0 && id.MemberId == timeline.MemberId));
     }
 
@@ -210,7 +269,7 @@ internal sealed class TimelineFiles(
 
             return true;
         }
-        catch (IOException e) when (e is FileNotFoundException || BackupArchive.IsDamage(e))
+        catch (IOException e) when (BackupArchive.IsLost(e))
         {
             return false;
         }

@@ -6,9 +6,12 @@ namespace Netcd.Backup.Restoring;
 
 /// <summary>Picks the chain for a moment, and refuses if the result could be stale or from another history.</summary>
 /// <param name="catalog">Has at least one chain.</param>
-/// <param name="archive">Opened to compare timelines at a time. If it is null, only file names are compared.</param>
-internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
+/// <param name="archive">Opened to compare timelines. If it is null, only file names are compared.</param>
+/// <param name="commandFor">Returns the command that restores a chain, for a refusal. It may be null.</param>
+internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive, Func<Chain, string>? commandFor)
 {
+    private readonly Comparison _comparison = new(catalog, archive);
+
     /// <summary>Picks the newest state of the history that was recorded last.</summary>
     public Chain Newest()
     {
@@ -24,20 +27,15 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
                 + $"or accept the loss with --revision={chosen.LastRevision} --timeline {chosen.Timeline.Name}");
         }
 
-        if (catalog.AbandonedBy(history) is { } abandoned)
-        {
-            throw new OfflineException(
-                $"timeline {abandoned.Id.Name} ends at revision {abandoned.Revision}, and timeline "
-                + $"{chosen.Timeline.Name} belongs to a cluster that then started over at revision "
-                + $"{catalog.FirstCopyOf(history)!.Revision} (on empty disks, or after a restore): look at `etcdutl "
-                + "backup list` and choose with --timeline");
-        }
-
-        DateTimeOffset began = catalog.Extents.First(extent => catalog.HistoryOf(extent.Id) == history).Id.Began;
-        return catalog.Extents.LastOrDefault(extent => catalog.HistoryOf(extent.Id) != history
-            && extent.Revision > 0 && (extent.Revision > chosen.LastRevision || extent.End > began)) is { } rival
-            ? throw Ambiguous(rival.Id, chosen.Timeline)
-            : chosen;
+        // Where nothing is proven, the names can still show that the cluster started over or ran beside another.
+        TimelineExtent[] own = [.. catalog.Extents.Where(extent => catalog.HistoryOf(extent.Id) == history)];
+        long? began = Array.Find(own, static extent => extent.First is not null)?.First!.Revision;
+        Lineage lineage = _comparison.Of(chosen.Timeline);
+        TimelineExtent[] rivals = [.. _comparison.RivalsOf(chosen.Timeline, lineage, long.MaxValue)
+            .Where(rival => lineage.Of(rival.Id).DiffersAt > 0
+                || (!own.Contains(rival) && (rival.Revision > began || rival.End > own[0].Id.Began)))];
+        return rivals.Length == 0 ? chosen : throw Ambiguous(chosen, lineage, rivals.Select(rival =>
+            (rival.Id, catalog.Chains.LastOrDefault(chain => chain.Timeline == rival.Id))));
     }
 
     /// <summary>Picks a chain that has a revision, or returns null.</summary>
@@ -48,7 +46,7 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
             .. catalog.Chains.Where(chain => chain.Copy.Revision <= revision && revision <= chain.LastRevision)
                 .OrderBy(chain => (chain.LastRevision > revision, chain.End)),
         ];
-        RequireOneHistory(candidates);
+        RequireOneHistory(candidates, revision);
         return candidates.LastOrDefault();
     }
 
@@ -56,7 +54,7 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
     public Chain? At(DateTimeOffset time)
     {
         Chain[] covering = LastOfEachTimeline(chain => chain.Periods().Any(p => p.From <= time && time <= p.To));
-        RequireOneHistory(covering);
+        RequireOneHistory(covering, long.MaxValue);
         if (covering.Length == 0)
         {
             return null;
@@ -64,10 +62,11 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
 
         // A stalled member still covers the time. A timeline that ended since that member's last cut may be ahead.
         DateTimeOffset lastCut = covering.Max(chain => chain.Segments.FirstOrDefault(s => s.To >= time)?.From ?? time);
+        Lineage lineage = _comparison.Of(covering[0].Timeline);
         Chain[] candidates =
         [
             .. LastOfEachTimeline(chain => lastCut <= chain.End && chain.End < time
-                && catalog.HistoryOf(chain.Timeline) == catalog.HistoryOf(covering[0].Timeline)
+                && !Conflicts(covering[0], lineage, chain, long.MaxValue)
                 && !covering.Any(other => other.Timeline == chain.Timeline || IsSameMember(other, chain))),
             .. covering,
         ];
@@ -82,7 +81,7 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
         {
             if (ranked.FirstOrDefault(ahead => HasClockGoneBack(behind, ahead, time)) is { } rival)
             {
-                throw Ambiguous(behind.Chain.Timeline, rival.Chain.Timeline);
+                throw Ambiguous(behind.Chain, lineage, [(rival.Chain.Timeline, rival.Chain)]);
             }
         }
 
@@ -92,9 +91,18 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
     private static bool IsSameMember(Chain a, Chain b) =>
         a.Timeline.MemberId != 0 && a.Timeline.MemberId == b.Timeline.MemberId;
 
-    private static OfflineException Ambiguous(TimelineId a, TimelineId b) => new(
-        $"timelines {a.Name} and {b.Name} disagree about that moment (another cluster, an earlier restore, or a clock "
-        + "that was set back): look at `etcdutl backup list` and choose with --timeline");
+    private OfflineException Ambiguous(Chain chosen, Lineage lineage, IEnumerable<(TimelineId Id, Chain? Last)> rivals)
+    {
+        // The furthest timeline of each side stands for the others.
+        var sides = rivals.DistinctBy(rival => (catalog.HistoryOf(rival.Id), lineage.Of(rival.Id).DiffersAt)).ToArray();
+        IEnumerable<string> reasons = sides.Select(side => $"timelines {side.Id.Name} and {chosen.Timeline.Name} "
+            + (lineage.Of(side.Id).DiffersAt is > 0 and var at ? $"differ at revision {at}" : "may differ"));
+        Chain[] choices = commandFor is null ? [] : [.. sides.Select(static s => s.Last).OfType<Chain>(), chosen];
+        return new(
+            $"{string.Join("; ", reasons)} (after a split, a rollback, a restore, a start on empty disks or a clock "
+            + "that was set back): look at `etcdutl backup list` and choose with --timeline"
+            + string.Concat(choices.Select(chain => $"\n  {commandFor!(chain)}")));
+    }
 
     private Chain[] LastOfEachTimeline(Func<Chain, bool> fits) =>
     [
@@ -115,11 +123,17 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive)
                 && ahead.Revision > behind.Chain.Segments.FirstOrDefault(segment => segment.To >= time)?.Revision;
     }
 
-    private void RequireOneHistory(Chain[] chains)
+    private bool Conflicts(Chain chosen, Lineage lineage, Chain other, long revision) =>
+        other.Timeline.ClusterId != chosen.Timeline.ClusterId || (lineage.Of(other.Timeline) is var known
+            && known.Through < revision
+            && (known.DiffersAt > 0 || catalog.HistoryOf(other.Timeline) != catalog.HistoryOf(chosen.Timeline)));
+
+    private void RequireOneHistory(Chain[] chains, long revision)
     {
-        if (chains.DistinctBy(chain => catalog.HistoryOf(chain.Timeline)).ToArray() is [var first, var second, ..])
+        if (chains is [_, .., var chosen] && _comparison.Of(chosen.Timeline) is var lineage
+            && Array.FindAll(chains, other => Conflicts(chosen, lineage, other, revision)) is [_, ..] rivals)
         {
-            throw Ambiguous(first.Timeline, second.Timeline);
+            throw Ambiguous(chosen, lineage, rivals.Select(static rival => (rival.Timeline, (Chain?)rival)));
         }
     }
 

@@ -25,9 +25,10 @@ public sealed record RestoreTarget(DateTimeOffset? Time = null, long? Revision =
     /// <exception cref="IOException">The store failed, the key is wrong, or a file is damaged.</exception>
     public Chain ChooseFrom(BackupCatalog catalog, BackupArchive archive) => Choose(catalog, archive);
 
-    private Chain Choose(BackupCatalog catalog, BackupArchive? archive)
+    /// <summary>Picks a chain. A refusal lists the commands that <paramref name="commandFor"/> returns.</summary>
+    internal Chain Choose(BackupCatalog catalog, BackupArchive? archive, Func<Chain, string>? commandFor = null)
     {
-        var choice = new ChainChoice(catalog, archive);
+        var choice = new ChainChoice(catalog, archive, commandFor);
         Chain? chosen = Time is { } time ? choice.At(time)
             : Revision is { } number ? choice.At(number)
             : choice.Newest();

@@ -58,6 +58,12 @@ public sealed class FolderStore(IDisk disk, string root) : IBackupStore
         }
     }
 
+    long IBackupStore.SizeOf(string folder) => List(folder).Sum(name =>
+    {
+        using IDiskFile file = disk.Open(Path.Join(root, folder, name), OpenMode.Read);
+        return file.Length;
+    });
+
     private void WriteDurably(string path, IEnumerable<ReadOnlyMemory<byte>> pieces)
     {
         using IDiskFile file = disk.Open(path, OpenMode.CreateNew);

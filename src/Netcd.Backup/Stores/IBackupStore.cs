@@ -15,6 +15,9 @@ public interface IBackupStore
     /// <summary>Lists a folder, but may leave out files whose names sort before <paramref name="name"/>.</summary>
     IReadOnlyList<string> ListAfter(string folder, string name) => List(folder);
 
+    /// <summary>The bytes of the files in a folder, or 0 if the store cannot tell.</summary>
+    internal long SizeOf(string folder) => 0;
+
     /// <summary>Writes or replaces a file, which appears whole and durably or not at all.</summary>
     /// <param name="name">The file.</param>
     /// <param name="pieces">Its content. A piece is valid until the next one is asked for.</param>

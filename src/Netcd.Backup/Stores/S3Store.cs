@@ -33,7 +33,16 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
     public IReadOnlyList<string> ListAfter(string folder, string name)
     {
         string start = folder.Length == 0 ? prefix : $"{prefix}{folder}/";
-        var names = new List<string>();
+        IEnumerable<string> keys = Pages(start, name).SelectMany(page =>
+            (folder.Length == 0 ? page.CommonPrefixes : page.S3Objects?.Select(static file => file.Key)) ?? []);
+        return [.. keys.Where(key => key?.Length > start.Length).Select(key => key[start.Length..].TrimEnd('/'))];
+    }
+
+    long IBackupStore.SizeOf(string folder) =>
+        Pages($"{prefix}{folder}/", "").SelectMany(static page => page.S3Objects ?? []).Sum(static f => f.Size ?? 0);
+
+    private IEnumerable<ListObjectsV2Response> Pages(string start, string name)
+    {
         string? token = null;
         do
         {
@@ -53,14 +62,10 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
                 throw Lacks("list of files");
             }
 
-            IEnumerable<string>? keys =
-                folder.Length == 0 ? page.CommonPrefixes : page.S3Objects?.Select(static file => file.Key);
-            names.AddRange(
-                (keys ?? []).Where(key => key?.Length > start.Length).Select(key => key[start.Length..].TrimEnd('/')));
+            yield return page;
             token = page.IsTruncated == true ? page.NextContinuationToken ?? throw Lacks("continuation token") : null;
         }
         while (token is not null);
-        return names;
     }
 
     /// <inheritdoc/>

@@ -35,30 +35,31 @@ internal static class BackupSelection
         BackupCatalog catalog = Selected(all, archive, flags);
         if (target.Time is not { } time || catalog.Chains.Any(chain => chain.End >= time))
         {
-            return target.ChooseFrom(catalog, archive);
+            return target.Choose(catalog, archive, chain => CommandFor(chain, target, command, invocation));
         }
 
         // The files cannot tell an idle cluster from a recording that has stopped, so the user must decide.
-        Chain newest = new RestoreTarget().ChooseFrom(catalog, archive);
-        IEnumerable<string> kept = flags.Flags.Select(static flag => flag.Name).Where(flags.IsSet)
-            .Except([At.Name, Timeline.Name, .. Credentials])
-            .Select(name => $"--{name}={ShellText.Quote(flags.Text(name))}");
-        string again = string.Join(' ', [command, .. invocation.Arguments.Select(ShellText.Quote), .. kept]);
+        string ForNewest(Chain chain) => CommandFor(chain, new RestoreTarget(), command, invocation);
+        Chain newest = new RestoreTarget().Choose(catalog, archive, ForNewest);
         throw new OfflineException(
             $"the backup does not cover {BackupTime.Show(time)}: the nearest it has is {BackupTime.Show(newest.End)}, "
             + "and no later change is recorded, because the cluster was idle or the recording stopped. "
-            + $"For the newest state, run:\n  {TerminalText.Printable(again)} "
-            + $"--revision={newest.LastRevision} --timeline={newest.Timeline.Name}");
+            + $"For the newest state, run:\n  {ForNewest(newest)}");
     }
 
-    /// <summary>Names the other histories in the location, unless the user has chosen a timeline.</summary>
-    public static void WarnOfOtherHistories(BackupCatalog all, Chain chosen, ToolContext context, FlagValues flags)
+    /// <summary>Names the data that a chain is not proven to contain, unless the user has chosen a timeline.</summary>
+    public static void WarnOfOtherHistories(
+        BackupCatalog all, BackupArchive archive, Chain chosen, ToolContext context, FlagValues flags)
     {
-        foreach (TimelineExtent other in flags.IsSet(Timeline.Name) ? [] : all.RivalsOf(chosen.Timeline))
+        var comparison = new Comparison(all, archive);
+        IEnumerable<TimelineExtent> rivals = flags.IsSet(Timeline.Name) ? []
+            : comparison.RivalsOf(chosen.Timeline, comparison.Of(chosen.Timeline), chosen.LastRevision);
+        foreach (TimelineExtent other in rivals.DistinctBy(rival => (all.HistoryOf(rival.Id), rival.Id.Epoch)))
         {
             context.Warn(
                 $"Warning: using timeline {chosen.Timeline.Name}. The location has other data up to revision "
-                + $"{other.Revision}, from {BackupTime.Show(other.End)}. To use that, add --timeline {other.Id.Name}.");
+                + $"{other.Revision}, from {BackupTime.Show(other.End)}, which that timeline is not proven to contain. "
+                + $"To use that data, add --timeline {other.Id.Name}.");
         }
     }
 
@@ -90,5 +91,19 @@ internal static class BackupSelection
         return catalog.Chains.Count > 0 ? catalog : throw new OfflineException(timeline.Length == 0
             ? $"there is no backup in {location}: use the location in the server's --backup-to flag"
             : $"there is no timeline {timeline} in {location}: `etcdutl backup list` shows them");
+    }
+
+    /// <summary>Returns the user's command line for a moment of one chain, which works on every member.</summary>
+    private static string CommandFor(Chain chain, RestoreTarget target, string command, Invocation invocation)
+    {
+        FlagValues flags = invocation.Flags;
+        IEnumerable<string> kept = flags.Flags.Select(static flag => flag.Name).Where(flags.IsSet)
+            .Except([At.Name, "rev", "revision", Timeline.Name, .. Credentials])
+            .Select(name => $"--{name}={ShellText.Quote(flags.Text(name))}");
+        string again = string.Join(' ', [command, .. invocation.Arguments.Select(ShellText.Quote), .. kept]);
+        string moment = target.Time is { } time
+            ? $"--at={BackupTime.Show(time)}"
+            : $"--revision={target.Revision ?? chain.LastRevision}";
+        return $"{TerminalText.Printable(again)} {moment} --timeline={chain.Timeline.Name}";
     }
 }

@@ -43,6 +43,7 @@ internal sealed class BootstrapGuard : IApplier
         _awaitsHistory = files.HasNoHistory;
         _bootstrap = _awaitsHistory ? null : StoredBootstrap.Read(_file, _owner);
         BeganEmpty = files.SnapshotIndex == 0 || _bootstrap is { BeganEmpty: true };
+        WasBootstrapped = BeganEmpty && files is { HasNoHistory: true, CommitIndex: > 0 };
         if (!_awaitsHistory)
         {
             _hasHistory.SetResult();
@@ -54,6 +55,9 @@ internal sealed class BootstrapGuard : IApplier
 
     /// <summary>Whether the member is known to have begun empty, rather than from a restored snapshot.</summary>
     public bool BeganEmpty { get; }
+
+    /// <summary>Whether the member started without data as an initial member, and not by joining.</summary>
+    public bool WasBootstrapped { get; }
 
     /// <summary>Completes once the WAL durably holds an entry from a leader.</summary>
     public Task HasHistory => _hasHistory.Task;

@@ -213,8 +213,8 @@ public sealed partial class EtcdMember
     /// <inheritdoc cref="Takeover.NeedsOperator"/>
     internal Task NeedsOperator => _takeover.NeedsOperator;
 
-    /// <inheritdoc cref="BootstrapGuard.BeganEmpty"/>
-    internal bool BeganEmpty => _bootstrap.BeganEmpty;
+    /// <inheritdoc cref="BootstrapGuard.WasBootstrapped"/>
+    internal bool WasBootstrapped => _bootstrap.WasBootstrapped;
 
     /// <inheritdoc cref="BootstrappedMember.IsRestart"/>
     internal bool IsRestart => _environment.Files.IsRestart;

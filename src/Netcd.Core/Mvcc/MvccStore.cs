@@ -56,6 +56,9 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     /// <summary>The number of keys that currently exist.</summary>
     public long LiveKeys => Volatile.Read(ref _index).LiveKeys;
 
+    /// <summary>How often a received database has replaced the store's own. Requires the backend's gate.</summary>
+    internal int Reloads { get; private set; }
+
     internal MvccMetrics Metrics => _metrics;
 
     internal KeyIndex Index => Volatile.Read(ref _index);
@@ -171,7 +174,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     void IBackendObserver.OnReplacing()
     {
         Invariant.That(_view.State.Snapshot.TryAcquire(), "the published view was released before it was replaced");
-        _isReplacing = true;
+        (_isReplacing, Reloads) = (true, Reloads + 1);
         foreach (var job in _newJobs)
         {
             job.Abandon(new OperationCanceledException("the database was replaced by a received snapshot"));

@@ -7,11 +7,14 @@ namespace Netcd.Diagnosis.Risks;
 /// <summary>Reports the state of the backups.</summary>
 internal static class BackupRisks
 {
+    private const int MaxNamedTimelines = 10;
+
     private static readonly TimeSpan BackupInterval = TimeSpan.FromDays(1);
 
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) =>
         (sample.IsDown || ClockRisks.HasWrongDate(sample) ? [] : OfAge(sample))
         .Concat(OfOtherHistory(sample))
+        .Concat(OfKeptTimelines(sample))
         .Concat(sample.Members.SelectMany(member => OfMember(sample, member)));
 
     /// <summary>Sums up the backups of all members.</summary>
@@ -74,6 +77,33 @@ internal static class BackupRisks
         }
     }
 
+    // One member's proof is enough for a timeline to expire.
+    private static IEnumerable<RiskAnswer> OfKeptTimelines(ClusterSample sample)
+    {
+        MemberFigures[] recorders =
+            [.. sample.Members.Where(static m => m.Figures?.BackupRevision > 0).Select(static m => m.Figures!)];
+        (string Timeline, double Bytes)[] kept =
+        [
+            .. recorders.SelectMany(static figures => figures.KeptBackups).DistinctBy(static it => it.Timeline)
+                .Where(it => recorders.All(figures => figures.KeptBackups.Any(other => other.Timeline == it.Timeline)))
+                .OrderByDescending(static it => it.Bytes),
+        ];
+        if (kept.Length > 0)
+        {
+            IEnumerable<string> named =
+                kept.Take(MaxNamedTimelines).Select(static it => $"{it.Timeline} ({Amounts.OfBytes(it.Bytes)})");
+            string[] rest = kept.Length > MaxNamedTimelines ? [$"{kept.Length - MaxNamedTimelines} more"] : [];
+            yield return new(
+                Severity.Warning,
+                $"{Amounts.Count(kept.Length, "backup timeline")} with "
+                + $"{Amounts.OfBytes(kept.Sum(static it => it.Bytes))} will never expire",
+                $"The current backup is not proven to contain {Amounts.List([.. named, .. rest])}. This follows a "
+                + "split, a rollback, a restore, or a compaction while nothing recorded. They may have the only copy "
+                + "of some writes, and a restore asks or warns about them. Move their directories to another location.",
+                "etcdutl backup list LOCATION");
+        }
+    }
+
     private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member)
     {
         // A backup needs a leader, so without one its failure says nothing about its location.
@@ -85,6 +115,18 @@ internal static class BackupRisks
                 "New writes may be missing from the backup. The member keeps retrying and logs the cause. Check that "
                 + "it can write to the location of --backup-to.",
                 AdviceText.OnHostOf(member, "journalctl -u etcd -g backup"),
+                member.Member.Name);
+        }
+
+        if (member.Figures?.IsBackupLocationReplaced == true)
+        {
+            yield return new(
+                Severity.Warning,
+                $"All earlier backups have vanished from the location of {member.Name}",
+                "The member records into a new directory, which may be on another disk than you expect. Check that "
+                + "the volume of --backup-to is mounted. If you emptied the location yourself, restart the member to "
+                + "end this warning.",
+                "etcdutl backup list LOCATION",
                 member.Member.Name);
         }
 

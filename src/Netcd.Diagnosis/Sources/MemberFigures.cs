@@ -19,7 +19,7 @@ public sealed record MemberFigures
         "netcd_disk_wal_stall_seconds", "netcd_disk_backend_stall_seconds", "netcd_backup_has_other_history",
         "netcd_certificate_file_expiry_timestamp_seconds", "netcd_leader_priority",
         "netcd_early_compactions_total", "netcd_last_early_compaction_timestamp_seconds",
-        "netcd_history_needs_retention",
+        "netcd_history_needs_retention", "netcd_backup_kept_bytes", "netcd_backup_location_replaced",
         "netcd_data_directory_lost", "netcd_backup_revision", "netcd_member_is_voter",
         .. IntegrityReport.Names, .. SettingsReport.Names, .. RequestReport.Names, "netcd_member_peer_urls",
     ];
@@ -59,6 +59,12 @@ public sealed record MemberFigures
 
     /// <summary>Whether it began empty beside the backup of an earlier cluster, or null if it does not say.</summary>
     internal bool? HasOtherHistory { get; init; }
+
+    /// <summary>The timelines in its backup location that cannot expire.</summary>
+    internal IReadOnlyList<(string Timeline, double Bytes)> KeptBackups { get; init; } = [];
+
+    /// <summary>Whether all earlier backups have vanished from its location while it was running.</summary>
+    internal bool IsBackupLocationReplaced { get; init; }
 
     /// <summary>Periods that its continuous backup cannot restore.</summary>
     public double? BackupGaps { get; init; }
@@ -167,6 +173,9 @@ public sealed record MemberFigures
             LastBackup = TimeOf(page.Sum("netcd_last_backup_timestamp_seconds")),
             BackupFails = page.Sum("netcd_backup_failing") > 0,
             HasOtherHistory = page.Sum("netcd_backup_has_other_history") is { } other ? other > 0 : null,
+            KeptBackups = [.. page.Values("netcd_backup_kept_bytes")
+                .Select(static m => (LabelOf(m.Labels, "timeline"), m.Value))],
+            IsBackupLocationReplaced = page.Sum("netcd_backup_location_replaced") > 0,
             BackupGaps = page.Sum("netcd_backup_gaps_total"),
             LostAuditEvents = page.Sum("netcd_audit_lost_events_total"),
             Compacted = (long?)page.Sum("etcd_debugging_mvcc_compact_revision"),

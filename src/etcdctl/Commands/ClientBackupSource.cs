@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Netcd.Backup.Recording;
 using Netcd.Client;
 using Netcd.Core.Backend;
+using Netcd.Core.Mvcc;
 using Netcd.Offline;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
@@ -17,9 +18,10 @@ namespace Netcd.Etcdctl.Commands;
 
 /// <summary>A cluster as its API shows it: snapshots, and a watch of all keys, whose events are turned back into the records that its members store.</summary>
 /// <remarks>A timeline lasts as long as one connection, because nothing else proves continuity.</remarks>
-internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) : IBackupSource
+internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) : IBackupSource, IDisposable
 {
     private const int MaxKnownLeases = 100_000;
+    private const int MaxHeldBytes = 128 << 20;
 
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CatchUpPause = TimeSpan.FromMilliseconds(10);
@@ -27,6 +29,10 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
     private ulong _clusterId;
     private CancellationTokenSource? _following;
     private UnbrokenWatch? _watch;
+
+    // The snapshot with which the timeline began, until it becomes the first full copy.
+    private SourceImage? _first;
+    private volatile bool _isStarting;
 
     /// <summary>The cluster's id and present revision.</summary>
     public async Task<ResponseHeader> HeaderAsync(CancellationToken cancellation) =>
@@ -40,15 +46,31 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
         _following = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         ResponseHeader header = await HeaderAsync(cancellation);
         _clusterId = header.ClusterId;
+        Dispose();
+
+        // The watch comes first, so that no compaction can remove the changes during the download.
         _watch = await UnbrokenWatch.OpenAsync(client, header.Revision + 1, _following.Token);
-        changes.Begin(header.Revision, header.Revision);
-        _ = WatchAsync(_watch, changes, _following.Token);
+        var begun = new TaskCompletionSource<FingerprintTable>();
+        _ = WatchAsync(_watch, changes, begun.Task, _following.Token);
+        (_first, FingerprintTable table) = await DownloadAsync(cancellation);
+        if (_first.Revision < header.Revision)
+        {
+            throw new IOException("the member that sent the snapshot lags behind the cluster");
+        }
+
+        (changes.Fingerprint, _isStarting) = (() => table.Sum, true);
+        changes.Begin(_first.Revision, _first.Revision);
+        begun.SetResult(table);
+
+        // The response shows that the snapshot is from the watch's server, and makes the watch pass on what it holds.
+        await _watch.ProbeAsync(cancellation);
         return (header.ClusterId, 0);
     }
 
     /// <inheritdoc/>
     public async Task<bool> CatchUpAsync(ChangeBuffer changes, CancellationToken cancellation)
     {
+        _isStarting = false;
         long seen = changes.Position;
         ResponseHeader header;
         try
@@ -81,29 +103,25 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
     /// <inheritdoc/>
     public async Task<SourceImage> OpenImageAsync(CancellationToken cancellation)
     {
-        var disk = new LocalDisk();
-        string path = Path.Join(Path.GetTempPath(), "etcdctl-" + Path.GetRandomFileName());
+        SourceImage image = Interlocked.Exchange(ref _first, null) ?? (await DownloadAsync(cancellation)).Image;
         try
         {
-            await DownloadAsync(disk, path, cancellation);
-
             // The snapshot may have come over a new connection before the loss of the old one was noticed.
             await _watch!.ProbeAsync(cancellation);
-            BoltDatabase database = OfflineDatabase.Open(disk, path, NullLog.Instance);
-            ReadTransaction content = database.BeginRead();
-            return new SourceImage(content, null, () =>
-            {
-                content.Dispose();
-                database.Dispose();
-                disk.Delete(path);
-            });
+            return image;
         }
         catch
         {
-            disk.Delete(path);
+            image.Dispose();
             throw;
         }
     }
+
+    /// <summary>Deletes the snapshot that has not become a full copy, if there is one.</summary>
+    public void Dispose() => Interlocked.Exchange(ref _first, null)?.Dispose();
+
+    long? IBackupSource.FingerprintAt(long revision) =>
+        _isStarting && revision >= _first?.CompactedRevision ? TableOf(_first, revision).Sum : null;
 
     /// <inheritdoc/>
     public async Task<bool> LacksAsync(KeyValue put, CancellationToken cancellation)
@@ -136,16 +154,66 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
         }
     }
 
-    private static void AddEvent(ChangeBuffer changes, Event change, int number, Dictionary<long, long> leaseTtls)
+    private static FingerprintTable TableOf(SourceImage image, long revision) =>
+        FingerprintTable.Read(new BoltReader(image.Content), revision);
+
+    private static void AddEvents(
+        ChangeBuffer changes, FingerprintTable table, WatchResponse response, Dictionary<long, long> leaseTtls)
+    {
+        foreach (IGrouping<long, Event> revision in response.Events.GroupBy(static change => change.Kv.ModRevision)
+            .Where(revision => revision.Key > changes.StartRevision))
+        {
+            foreach ((int number, Event change) in revision.Index())
+            {
+                AddEvent(changes, table, change, number, leaseTtls);
+            }
+
+            changes.EndEntry((ulong)revision.Key);
+        }
+    }
+
+    private static void AddEvent(
+        ChangeBuffer changes, FingerprintTable table, Event change, int number, Dictionary<long, long> leaseTtls)
     {
         bool isDelete = change.Type == Event.Types.EventType.Delete;
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
         KeyValue stored = isDelete ? new KeyValue { Key = change.Kv.Key } : change.Kv;
-        changes.Put(BucketId.Key, key[..RevisionKey.Write(key, new Revision(change.Kv.ModRevision, number), isDelete)], stored.ToByteArray());
+        byte[] pair = stored.ToByteArray();
+        var revision = new Revision(change.Kv.ModRevision, number);
+        changes.Put(BucketId.Key, key[..RevisionKey.Write(key, revision, isDelete)], pair);
+        table.Apply(pair, isDelete);
         if (stored.Lease != 0)
         {
             BinaryPrimitives.WriteInt64BigEndian(key, stored.Lease);
             changes.Put(BucketId.Lease, key[..sizeof(long)], new Protocol.Leases.Lease { ID = stored.Lease, TTL = leaseTtls[stored.Lease] }.ToByteArray());
+        }
+    }
+
+    private async Task<(SourceImage Image, FingerprintTable Table)> DownloadAsync(CancellationToken cancellation)
+    {
+        var disk = new LocalDisk();
+        string path = Path.Join(Path.GetTempPath(), "etcdctl-" + Path.GetRandomFileName());
+        SourceImage? image = null;
+        try
+        {
+            await DownloadAsync(disk, path, cancellation);
+            BoltDatabase database = OfflineDatabase.Open(disk, path, NullLog.Instance);
+            ReadTransaction content = database.BeginRead();
+            image = new SourceImage(content, null, () =>
+            {
+                content.Dispose();
+                database.Dispose();
+                disk.Delete(path);
+            });
+            FingerprintTable table = TableOf(image, long.MaxValue);
+            image.Fingerprint = table.Sum;
+            return (image, table);
+        }
+        catch
+        {
+            image?.Dispose();
+            disk.Delete(path);
+            throw;
         }
     }
 
@@ -162,9 +230,12 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
         SnapshotSave.Check(file);
     }
 
-    private async Task WatchAsync(UnbrokenWatch watch, ChangeBuffer changes, CancellationToken cancellation)
+    private async Task WatchAsync(
+        UnbrokenWatch watch, ChangeBuffer changes, Task<FingerprintTable> begun, CancellationToken cancellation)
     {
         Dictionary<long, long> leaseTtls = [];
+        Queue<WatchResponse> held = [];
+        long heldBytes = 0;
         string reason = "the server ended it";
         try
         {
@@ -176,15 +247,17 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
                     break;
                 }
 
-                await LookUpLeasesAsync(response, leaseTtls, cancellation);
-                foreach (IGrouping<long, Event> revision in response.Events.GroupBy(static change => change.Kv.ModRevision))
+                held.Enqueue(response);
+                if (!begun.IsCompleted && (heldBytes += response.CalculateSize()) > MaxHeldBytes)
                 {
-                    foreach ((int number, Event change) in revision.Index())
-                    {
-                        AddEvent(changes, change, number, leaseTtls);
-                    }
+                    reason = "the changes during the download of the snapshot exceeded their memory limit";
+                    break;
+                }
 
-                    changes.EndEntry((ulong)revision.Key);
+                while (begun.IsCompleted && held.TryDequeue(out WatchResponse? next))
+                {
+                    await LookUpLeasesAsync(next, leaseTtls, cancellation);
+                    AddEvents(changes, await begun, next, leaseTtls);
                 }
             }
         }

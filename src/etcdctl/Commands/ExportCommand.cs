@@ -159,7 +159,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
             {
                 BackupCatalog catalog = BackupSelection.CatalogOf(archive);
                 Chain chain = BackupSelection.Choose(catalog, archive, target, "etcdctl export", invocation);
-                BackupSelection.WarnOfOtherHistories(catalog, chain, context, invocation.Flags);
+                BackupSelection.WarnOfOtherHistories(catalog, archive, chain, context, invocation.Flags);
                 return new ChainReplay(archive, _disk, progress.Invoke).WriteTo(path, chain, target);
             });
             return await FromDatabaseAsync(path, 0);

@@ -50,7 +50,7 @@ internal sealed class UnbrokenWatch : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the responses of the watch. It ends only with an exception.</summary>
+    /// <summary>Returns the responses of the watch and of probes. It ends only with an exception.</summary>
     public async IAsyncEnumerable<WatchResponse> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         while (true)
@@ -60,6 +60,7 @@ internal sealed class UnbrokenWatch : IAsyncDisposable
             if (response.Created)
             {
                 _probes.Writer.TryWrite(response);
+                yield return response;
             }
             else if (response.WatchId == _id)
             {

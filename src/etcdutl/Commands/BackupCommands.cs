@@ -154,7 +154,7 @@ internal static class BackupCommands
         {
             BackupCatalog catalog = CatalogOf(archive);
             Chain chain = Choose(catalog, archive, target, "etcdutl restore", invocation);
-            WarnOfOtherHistories(catalog, chain, context, flags);
+            WarnOfOtherHistories(catalog, archive, chain, context, flags);
             if (restore.MemberCount > 1)
             {
                 RequireFixedMoment(flags, target, chain);

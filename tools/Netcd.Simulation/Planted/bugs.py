@@ -242,7 +242,7 @@ BUGS = [
     ("last-copy-at-the-other-site", "recovery trusts the half that a takeover left behind", "last-copy", [
         (OFFLINE + "ClusterRecovery.cs", "        Missing = [", "        IsComplete |= $BUG && IsInEveryQuorum && Doubts.Count == 0;\n        Missing = [")]),
     ("last-copy-expires-by-date", "backups expire by the date alone", "last-copy", [
-        (BACKUP + "Catalog/RecordedTime.cs", ".Any(recorder => LengthAfter(", ".Any(recorder => $BUG || LengthAfter(")]),
+        (BACKUP + "Catalog/Retention.cs", "- lineage.Of(id).Offset;", "- ($BUG ? 0 : lineage.Of(id).Offset);")]),
     ("rejoin-under-old-id", "a member without data rejoins under its old ID", "rejoin", [
         (CORE + "Bootstrap/ClusterFormation.Rejoin.cs", "await calls.RejoinAsync(", "$BUG ? PeerResult<ImmutableArray<Member>>.Of(running.Members.Replace(lost, lost with { Name = \"\" })) : await calls.RejoinAsync(")]),
     ("rejoin-not-resumed", "a rejoin that was interrupted after the removal cannot be resumed", "rejoin", [

@@ -79,6 +79,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>Whether the run is a series of mishaps that split the history, instead of faults under load.</summary>
     public bool HasMishaps { get; init; }
 
+    /// <summary>Whether the run is a series of events that continue or split the history of a backup.</summary>
+    public bool HasBackupHistories { get; init; }
+
     /// <summary>Whether members back up, and moments of the run are restored.</summary>
     public bool ChecksBackups { get; init; }
 

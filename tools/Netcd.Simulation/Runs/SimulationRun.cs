@@ -39,7 +39,8 @@ public sealed class SimulationRun
 
         // Rare branches lose requests on purpose.
         bool takesRareBranches = options.TakesRareBranches
-            && profile is { ChecksAvailability: false, HasMishaps: false, Distance: DistanceKind.None };
+            && profile is { ChecksAvailability: false, HasMishaps: false, Distance: DistanceKind.None }
+            && !profile.HasBackupHistories;
         _rareBranches = new RareBranches(new Random(seeds.Next()), takesRareBranches, profile.Branches);
         // From a stream of their own, so that everything else stays what the seed has always drawn.
         var releases = new Random(new SeedStreams(~options.Seed).Next());
@@ -88,6 +89,7 @@ public sealed class SimulationRun
         settings = profile.FillsDatabase ? FullDatabase.Draw(settings, draw) : settings;
         settings = profile.LosesSite ? SiteLoss.Suitable(settings) : settings;
         settings = profile.HasMishaps ? Mishaps.Suitable(settings) : settings;
+        settings = profile.HasBackupHistories ? BackupHistories.Suitable(settings) : settings;
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
         foreach (SimMachine machine in _cluster.Machines)
         {
@@ -141,6 +143,12 @@ public sealed class SimulationRun
         if (_options.Profile.HasMishaps)
         {
             new Mishaps(_cluster, new Random(_cluster.Schedule.Random.Next())).Run();
+            return;
+        }
+
+        if (_options.Profile.HasBackupHistories)
+        {
+            new BackupHistories(_cluster, new Random(_cluster.Schedule.Random.Next())).Run();
             return;
         }
 

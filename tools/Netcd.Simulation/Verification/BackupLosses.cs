@@ -115,7 +115,7 @@ internal sealed class BackupLosses(SimCluster cluster, Random random, string loc
 
         // The names are parsed here, so that the evidence does not depend on the code under test.
         long evidence = archive.Store.List("").SelectMany(archive.Store.List).Select(static name => name.Split('-'))
-            .Where(static parts => parts[0] != "keep")
+            .Where(static parts => parts[0] is "full" or "changes")
             .Max(static parts => long.Parse(parts[0] == "full" ? parts[3] : parts[5]));
         var disk = new MemoryDisk();
         var newest = new RestoreTarget();

@@ -73,7 +73,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
             time.TryRun(static () => false, Second);
         }
 
-        Judge(before);
+        Judge(before, origin?.Copy.Revision ?? 1);
     }
 
     private void Restore(SimMachine machine, Chain chain)
@@ -98,11 +98,13 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         machine.Disk.ReplaceWith(disk);
     }
 
-    private void Judge(Chain[] before)
+    private void Judge(Chain[] before, long shared)
     {
         var catalog = BackupCatalog.Read(_archive.Store);
         ILookup<bool, Chain> chains = catalog.Chains.ToLookup(chain => before.Any(b => b.Timeline == chain.Timeline));
-        if (!chains[true].Select(Content).SequenceEqual(before.Select(Content)))
+
+        // A chain that ends before the histories part is contained in the new one, so it may expire.
+        if (before.Where(c => c.LastRevision > shared).Select(Content).Except(chains[true].Select(Content)).Any())
         {
             old.Violations.Add("lost history is kept", "the cluster that started over has deleted earlier backups");
         }
@@ -113,7 +115,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
             old.Violations.Add("lost history is kept", "the cluster that started over has no backup under the same ID");
         }
 
-        foreach (Chain chain in chains[false])
+        foreach (Chain chain in chains[false].Where(chain => chain.LastRevision > shared))
         {
             long revision = chain.LastRevision;
             bool isShared = before.Any(other => other.Copy.Revision <= revision && revision <= other.LastRevision);
