@@ -225,8 +225,8 @@ public sealed partial class EtcdMember
     /// <summary>What the comparisons of fingerprints have shown.</summary>
     internal AgreementVerdict Agreement => _agreement.Outcome.Verdict;
 
-    /// <inheritdoc cref="BootstrapGuard.BeganEmpty"/>
-    internal bool BeganEmpty => _bootstrap.BeganEmpty;
+    /// <inheritdoc cref="BootstrapGuard.WasBootstrapped"/>
+    internal bool WasBootstrapped => _bootstrap.WasBootstrapped;
 
     /// <inheritdoc cref="BootstrappedMember.IsRestart"/>
     internal bool IsRestart => _environment.Files.IsRestart;
