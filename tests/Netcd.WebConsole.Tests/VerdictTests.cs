@@ -176,6 +176,24 @@ public sealed class VerdictTests
     }
 
     [Theory]
+    [InlineData("", "The members last agreed on their keys at revision 40. The keys of a could not be compared.")]
+    [InlineData(
+        "netcd_divergent_member{member_id=\"3\"} 1\nnetcd_divergence_revision{bound=\"agreed\",member_id=\"3\"} 40\n"
+        + "netcd_divergence_revision{bound=\"differed\",member_id=\"3\"} 42",
+        "last agreed at revision 40, and differed at revision 42")]
+    public void The_comparison_of_keys_is_reported_with_its_revisions(string metrics, string expected)
+    {
+        string text = "\nnetcd_scrub_progress_ratio 1\nnetcd_divergence_refusing 0\n"
+            + $"netcd_peer_agreed_revision{{member_id=\"3\"}} 40\n{metrics}\n";
+        var page = new MetricsPage(System.Text.Encoding.UTF8.GetBytes(text));
+        MemberSample b = Member(1, true) with { Figures = MemberFigures.Of(page, Now) with { MemberId = "2" } };
+
+        OverviewAnswer overview = Overview.Of(Sample(Liveness.Of([], [Witness(["2", "3"]), b, Member(2, true)])), 0);
+
+        Assert.Contains(expected, overview.Risks is [var risk] ? risk.Reason : overview.Agreement);
+    }
+
+    [Theory]
     [InlineData("damaged", false)]
     [InlineData("unverified", false)]
     [InlineData("redundant", true)]

@@ -18,6 +18,9 @@ internal sealed record OverviewAnswer(
     /// <summary>The state of the backups, or null if the viewer may not see it.</summary>
     public BackupAnswer? Backup { get; init; }
 
+    /// <summary>Says when the members last agreed on their keys, and which could not be compared, or is null.</summary>
+    public string? Agreement { get; init; }
+
     /// <summary>The recent events, or null if no member has reported them.</summary>
     public EventList? Recent { get; init; }
 
@@ -32,6 +35,7 @@ internal sealed record OverviewAnswer(
         .Put("members", Members)
         .Put("risks", Risks)
         .Put("backup", Backup)
+        .Put("agreement", Agreement)
         .Put("events", Recent?.Events)
         .Put("eventsSince", Recent?.Since)
         .Put("at", At);

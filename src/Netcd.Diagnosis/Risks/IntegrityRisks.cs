@@ -14,9 +14,7 @@ internal static class IntegrityRisks
     /// <summary>Returns the findings for all members.</summary>
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) => sample.Members
         .SelectMany(member => member.Integrity is { } report ? OfMember(sample, member, report) : [])
-        .Concat(sample.Members.SelectMany(static member => member.Integrity?.Divergent ?? [])
-            .Distinct()
-            .SelectMany(id => OfDivergence(sample, id)));
+        .Concat(DivergenceRisks.Of(sample));
 
     /// <summary>Returns whether a member's data is damaged, or may differ from the others'.</summary>
     public static bool IsSuspect(ClusterSample sample, MemberSample member) =>
@@ -118,26 +116,4 @@ internal static class IntegrityRisks
             + "intact, stop this one and put its intact database file back, or restore a backup.",
         _ => null,
     };
-
-    private static IEnumerable<RiskAnswer> OfDivergence(ClusterSample sample, string id)
-    {
-        const string Compare = "etcdctl endpoint hashkv --cluster --write-out=table";
-        if (id == "0")
-        {
-            yield return new(
-                Severity.Critical,
-                "The members have different keys",
-                "No majority agrees, so it is not known which members are right. Compare their hashes and keys.",
-                Compare);
-        }
-        else if (sample.Members.FirstOrDefault(member => member.Id == id) is { } member)
-        {
-            yield return member.Member.IsLearner ? OfLearner(sample, member) : new(
-                Severity.Critical,
-                $"{member.Name} has different keys than the majority",
-                "Compare the hashes, then replace the member. Move its data aside, because no other member has it.",
-                Compare,
-                member.Member.Name);
-        }
-    }
 }

@@ -32,6 +32,7 @@ internal static class Overview
             sample.At.ToUnixTimeMilliseconds())
         {
             Backup = BackupRisks.StateOf(sample),
+            Agreement = sample.Endpoints.IsSplit ? null : DivergenceRisks.Summary(sample),
             Recent = EventMerging.Of(sample.Members),
         };
     }

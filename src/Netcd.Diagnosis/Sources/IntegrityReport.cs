@@ -34,7 +34,7 @@ internal sealed record IntegrityReport(
     public static string[] Names =>
     [
         DivergentName, ProgressName, LastScrubName, PagesName, RepairingName, LogName, FindingsName, SetAsideName,
-        SourceName, RoomName, KeptName,
+        SourceName, RoomName, KeptName, .. AgreementReport.Names,
     ];
 
     /// <summary>Whether a repair waits for a leader that can send an intact database.</summary>
@@ -45,6 +45,9 @@ internal sealed record IntegrityReport(
 
     /// <summary>The files and directories that the member has moved aside.</summary>
     public IReadOnlyList<(string Path, string State, long Bytes)> Kept { get; init; } = [];
+
+    /// <summary>The comparison of fingerprints, or null if the member has none.</summary>
+    public AgreementReport? Agreement { get; init; }
 
     /// <summary>Reads a metrics page. Returns null for a member that does not check its data, such as etcd.</summary>
     public static IntegrityReport? Of(MetricsPage page, IReadOnlyList<string> divergent) =>
@@ -59,6 +62,7 @@ internal sealed record IntegrityReport(
                 page.Sum(FindingsName) > 0 || page.Sum(SetAsideName) > 0,
                 divergent)
             {
+                Agreement = AgreementReport.Of(page),
                 LacksSource = page.Sum(SourceName) > 0,
                 MissingBytes = (long)(page.Sum(RoomName) ?? 0),
                 Kept =

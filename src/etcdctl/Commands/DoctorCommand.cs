@@ -160,6 +160,11 @@ internal static class DoctorCommand
             Write(output, "  ", risk.Reason, risk.Command);
         }
 
+        if (found.Agreement is { } agreement)
+        {
+            output.Line("\n" + TerminalText.Printable(agreement));
+        }
+
         if (found.Recent is (long since, [_, ..] events))
         {
             string part = events.Count > ShownEvents ? $", the last {ShownEvents} of {events.Count}" : "";

@@ -28,7 +28,7 @@ public sealed class DivergedCopiesTests
     [InlineData(0)]
     [InlineData(3)]
     [InlineData(100)]
-    public void With_a_short_log_it_stops_or_takes_over_what_the_others_have(int writesWithoutIt)
+    public void With_a_short_log_it_stops_or_refuses_or_takes_over_what_the_others_have(int writesWithoutIt)
     {
         TestCluster cluster = StartWithNewerThird(static o => o with { SnapshotCount = 25, SnapshotCatchUpEntries = 5 }, writesWithoutIt);
         TestMember newer = cluster.Members[2];
@@ -38,7 +38,15 @@ public sealed class DivergedCopiesTests
             Assert.Equal(EtcdError.None, Put(cluster, cluster.Members.First(m => m != newer && m.Member!.Raft.View.IsLeader), $"besides{i}"));
         }
 
-        cluster.Schedule.Run(() => newer.IsAnnounced || newer.Member!.Faulted.IsCompleted, TimeSpan.FromSeconds(60));
+        cluster.Schedule.Run(
+            () => newer.IsAnnounced || newer.Member!.Faulted.IsCompleted || newer.Member.RefusesKeys.IsCompleted,
+            TimeSpan.FromSeconds(60));
+        if (newer.Member!.State.Rules.KeepsOwnData)
+        {
+            Assert.Equal("v", newer.Local("k39"));
+            return;
+        }
+
         if (newer.Member!.Faulted.IsCompleted)
         {
             string reason = ReasonOf(newer);

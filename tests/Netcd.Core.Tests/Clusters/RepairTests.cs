@@ -153,6 +153,7 @@ public sealed class RepairTests
         _follower.Stop();
         _leader.Stop();
         _leader.RewriteValue("k30", "wrong");
+        _leader.Options = _leader.Options with { OnlyReportsDivergence = true };
         _leader.Start();
         Pass(10);
         _cluster.Do(() => _cluster.Leader!.Member!.Transfer.MoveAsync(_leader.Id, default));
@@ -198,7 +199,7 @@ public sealed class RepairTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_divergent_member_updates_a_lagging_one_only_if_no_other_can(bool hasBetterSource)
+    public void A_divergent_member_never_updates_a_lagging_one(bool hasBetterSource)
     {
         Diverge(_leader);
         _follower.Stop();
@@ -213,8 +214,8 @@ public sealed class RepairTests
         _follower.Start();
         Pass(30);
 
-        Assert.Equal(ValueOf("later39"), _follower.Local("later39"));
-        Assert.Equal(!hasBetterSource, _leader.Log.Has(Sent));
+        Assert.Equal(hasBetterSource ? ValueOf("later39") : null, _follower.Local("later39"));
+        Assert.False(_leader.Log.Has(Sent));
     }
 
     [Theory]

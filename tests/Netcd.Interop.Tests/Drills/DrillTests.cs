@@ -22,6 +22,7 @@ public sealed class DrillTests
         ["lost-quorum"] = new(QuorumDrills.LostQuorumAsync) { WritesAt = "a" },
         ["closed-ports"] = new(QuorumDrills.ClosedPortsAsync),
         ["separate-restores"] = new(QuorumDrills.SeparateRestoresAsync) { WritesAt = "a" },
+        ["rolled-back-majority"] = new(QuorumDrills.RolledBackMajorityAsync) { WritesAt = "ab" },
         ["two-takeovers"] = new(QuorumDrills.TakeoverAtBothSitesAsync) { Members = "abcd", WritesAt = "ab" },
         ["new-addresses"] = new(IdentityDrills.AllAddressesChangeAsync),
         ["new-address-alone"] = new(IdentityDrills.SingleMemberMovesAsync) { Members = "a", WritesAt = "a" },

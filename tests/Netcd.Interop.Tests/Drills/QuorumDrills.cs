@@ -65,6 +65,50 @@ internal static class QuorumDrills
         await AddAsync(person, "bc", split);
     }
 
+    /// <summary>Two members return to disk images, and reuse the third's terms and indexes for other writes.</summary>
+    public static async Task RolledBackMajorityAsync(Operator person)
+    {
+        DrillCluster cluster = person.Cluster;
+        await person.Writer.PauseForAsync(async () =>
+        {
+            await cluster.KillAsync("abc");
+            await cluster.RunAsync("for m in a b; do cp -a out/$m/data $m.image; done");
+            await StartAsync("abc");
+            await cluster.RunAsync(
+                $"etcdctl put /only-on-c saved && etcdctl --endpoints={cluster.ClientUrl('c')} put /synced x");
+            await cluster.KillAsync("abc");
+            await cluster.RunAsync("for m in a b; do rm -r out/$m/data && mv $m.image out/$m/data; done");
+            await StartAsync("ab");
+        });
+        for (int i = 0; i < 20; i++)
+        {
+            await person.Writer.ExpectAsync(succeeds: true);
+        }
+
+        await cluster.RestartAsync("c");
+        Task<int> exit = cluster['c'].ExitAsync();
+        if (await Task.WhenAny(cluster['c'].LineAsync("different keys"), exit) == exit || exit.IsCompleted)
+        {
+            // A split vote has given the majority another term, so the logs themselves contradict each other.
+            Assert.Contains("etcdctl member remove", cluster['c'].Text);
+            await person.ReplaceAsync('c', "etcdctl member replace c");
+            return;
+        }
+
+        Advice doctor = await person.DiagnoseAsync("degraded", "(?s)c has different keys than the majority.*revision");
+        ShellJob read = cluster.Start($"etcdctl --endpoints={cluster.ClientUrl('c')} --command-timeout=2s get /synced");
+        Assert.NotEqual(0, await read.ExitAsync());
+        await cluster.RunAsync($"{doctor.Command("snapshot save")} && grep -q /only-on-c divergent-*.db");
+        await cluster.KillAsync("c");
+        await person.ReplaceAsync('c', doctor.Command("member replace"));
+
+        async Task StartAsync(string members)
+        {
+            await cluster.RestartAsync(members);
+            await Task.WhenAll(members.Select(member => cluster[member].LineAsync("ready to serve client")));
+        }
+    }
+
     public static async Task TakeoverAtBothSitesAsync(Operator person)
     {
         // The sites take turns running, so each sees what it would see across a broken link.

@@ -60,6 +60,9 @@ public sealed partial class SimMachine
     /// <summary>Counts starts.</summary>
     public int Incarnation { get; private set; }
 
+    /// <summary>Changes the messages that the member receives, to plant a wrong write. It is null in runs.</summary>
+    public Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? FaultyMemory { get; set; }
+
     /// <summary>Whether clients can connect.</summary>
     public bool IsServing { get; private set; }
 

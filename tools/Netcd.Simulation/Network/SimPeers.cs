@@ -183,7 +183,7 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
             return;
         }
 
-        if (!RaftCodec.TryDecodeMessage(bytes, out Message message))
+        if (!RaftCodec.TryDecodeMessage(Machine.FaultyMemory?.Invoke(bytes) ?? bytes, out Message message))
         {
             _cluster.Violations.Add("message codec", $"{Machine.Name} cannot read a message of {from.Name}");
             return;

@@ -158,6 +158,14 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
                 cluster.Violations.Add("sound database", $"{machine.Name}: {problem}");
             }
 
+            var scan = new FingerprintScan(member.Store);
+            scan.Step(long.MaxValue);
+            if (scan.Result is var (revision, running, recomputed) && running != recomputed)
+            {
+                cluster.Violations.Add(
+                    "fingerprint", $"{machine.Name} has {running} at revision {revision}, not {recomputed}");
+            }
+
             if (first is not { } other)
             {
                 first = (machine.Name, hash, rest);
