@@ -134,4 +134,4 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "etcd member {{ $labels.member_id }} has different keys than the other members"
-          description: "Compare them with `etcdctl endpoint hashkv --cluster`, then replace the member that differs."
+          description: "Run `etcdctl doctor` for the steps that save its data and replace it. ID 0 means no majority."

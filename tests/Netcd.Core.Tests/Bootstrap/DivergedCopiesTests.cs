@@ -41,7 +41,7 @@ public sealed class DivergedCopiesTests
         cluster.Schedule.Run(
             () => newer.IsAnnounced || newer.Member!.Faulted.IsCompleted || newer.Member.RefusesKeys.IsCompleted,
             TimeSpan.FromSeconds(60));
-        if (newer.Member!.State.Rules.KeepsOwnData)
+        if (newer.Member!.State.Rules.KeepsOwnData && !newer.Log.Has("applying snapshot"))
         {
             Assert.Equal("v", newer.Local("k39"));
             return;
