@@ -8,7 +8,7 @@
 #
 # A run resumes from the inputs that earlier runs left in OUT.
 #
-# Targets: http2 http1 json protobuf peer wal bolt backup dns jwt
+# Targets: http2 http1 json protobuf peer wal bolt backup dns jwt x509
 set -uo pipefail
 shopt -s nullglob
 out=$(realpath -m "${OUT:-$(dirname "$0")/../artifacts/fuzz}")

@@ -34,15 +34,15 @@ internal sealed class TlsSettings
 
     /// <summary>The settings of one connection.</summary>
     /// <param name="host">Host of the endpoint.</param>
-    public SslClientAuthenticationOptions For(string host) => new()
+    public SslClientAuthenticationOptions For(string host) => new SslClientAuthenticationOptions
     {
-        TargetHost = (_options.ServerName ?? host).TrimEnd('.'),
         ApplicationProtocols = [SslApplicationProtocol.Http2],
+        CipherSuitesPolicy = DefaultCipherSuites.Policy,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
         ClientCertificateContext = _certificate?.Invoke(),
         CertificateChainPolicy = Policy(),
         RemoteCertificateValidationCallback = Accept,
-    };
+    }.WithTarget(_options.ServerName ?? host);
 
     private X509ChainPolicy Policy()
     {
@@ -59,20 +59,18 @@ internal sealed class TlsSettings
     /// <exception cref="AuthenticationException">The server is refused; says why.</exception>
     private bool Accept(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
-        if (_options.InsecureSkipVerify)
+        try
         {
-            return true;
+            return _options.InsecureSkipVerify || CertificateTrust.AcceptServer(sender, shown, chain, errors);
         }
-
-        string? refused = shown is not X509Certificate2 certificate ? "the server shows no certificate"
-            : CertificateTrust.Refuse(certificate, chain, errors) is { } reason ? reason + Remedy(reason)
-            : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? ServerNames.Mismatch(certificate, (sender as SslStream)?.TargetHostName ?? "")
-            : null;
-        return refused is null ? true : throw new AuthenticationException($"tls: failed to verify certificate: {refused}");
+        catch (AuthenticationException e)
+        {
+            throw new AuthenticationException($"tls: failed to verify certificate: {e.Message}{Remedy(e.Message)}");
+        }
     }
 
     private string Remedy(string reason) =>
-        reason != CertificateTrust.UnknownAuthority ? ""
+        !reason.StartsWith(CertificateTrust.UnknownAuthority, StringComparison.Ordinal) ? ""
         : _options.CaFile is { } file ? $" (it is not in {file})"
         : _options.CaCertificates is not null ? " (it is not in Tls.CaCertificates)"
         : " (this machine does not trust the CA; pass its certificate with Tls.CaFile or --cacert)";

@@ -20,6 +20,7 @@ public abstract class FuzzTarget
         ["backup"] = () => new BackupTarget(),
         ["dns"] = () => new DnsTarget(),
         ["jwt"] = () => new JwtTarget(),
+        ["x509"] = () => new CertificateTarget(),
     };
 
     /// <summary>Words of the format, which the fuzzer would rarely guess.</summary>

@@ -1,5 +1,7 @@
+using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Telemetry.Logging;
@@ -7,62 +9,91 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Rpc.Certificates;
 
 /// <summary>A certificate with its key and the intermediate certificates that are sent along. Thread-safe.</summary>
-/// <param name="certFile">The certificate, then the intermediates, as PEM.</param>
-/// <param name="keyFile">The key as PEM, not encrypted; may be the same file.</param>
-/// <param name="log">Gets a line for each change.</param>
-/// <exception cref="InvalidDataException">A file is missing or broken, or they do not belong together.</exception>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CertificateSource(string certFile, string keyFile, ILog log)
+public sealed class CertificateSource
 {
-    private readonly WatchedFiles<SslStreamCertificateContext> _files = new([certFile, keyFile], static files => Load(files[0], files[1]), log);
+    private readonly WatchedFiles<Loaded> _files;
+
+    /// <summary>Reads the files.</summary>
+    /// <param name="certFile">The certificate, then the intermediates, as PEM.</param>
+    /// <param name="keyFile">The key as PEM, not encrypted; may be the same file.</param>
+    /// <param name="log">Gets a line for each change.</param>
+    /// <exception cref="InvalidDataException">A file is missing or broken, or they do not belong together.</exception>
+    public CertificateSource(string certFile, string keyFile, ILog log)
+        : this(certFile, keyFile, log, rehearse: null)
+    {
+    }
+
+    /// <summary>Reads the files, and refuses every version of them for which a handshake returns a failure.</summary>
+    internal CertificateSource(
+        string certFile, string keyFile, ILog log, Func<SslStreamCertificateContext, string?>? rehearse) =>
+        _files = new([certFile, keyFile], files => Load(files[0], files[1], rehearse), log);
 
     /// <summary>What new connections use.</summary>
-    public SslStreamCertificateContext Current => _files.Current;
+    public SslStreamCertificateContext Current => _files.Current.Context;
 
-    private static SslStreamCertificateContext Load(PemFile certificates, PemFile key)
+    /// <summary>When the certificate or one of its issuers expires. The rest of the file does not count.</summary>
+    internal DateTimeOffset End => _files.Current.End;
+
+    private static Loaded Load(PemFile certificates, PemFile key, Func<SslStreamCertificateContext, string?>? rehearse)
     {
-        X509Certificate2Collection chain = certificates.Certificates();
-        X509Certificate2 first = chain[0];
-        chain.RemoveAt(0);
+        X509Certificate2Collection others = certificates.Certificates();
+        X509Certificate2 leaf = others[0];
+        others.RemoveAt(0);
+        SslStreamCertificateContext context;
         try
         {
-            return Ed25519Certificate.Is(first)
-                ? Ed25519Certificate.WithKey(first, chain, key.Path)
-                : SslStreamCertificateContext.Create(
-                    SchannelKeys.MakeUsable(X509Certificate2.CreateFromPem(certificates.Text, key.Text)),
-                    chain,
-                    offline: true);
+            context = Ed25519Certificate.Is(leaf)
+                ? Ed25519Certificate.WithKey(leaf, others, key)
+                : SslStreamCertificateContext.Create(PrivateKeyFile.Join(leaf, key), others, offline: true);
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException or NotSupportedException)
         {
-            throw new InvalidDataException($"certificate {certificates.Path} and key {key.Path} cannot be used together: {Reason(key, e)}", e);
+            throw new InvalidDataException(
+                $"certificate {certificates.Path} and key {key.Path} cannot be used together: {e.Message}", e);
         }
+
+        DateTime end = context.IntermediateCertificates.Append(leaf).Min(static c => c.NotAfter.ToUniversalTime());
+        SendAsInFile(context, others);
+        return rehearse?.Invoke(context) is not { } failure ? new(context, end) : throw new InvalidDataException(
+            $"this system's OpenSSL refuses to use certificate {certificates.Path} with key {key.Path}: {failure}. "
+            + "Issue the certificate and its CAs with stronger keys and signatures, such as ECDSA P-256 with SHA-256 "
+            + "and the key usage digitalSignature, or lower the security level (SECLEVEL) in openssl.cnf");
     }
 
-    private static string Reason(PemFile key, Exception e)
+    /// <summary>
+    /// .NET sends only the one path that it has built, but the other side may need another certificate of the file,
+    /// such as a cross-signed one. There is no public way to change that. On Windows, Schannel builds the path itself.
+    /// </summary>
+    private static void SendAsInFile(SslStreamCertificateContext context, X509Certificate2Collection others)
     {
-        string text = key.Text;
-        return !text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? $"{key.Path} holds no private key in PEM form"
-            : text.Contains("ENCRYPTED", StringComparison.Ordinal) ? "the key has a password; `openssl pkey` writes it without one"
-            : IsReadable(text) ? "tls: private key does not match public key (the certificate of the key comes first in its file, then its issuers)"
-            : e.Message;
-    }
-
-    private static bool IsReadable(string key) => CanImport(ECDsa.Create(), key) || CanImport(RSA.Create(), key);
-
-    private static bool CanImport(AsymmetricAlgorithm algorithm, string key)
-    {
-        using (algorithm)
+        ReadOnlyCollection<X509Certificate2> built = context.IntermediateCertificates;
+        if (OperatingSystem.IsWindows() || built.Select(Bytes).SequenceEqual(others.Select(Bytes)))
         {
-            try
-            {
-                algorithm.ImportFromPem(key);
-                return true;
-            }
-            catch (Exception e) when (e is CryptographicException or ArgumentException)
-            {
-                return false;
-            }
+            return;
         }
+
+        try
+        {
+            Intermediates(context) = new([.. others]);
+        }
+        catch (MissingFieldException)
+        {
+            // Another version of .NET still sends its own path, which is all that nearly every peer needs.
+            return;
+        }
+
+        // OpenSSL refuses to send a weak certificate, such as an old root, even if the path does not need it.
+        if (OperatingSystem.IsLinux() && LoopbackHandshake.Failure(context) is not null)
+        {
+            Intermediates(context) = built;
+        }
+
+        static string Bytes(X509Certificate2 certificate) => Convert.ToBase64String(certificate.RawDataMemory.Span);
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "<IntermediateCertificates>k__BackingField")]
+    private static extern ref ReadOnlyCollection<X509Certificate2> Intermediates(SslStreamCertificateContext context);
+
+    private sealed record Loaded(SslStreamCertificateContext Context, DateTimeOffset End);
 }

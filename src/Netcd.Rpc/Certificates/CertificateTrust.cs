@@ -1,21 +1,27 @@
 using System.ComponentModel;
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates.Verification;
+using static Netcd.Rpc.Certificates.Verification.Rule;
 
 namespace Netcd.Rpc.Certificates;
 
 /// <summary>
-/// Whether the chain of a certificate leads to an authority that is trusted. Unlike .NET, and like Go, it need not end in a root: each certificate
-/// of the trusted file is an end, what lies behind it does not count. Pure.
+/// Decides whether the certificate of a handshake is trusted. If the chain's policy has its own trusted certificates,
+/// the rules are those of Go, on every platform. Otherwise, the platform verifies the chain. Thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CertificateTrust
 {
-    /// <summary>Why a certificate is refused when nobody who is trusted vouches for it.</summary>
-    public const string UnknownAuthority = "x509: certificate signed by unknown authority";
+    /// <summary>The start of the reason for refusing a certificate that no trusted CA has issued.</summary>
+    public const string UnknownAuthority = Prefix + ChainVerifier.UnknownAuthority;
 
-    private const X509ChainStatusFlags NoRoot = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
+    private const string Prefix = "x509: ";
+
+    private static readonly ConditionalWeakTable<X509Certificate2, Anchor> Anchors = [];
 
     /// <summary>Validates the name and the chain of a server's certificate, as the callback of a TLS client.</summary>
     /// <returns>Always true.</returns>
@@ -23,89 +29,92 @@ public static class CertificateTrust
     public static bool AcceptServer(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
     {
         string? refusal = presented is not X509Certificate2 certificate ? "the server presented no certificate"
-            : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                ? ServerNames.Mismatch(certificate, (sender as SslStream)?.TargetHostName ?? "")
-            : Refuse(certificate, chain, errors);
+            : ServerNames.Refuse(certificate, TargetName.Of(sender)) ?? Refuse(certificate, chain, errors);
         return refusal is null ? true : throw new AuthenticationException(refusal);
     }
 
-    /// <summary>Judges what a handshake found; names are not looked at.</summary>
+    /// <summary>Verifies a certificate's chain, but not its host names.</summary>
     /// <param name="certificate">The certificate of the other side.</param>
-    /// <param name="chain">The chain that was built for it, with the policy it was built by.</param>
-    /// <param name="errors">What the handshake found wrong.</param>
-    /// <returns>Null when it is trusted, otherwise the reason in Go's words.</returns>
+    /// <param name="chain">The chain of the handshake, whose policy has the other presented certificates.</param>
+    /// <param name="errors">The platform's verdict, which counts only for the system's trust store.</param>
+    /// <returns>Null if it is trusted. Otherwise, the reason, which starts with Go's words.</returns>
     public static string? Refuse(X509Certificate2 certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        if (!errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
+        bool isAcceptedByPlatform = !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors);
+        if (chain is null)
         {
+            return isAcceptedByPlatform ? null : UnknownAuthority;
+        }
+
+        X509ChainPolicy policy = chain.ChainPolicy;
+        DateTimeOffset now = policy.VerificationTimeIgnored
+            ? DateTimeOffset.UtcNow
+            : policy.VerificationTime.ToUniversalTime();
+        try
+        {
+            return policy.TrustMode == X509ChainTrustMode.CustomRootTrust
+                ? RefuseByOwnRules(certificate, policy, now)
+                : RefuseByPlatform(chain, isAcceptedByPlatform, now);
+        }
+        catch (ViolationException e)
+        {
+            return Prefix + e.Message;
+        }
+    }
+
+    private static string? RefuseByOwnRules(X509Certificate2 certificate, X509ChainPolicy policy, DateTimeOffset now)
+    {
+        Anchor[] anchors = [.. policy.CustomTrustStore.Select(static each => Anchors.GetValue(each, Anchor.Of))];
+        IEnumerable<X509Certificate2> others =
+            policy.ExtraStore.Where(each => !each.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
+        try
+        {
+            ChainVerifier.Verify(
+                [.. others.Prepend(certificate).Select(static each => ParsedCertificate.Parse(each.RawDataMemory))],
+                [.. anchors.Select(static anchor => anchor.Parsed).OfType<ParsedCertificate>()],
+                [.. policy.ApplicationPolicy.Cast<Oid>().Select(static usage => usage.Value ?? "")],
+                now);
             return null;
         }
-
-        if (chain?.ChainPolicy.TrustMode != X509ChainTrustMode.CustomRootTrust)
+        catch (ViolationException e) when (
+            e.Message.StartsWith(ChainVerifier.UnknownAuthority, StringComparison.Ordinal)
+            && Array.Find(anchors, static anchor => anchor.Parsed is null) is { } ignored)
         {
-            return Words(chain is null ? NoRoot : Flags(chain.ChainStatus));
+            return $"{Prefix}{e.Message}; a trusted certificate was ignored: {ignored.Problem}";
         }
-
-        X509Certificate2Collection trusted = chain.ChainPolicy.CustomTrustStore;
-        X509ChainStatusFlags found = Problem(chain, trusted);
-        return found == X509ChainStatusFlags.NoError || HasOtherWay(certificate, chain.ChainPolicy, trusted) ? null : Words(found);
     }
 
-    /// <summary>What is wrong between the certificate and the first one that is trusted.</summary>
-    private static X509ChainStatusFlags Problem(X509Chain chain, X509Certificate2Collection trusted)
+    private static string? RefuseByPlatform(X509Chain chain, bool isAccepted, DateTimeOffset now)
     {
-        X509ChainStatusFlags ofElements = Flags(chain.ChainElements.SelectMany(static element => element.ChainElementStatus));
-        X509ChainStatusFlags ofAll = Flags(chain.ChainStatus) & ~ofElements & ~NoRoot;
-        if (ofAll != X509ChainStatusFlags.NoError)
+        X509ChainStatusFlags problems =
+            chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, static (all, status) => all | status.Status);
+
+        // .NET gives OpenSSL the local time, which is off by hours if it and the C library disagree about the zone.
+        foreach (X509Certificate2 each in chain.ChainElements.Select(static element => element.Certificate))
         {
-            return ofAll;
+            ChainVerifier.CheckDates(
+                Printable(each.Subject), each.NotBefore.ToUniversalTime(), each.NotAfter.ToUniversalTime(), now);
         }
 
-        foreach (X509ChainElement element in chain.ChainElements)
-        {
-            X509ChainStatusFlags problem = Flags(element.ChainElementStatus) & ~NoRoot;
-            if (problem != X509ChainStatusFlags.NoError)
-            {
-                return problem;
-            }
-
-            // Byte by byte: .NET's comparison looks at issuer and serial number only, which anybody can copy.
-            if (trusted.Any(each => each.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span)))
-            {
-                return X509ChainStatusFlags.NoError;
-            }
-        }
-
-        return NoRoot;
+        return isAccepted || (OperatingSystem.IsLinux() && problems == X509ChainStatusFlags.NotTimeValid) ? null
+            : problems.HasFlag(X509ChainStatusFlags.NotValidForUsage)
+                ? Prefix + "certificate specifies an incompatible key usage"
+            : UnknownAuthority;
     }
 
-    /// <summary>
-    /// Of several authorities with one name (an old and a new one, while certificates are renewed) only one was tried: whether another one
-    /// vouches for the certificate.
-    /// </summary>
-    private static bool HasOtherWay(X509Certificate2 certificate, X509ChainPolicy policy, X509Certificate2Collection trusted)
+    /// <summary>A trusted certificate. A malformed one vouches for nothing, but the others still count.</summary>
+    private sealed record Anchor(ParsedCertificate? Parsed, string Problem)
     {
-        IEnumerable<X509Certificate2> twins = trusted.GroupBy(static each => Convert.ToHexString(each.SubjectName.RawData)).Where(static same => same.Count() > 1).SelectMany(static same => same);
-        foreach (X509Certificate2 twin in twins)
+        public static Anchor Of(X509Certificate2 certificate)
         {
-            using var chain = new X509Chain { ChainPolicy = policy.Clone() };
-            chain.ChainPolicy.CustomTrustStore.Clear();
-            chain.ChainPolicy.CustomTrustStore.Add(twin);
-            chain.Build(certificate);
-            if (Problem(chain, chain.ChainPolicy.CustomTrustStore) == X509ChainStatusFlags.NoError)
+            try
             {
-                return true;
+                return new(ParsedCertificate.Parse(certificate.RawData), "");
+            }
+            catch (ViolationException e)
+            {
+                return new(null, e.Message);
             }
         }
-
-        return false;
     }
-
-    private static X509ChainStatusFlags Flags(IEnumerable<X509ChainStatus> statuses) =>
-        statuses.Aggregate(X509ChainStatusFlags.NoError, static (all, status) => all | status.Status);
-
-    private static string Words(X509ChainStatusFlags problem) =>
-        problem.HasFlag(X509ChainStatusFlags.NotTimeValid) ? "x509: certificate has expired or is not yet valid"
-        : problem.HasFlag(X509ChainStatusFlags.NotValidForUsage) ? "x509: certificate specifies an incompatible key usage"
-        : UnknownAuthority;
 }

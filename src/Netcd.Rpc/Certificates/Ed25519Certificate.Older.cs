@@ -11,7 +11,8 @@ internal static class Ed25519Certificate
     public static bool Is(X509Certificate2 certificate) => certificate.GetKeyAlgorithm() == "1.3.101.112";
 
     /// <summary>Refuses it.</summary>
-    public static SslStreamCertificateContext WithKey(X509Certificate2 certificate, X509Certificate2Collection intermediates, string keyFile) =>
-        throw new NotSupportedException($"{keyFile}: keys of the kind Ed25519 need .NET 10; take an ECDSA or RSA key");
+    public static SslStreamCertificateContext WithKey(
+        X509Certificate2 certificate, X509Certificate2Collection intermediates, PemFile keyFile) =>
+        throw new NotSupportedException("keys of the kind Ed25519 need .NET 10; take an ECDSA or RSA key");
 }
 #endif

@@ -1,8 +1,10 @@
 #if NET10_0_OR_GREATER
+using System.Formats.Asn1;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates.Verification;
 
 namespace Netcd.Rpc.Certificates;
 
@@ -22,7 +24,8 @@ internal static class Ed25519Certificate
     /// <summary>Joins a certificate and its key.</summary>
     /// <exception cref="CryptographicException">They do not belong together.</exception>
     /// <exception cref="NotSupportedException">The system cannot do it; says what to do.</exception>
-    public static SslStreamCertificateContext WithKey(X509Certificate2 certificate, X509Certificate2Collection intermediates, string keyFile)
+    public static SslStreamCertificateContext WithKey(
+        X509Certificate2 certificate, X509Certificate2Collection intermediates, PemFile keyFile)
     {
         if (!OperatingSystem.IsLinux())
         {
@@ -32,7 +35,9 @@ internal static class Ed25519Certificate
         SslStreamCertificateContext context;
         try
         {
-            SafeEvpPKeyHandle key = SafeEvpPKeyHandle.OpenKeyFromProvider("default", Path.GetFullPath(keyFile));
+            byte[] seed = PrivateKeyFile.KeysOf(keyFile).Select(SeedOf).FirstOrDefault(static each => each is not null)
+                ?? throw new CryptographicException(PrivateKeyFile.Mismatch);
+            var key = new SafeEvpPKeyHandle(OpenSslEd25519.ImportPrivateKey(seed), ownsHandle: true);
             using var standIn = new ECDsaOpenSsl(ECCurve.NamedCurves.nistP256);
             SetPrivateKey(Reader(certificate), standIn.DuplicateKeyHandle());
             KeyAlgorithm(certificate) = EllipticCurve;
@@ -46,7 +51,25 @@ internal static class Ed25519Certificate
             throw new NotSupportedException($"keys of the kind Ed25519 cannot be used with this version of .NET and OpenSSL ({e.Message}); take an ECDSA or RSA key", e);
         }
 
-        return LoopbackHandshake.Succeeds(context) ? context : throw new CryptographicException("tls: private key does not match public key");
+        return LoopbackHandshake.Failure(context) is not { } failure ? context
+            : throw new CryptographicException($"{PrivateKeyFile.Mismatch}, or OpenSSL refuses it: {failure}");
+    }
+
+    /// <summary>Returns the private key in PKCS #8 data (RFC 8410, 7), or null if that is of another kind.</summary>
+    private static byte[]? SeedOf(byte[] encoded)
+    {
+        try
+        {
+            AsnReader info = new AsnReader(encoded, AsnEncodingRules.DER).ReadSequence();
+            info.ReadInteger();
+            return info.ReadSequence().ReadObjectIdentifier() == Ed25519
+                ? new AsnReader(info.ReadOctetString(), AsnEncodingRules.DER).ReadOctetString()
+                : null;
+        }
+        catch (AsnContentException)
+        {
+            return null;
+        }
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Pal")]

@@ -1,42 +1,64 @@
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Connections;
 
 namespace Netcd.Rpc.Certificates;
 
-/// <summary>A handshake between two ends in memory, to see whether a certificate works with its key.</summary>
+/// <summary>A handshake in memory, which shows whether the system's TLS library can use a certificate.</summary>
 internal static class LoopbackHandshake
 {
     // Both ends run on the calling thread.
-    private static readonly PipeOptions Inline = new(readerScheduler: PipeScheduler.Inline, writerScheduler: PipeScheduler.Inline, useSynchronizationContext: false);
+    private static readonly PipeOptions Inline = new(
+        readerScheduler: PipeScheduler.Inline, writerScheduler: PipeScheduler.Inline, useSynchronizationContext: false);
 
-    /// <summary>Whether a server with this certificate can be talked to.</summary>
-    public static bool Succeeds(SslStreamCertificateContext certificate)
+    /// <summary>Returns null if a server can use the certificate, and otherwise the library's reason.</summary>
+    public static string? Failure(SslStreamCertificateContext certificate, SslProtocols versions = SslProtocols.None)
     {
         (Stream asking, Stream answering) = InProcessConnection.Create(Inline);
-        var server = new SslStream(answering);
-        var client = new SslStream(asking);
-        Task<bool> served = EndAsync(server, server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificateContext = certificate }));
-        Task<bool> asked = EndAsync(client, client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = "localhost", RemoteCertificateValidationCallback = static (_, _, _, _) => true }));
-        bool succeeded = Task.WhenAll(served, asked).GetAwaiter().GetResult().All(static each => each);
-        server.Dispose();
-        client.Dispose();
-        return succeeded;
+        using var server = new SslStream(answering);
+        using var client = new SslStream(asking);
+
+        // Without resumption, .NET neither uses nor keeps a cached context, which could have another key or chain.
+        Task<string?> served = EndAsync(server, () => server.AuthenticateAsServerAsync(
+            new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = certificate,
+                EnabledSslProtocols = versions,
+                AllowTlsResume = false,
+            }));
+        Task<string?> asked = EndAsync(client, () => client.AuthenticateAsClientAsync(
+            new SslClientAuthenticationOptions
+            {
+                TargetHost = "localhost",
+                EnabledSslProtocols = versions,
+                AllowTlsResume = false,
+                CertificateChainPolicy = new X509ChainPolicy
+                {
+                    TrustMode = X509ChainTrustMode.CustomRootTrust,
+                    RevocationMode = X509RevocationMode.NoCheck,
+                    DisableCertificateDownloads = true,
+                },
+                RemoteCertificateValidationCallback = static (_, _, _, _) => true,
+            }));
+        return Array.Find(Task.WhenAll(served, asked).GetAwaiter().GetResult(), static failure => failure is not null);
     }
 
-    private static async Task<bool> EndAsync(SslStream end, Task handshake)
+    private static async Task<string?> EndAsync(SslStream end, Func<Task> handshake)
     {
         try
         {
-            await handshake.ConfigureAwait(false);
-            return true;
+            await handshake().ConfigureAwait(false);
+            return null;
         }
-        catch (Exception e) when (e is AuthenticationException or IOException or InvalidOperationException)
+        catch (Exception e) when (
+            e is AuthenticationException or IOException or InvalidOperationException or CryptographicException)
         {
             // The other end must not wait for this one.
             await end.DisposeAsync().ConfigureAwait(false);
-            return false;
+            return e.GetBaseException().Message.TrimEnd('.');
         }
     }
 }

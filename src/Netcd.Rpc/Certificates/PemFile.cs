@@ -35,7 +35,7 @@ public sealed class PemFile
                 return drained;
             }
 
-            using FileStream file = File.OpenRead(path);
+            using FileStream file = SharedFile.OpenRead(path);
             using var content = new MemoryStream();
             file.CopyTo(content);
             var read = new PemFile(path, content.ToArray());

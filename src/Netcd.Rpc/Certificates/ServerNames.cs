@@ -1,21 +1,28 @@
 using System.ComponentModel;
-using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates.Verification;
 
 namespace Netcd.Rpc.Certificates;
 
-/// <summary>The names that a server's certificate is for. Pure.</summary>
+/// <summary>Compares the names in a certificate with a host, by Go's rules. Pure.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServerNames
 {
     /// <summary>Says, in Go's words, that a certificate is not for a host.</summary>
-    public static string Mismatch(X509Certificate2 certificate, string host)
+    public static string Mismatch(X509Certificate2 certificate, string host) =>
+        Refuse(certificate, host) ?? $"x509: certificate is not valid for {host}";
+
+    /// <summary>Returns null if a certificate is for a host name or address, and otherwise the reason.</summary>
+    internal static string? Refuse(X509Certificate2 certificate, string host)
     {
-        X509SubjectAlternativeNameExtension? names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
-        bool isAddress = IPAddress.TryParse(host, out _);
-        string[] valid = names is null ? [] : isAddress ? [.. names.EnumerateIPAddresses().Select(static address => address.ToString())] : [.. names.EnumerateDnsNames()];
-        return valid.Length > 0 ? $"x509: certificate is valid for {string.Join(", ", valid)}, not {host}"
-            : isAddress ? $"x509: cannot validate certificate for {host} because it doesn't contain any IP SANs"
-            : $"x509: certificate is not valid for any names, but wanted to match {host}";
+        try
+        {
+            AlternativeNames names = ParsedCertificate.Parse(certificate.RawDataMemory).Extensions.Names;
+            return names.Match(host) ? null : "x509: " + names.Mismatch(host);
+        }
+        catch (Rule.ViolationException e)
+        {
+            return "x509: " + e.Message;
+        }
     }
 }

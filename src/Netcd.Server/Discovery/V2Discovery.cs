@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
@@ -48,7 +49,7 @@ public sealed class V2Discovery(string url, string proxy, ILog log, TimeProvider
 
     private HttpClient NewClient()
     {
-        var handler = new SocketsHttpHandler();
+        var handler = new SocketsHttpHandler { SslOptions = SystemTrust.ForClient() };
         handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         if (proxy.Length > 0)
         {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Primitives.GoText;
+using Netcd.Rpc.Certificates;
 
 namespace Netcd.Server.Jwt;
 
@@ -59,5 +60,5 @@ internal sealed record JwtOptions(JwtKey Key, TimeSpan Ttl, IReadOnlyList<string
     }
 
     private static byte[] FileOf(Dictionary<string, string> options, string name) =>
-        options.GetValueOrDefault(name, "") is { Length: > 0 } path ? File.ReadAllBytes(path) : [];
+        options.GetValueOrDefault(name, "") is { Length: > 0 } path ? SharedFile.ReadAllBytes(path) : [];
 }

@@ -33,6 +33,15 @@ internal sealed class CertificateCheck(EtcdOptions options, DateTimeOffset now, 
         return rules.Refuse(own.TargetCertificate, chain, errors);
     }
 
+    /// <summary>
+    /// Returns whether a CA file lists the certificates of members rather than a CA. It need not list this member's
+    /// own. `openssl req -x509` marks a member's self-signed certificate as a CA, so host names also count for those.
+    /// </summary>
+    private static bool ListsMembers(X509Certificate2Collection trusted, X509Certificate2 own) =>
+        trusted.Any(each => each.Extensions.OfType<X509SubjectAlternativeNameExtension>().Any()
+            && (own.SubjectName.RawData.AsSpan().SequenceEqual(own.IssuerName.RawData)
+                || !each.Extensions.OfType<X509BasicConstraintsExtension>().Any(static c => c.CertificateAuthority)));
+
     private void CheckClientPort()
     {
         (UrlOptions urls, TlsEndpointOptions files) = (options.Urls, options.Tls.Client);
@@ -42,7 +51,8 @@ internal sealed class CertificateCheck(EtcdOptions options, DateTimeOffset now, 
             .. urls.ListenMetrics.Where(static url => url.IsSecure),
         ];
         new ClientListeners(options, TlsEndpoint.OfClients(options, report), report).Add([], listened, "", null, null);
-        if (Load(files, "--cert-file", listened, urls.AdvertiseClient) is { } port && files.TrustedCaFile.Length > 0
+        if (Load(files, "--cert-file", listened, urls.AdvertiseClient, isOneNeeded: false) is { } port
+            && files.TrustedCaFile.Length > 0
             && Refuse(port.Own.Current, port.Trusted.PolicyForServers(), new([], [], null)) is { } refusal)
         {
             // This CA verifies the clients, which may verify the server with another one.
@@ -61,22 +71,35 @@ internal sealed class CertificateCheck(EtcdOptions options, DateTimeOffset now, 
             PeerListeners.Check(url, options, tls, report);
         }
 
-        if (Load(files, "--peer-cert-file", options.Urls.ListenPeer, options.Urls.AdvertisePeer) is not { } port)
+        if (Load(files, "--peer-cert-file", options.Urls.ListenPeer, options.Urls.AdvertisePeer, HasPeers())
+            is not { } port)
         {
             return;
         }
 
         // A member's lists of allowed names need not include its own.
         var rules = new ClientCertificateRules([], [], files.CrlFile.Length > 0 ? new(files.CrlFile, report) : null);
-        Report(files.CertFile, Refuse(port.Own.Current, port.Trusted.PolicyForServers(), rules));
+        Judge(files.CertFile, port.Own.Current, port.Trusted.PolicyForServers);
         if (tls!.RequiresClientCertificate)
         {
             string outgoing = files.ClientCertFile.Length > 0 ? files.ClientCertFile : files.CertFile;
-            Report(outgoing, Refuse(port.Outgoing.Current, port.Trusted.PolicyForClients(), rules));
+            Judge(outgoing, port.Outgoing.Current, port.Trusted.PolicyForClients);
         }
 
-        void Report(string path, string? refusal)
+        void Judge(string path, SslStreamCertificateContext own, Func<X509ChainPolicy> newPolicy)
         {
+            string? refusal = Refuse(own, newPolicy(), rules);
+            X509ChainPolicy ofPeers = newPolicy();
+            if (refusal?.Contains(CertificateTrust.UnknownAuthority, StringComparison.Ordinal) == true
+                && ListsMembers(ofPeers.CustomTrustStore, own.TargetCertificate))
+            {
+                report.Add(
+                    FindingKind.Unchecked,
+                    $"{files.TrustedCaFile} lists the certificates of other members, so theirs must list {path}");
+                ofPeers.CustomTrustStore.Add(own.TargetCertificate);
+                refusal = Refuse(own, ofPeers, rules);
+            }
+
             if (refusal is not null)
             {
                 string trusted = files.TrustedCaFile.Length > 0 ? $"the CA {files.TrustedCaFile}" : "the system's CAs";
@@ -88,16 +111,28 @@ internal sealed class CertificateCheck(EtcdOptions options, DateTimeOffset now, 
         }
     }
 
-    /// <summary>Checks the names and the start of the validity. Returns null if no URL uses the files.</summary>
+    /// <summary>Returns false if the flags describe a cluster of one member, whose peer URLs are never used.</summary>
+    private bool HasPeers() =>
+        options.Cluster is not { IsNew: true, StatefulSet: "", InitialCluster: { Length: > 0 } members }
+        || members.Split(',').Select(static member => member.Split('=')[0].Trim()).Distinct().Count() > 1;
+
+    /// <summary>
+    /// Checks the names and the start of the validity. Returns null if no URL uses the files. An advertised name that
+    /// the certificate lacks may be unused, so it is an error only if one of the URLs is needed and none can work.
+    /// </summary>
     private EndpointCertificates? Load(
-        TlsEndpointOptions files, string flag, IEnumerable<EtcdUrl> listened, IEnumerable<EtcdUrl> advertised)
+        TlsEndpointOptions files,
+        string flag,
+        IEnumerable<EtcdUrl> listened,
+        IReadOnlyList<EtcdUrl> advertised,
+        bool isOneNeeded)
     {
         if (!listened.Any(static url => url.IsSecure))
         {
             return null;
         }
 
-        var port = new EndpointCertificates(files, report);
+        var port = new EndpointCertificates(files, TlsProtocolChoice.Versions(options.Tls), report);
         X509Certificate2 own = port.Own.Current.TargetCertificate;
         if (own.NotBefore > now)
         {
@@ -106,16 +141,17 @@ internal sealed class CertificateCheck(EtcdOptions options, DateTimeOffset now, 
                 $"{flag} {files.CertFile} is not valid until {own.NotBefore.ToUniversalTime():u}; check the clock");
         }
 
-        foreach (EtcdUrl url in advertised.Where(static url => url.Scheme == "https"))
+        EtcdUrl[] unmatched =
+            [.. advertised.Where(url => url.Scheme == "https" && ServerNames.Refuse(own, url.HostName) is not null)];
+        bool isUnreachable = isOneNeeded && unmatched.Length == advertised.Count;
+        foreach (EtcdUrl url in unmatched)
         {
-            if (!own.MatchesHostname(url.HostName, allowWildcards: true, allowCommonName: false))
-            {
-                // No client connects to a wildcard address.
-                report.Add(
-                    url.HostName is "0.0.0.0" or "::" ? FindingKind.Warning : FindingKind.Error,
-                    $"{flag} {files.CertFile} does not match the advertised URL {url}: "
-                    + $"{ServerNames.Mismatch(own, url.HostName)}. Add that name to the certificate");
-            }
+            // No member connects to a wildcard address.
+            report.Add(
+                isUnreachable && url.HostName is not ("0.0.0.0" or "::") ? FindingKind.Error : FindingKind.Warning,
+                $"{flag} {files.CertFile} does not match the advertised URL {url}: "
+                + $"{ServerNames.Mismatch(own, url.HostName)}. Connections to that URL will fail unless you add the "
+                + "name to the certificate");
         }
 
         return port;

@@ -22,7 +22,7 @@ internal sealed class ClientCertificateRules(IReadOnlyList<string> commonNames, 
         : RevokedIn(certificate, chain);
 
     private bool IsAccepted(X509Certificate2 certificate) =>
-        hostNames.Count > 0 ? hostNames.Any(name => certificate.MatchesHostname(name, allowWildcards: true, allowCommonName: false))
+        hostNames.Count > 0 ? hostNames.Any(name => ServerNames.Refuse(certificate, name) is null)
         : commonNames.Count == 0 || commonNames.Contains(CommonName.Of(certificate));
 
     private string? RevokedIn(X509Certificate2 certificate, X509Chain? chain)
@@ -32,7 +32,12 @@ internal sealed class ClientCertificateRules(IReadOnlyList<string> commonNames, 
             return null;
         }
 
-        IEnumerable<X509Certificate2> shown = chain is null ? [certificate] : chain.ChainElements.Select(static element => element.Certificate);
+        // The platform's path may lack presented certificates that the verifier has used.
+        X509Certificate2[] shown = chain is null ? [certificate] :
+        [
+            certificate, .. chain.ChainPolicy.ExtraStore,
+            .. chain.ChainElements.Select(static element => element.Certificate),
+        ];
         return shown.FirstOrDefault(revoked.Contains) is { } found ? $"transport: certificate serial {found.SerialNumber.ToLowerInvariant()} revoked" : null;
     }
 }

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates;
@@ -15,16 +16,22 @@ internal sealed class EndpointCertificates
     private readonly TlsEndpointOptions _options;
 
     /// <summary>Reads the files.</summary>
-    /// <exception cref="InvalidDataException">Settings contradict each other, or a file is missing or broken.</exception>
-    public EndpointCertificates(TlsEndpointOptions options, ILog log)
+    /// <exception cref="InvalidDataException">Settings contradict each other, or a file cannot be used.</exception>
+    public EndpointCertificates(TlsEndpointOptions options, SslProtocols versions, ILog log)
     {
         Check(options);
         HomeDirectory.EnsureDefined();
         _options = options;
-        Own = new CertificateSource(options.CertFile, options.KeyFile, log);
-        Outgoing = options.ClientCertFile.Length > 0 ? new CertificateSource(options.ClientCertFile, options.ClientKeyFile, log) : Own;
+        Own = new CertificateSource(options.CertFile, options.KeyFile, log, Rehearse);
+        Outgoing = options.ClientCertFile.Length > 0
+            ? new CertificateSource(options.ClientCertFile, options.ClientKeyFile, log, Rehearse)
+            : Own;
         Trusted = new TrustedCertificates(options.TrustedCaFile, log);
         Rules = new ClientCertificateRules(Words(options.AllowedCommonNames), Words(options.AllowedHostNames), options.CrlFile.Length > 0 ? new RevocationList(options.CrlFile, log) : null);
+
+        // OpenSSL refuses a weak key only when it uses it, so the member would start and then fail every handshake.
+        string? Rehearse(SslStreamCertificateContext certificate) =>
+            OperatingSystem.IsLinux() ? LoopbackHandshake.Failure(certificate, versions) : null;
     }
 
     /// <summary>Shown to those who connect.</summary>
@@ -49,10 +56,10 @@ internal sealed class EndpointCertificates
     /// <param name="isGenerated">Whether the member generated its own certificate.</param>
     public IEnumerable<CertificateExpiry> Expiries(string flagPrefix, bool isGenerated)
     {
-        yield return new(flagPrefix + (isGenerated ? "auto-tls" : "cert-file"), _options.CertFile, EndOf(Own.Current));
+        yield return new(flagPrefix + (isGenerated ? "auto-tls" : "cert-file"), _options.CertFile, Own.End);
         if (Outgoing != Own)
         {
-            yield return new(flagPrefix + "client-cert-file", _options.ClientCertFile, EndOf(Outgoing.Current));
+            yield return new(flagPrefix + "client-cert-file", _options.ClientCertFile, Outgoing.End);
         }
 
         // A bundle often keeps a retired CA, so only the expiry of its last CA is certain to matter.
@@ -61,9 +68,6 @@ internal sealed class EndpointCertificates
             yield return new(flagPrefix + "trusted-ca-file", _options.TrustedCaFile, bundle.Max(EndOf));
         }
     }
-
-    private static DateTimeOffset EndOf(SslStreamCertificateContext chain) =>
-        chain.IntermediateCertificates.Append(chain.TargetCertificate).Min(EndOf);
 
     private static DateTimeOffset EndOf(X509Certificate2 certificate) => certificate.NotAfter.ToUniversalTime();
 

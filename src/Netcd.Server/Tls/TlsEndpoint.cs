@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
@@ -25,8 +26,8 @@ public sealed class TlsEndpoint
     {
         _serverName = serverName.Length > 0 ? serverName : null;
         RequiresClientCertificate = options.ClientCertAuth || options.TrustedCaFile.Length > 0;
-        _certificates = new(() => new EndpointCertificates(options, log), LazyThreadSafetyMode.PublicationOnly);
         _versions = TlsProtocolChoice.Versions(common);
+        _certificates = new(() => new(options, _versions, log), LazyThreadSafetyMode.PublicationOnly);
         _suites = TlsProtocolChoice.CipherSuites(common);
         _isSelfSigned = isSelfSigned;
         _flagPrefix = kind == "peer" ? "peer-" : "";
@@ -93,7 +94,7 @@ public sealed class TlsEndpoint
     {
         ServerCertificateContext = Certificates.Own.Current,
         EnabledSslProtocols = _versions,
-        CipherSuitesPolicy = _suites,
+        CipherSuitesPolicy = _suites ?? DefaultCipherSuites.Policy,
         ClientCertificateRequired = RequiresClientCertificate,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
         CertificateChainPolicy = RequiresClientCertificate ? Certificates.Trusted.PolicyForClients() : null,
@@ -109,11 +110,12 @@ public sealed class TlsEndpoint
     {
         TargetHost = _serverName,
         EnabledSslProtocols = _versions,
-        CipherSuitesPolicy = _suites,
+        CipherSuitesPolicy = _suites ?? DefaultCipherSuites.Policy,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
         CertificateChainPolicy = _isSelfSigned ? null : Certificates.Trusted.PolicyForServers(),
         ClientCertificateContext = Certificates.Outgoing.Current,
-        RemoteCertificateValidationCallback = (_, certificate, chain, errors) => _isSelfSigned || Accept(certificate as X509Certificate2, chain, errors),
+        RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+            _isSelfSigned || Accept(TargetName.Of(sender), certificate as X509Certificate2, chain, errors),
     };
 
     /// <summary>Judges the certificate of a connection that comes in.</summary>
@@ -130,10 +132,10 @@ public sealed class TlsEndpoint
     }
 
     /// <exception cref="AuthenticationException">The server is refused; says why.</exception>
-    private bool Accept(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private bool Accept(string host, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         string? refused = Certificates.Rules.Refuse(certificate, chain, errors)
-            ?? (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? "tls: failed to verify certificate: x509: certificate is not valid for the name of the server" : null);
+            ?? (ServerNames.Refuse(certificate!, host) is { } why ? $"tls: failed to verify certificate: {why}" : null);
         return refused is null ? true : throw new AuthenticationException(refused);
     }
 

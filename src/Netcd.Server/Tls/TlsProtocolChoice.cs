@@ -1,7 +1,9 @@
 using System.Collections.Frozen;
 using System.Net.Security;
 using System.Security.Authentication;
+using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
+using static System.Net.Security.TlsCipherSuite;
 
 namespace Netcd.Network.Tls;
 
@@ -11,33 +13,30 @@ internal static class TlsProtocolChoice
     private const string Tls13 = "TLS1.3";
     private const string Tls12 = "TLS1.2";
 
-    private static readonly TlsCipherSuite[] Tls13Suites =
-        [TlsCipherSuite.TLS_AES_128_GCM_SHA256, TlsCipherSuite.TLS_AES_256_GCM_SHA384, TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256];
-
-    /// <summary>The suites that etcd knows, with the names of their TLS 1.2 part that Go kept from earlier releases.</summary>
-    private static readonly FrozenDictionary<string, TlsCipherSuite> Suites = new TlsCipherSuite[]
-    {
-        TlsCipherSuite.TLS_RSA_WITH_3DES_EDE_CBC_SHA, TlsCipherSuite.TLS_RSA_WITH_AES_128_CBC_SHA, TlsCipherSuite.TLS_RSA_WITH_AES_256_CBC_SHA,
-        TlsCipherSuite.TLS_RSA_WITH_AES_128_CBC_SHA256, TlsCipherSuite.TLS_RSA_WITH_AES_128_GCM_SHA256, TlsCipherSuite.TLS_RSA_WITH_AES_256_GCM_SHA384,
-        TlsCipherSuite.TLS_RSA_WITH_RC4_128_SHA, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_RC4_128_SHA, TlsCipherSuite.TLS_ECDHE_RSA_WITH_RC4_128_SHA,
-        TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA,
-        TlsCipherSuite.TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA, TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA, TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA,
-        TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256, TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256,
-        TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,
-        TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,
-        TlsCipherSuite.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256,
-        TlsCipherSuite.TLS_AES_128_GCM_SHA256, TlsCipherSuite.TLS_AES_256_GCM_SHA384, TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256,
-    }.Select(static suite => KeyValuePair.Create(suite.ToString(), suite)).Concat(
+    /// <summary>The suites for TLS 1.2 that etcd knows, in Go's order of preference.</summary>
+    private static readonly TlsCipherSuite[] ByStrength =
     [
-        KeyValuePair.Create("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", TlsCipherSuite.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256),
-        KeyValuePair.Create("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305", TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256),
-    ]).ToFrozenDictionary(StringComparer.Ordinal);
+        .. DefaultCipherSuites.Tls12,
+        TLS_RSA_WITH_AES_128_GCM_SHA256, TLS_RSA_WITH_AES_256_GCM_SHA384,
+        TLS_RSA_WITH_AES_128_CBC_SHA, TLS_RSA_WITH_AES_256_CBC_SHA,
+        TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA, TLS_RSA_WITH_3DES_EDE_CBC_SHA,
+        TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256, TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256, TLS_RSA_WITH_AES_128_CBC_SHA256,
+        TLS_ECDHE_ECDSA_WITH_RC4_128_SHA, TLS_ECDHE_RSA_WITH_RC4_128_SHA, TLS_RSA_WITH_RC4_128_SHA,
+    ];
+
+    /// <summary>All suites by name, including two shorter names that Go has kept from earlier releases.</summary>
+    private static readonly FrozenDictionary<string, TlsCipherSuite> Suites = ByStrength
+        .Concat(DefaultCipherSuites.Tls13)
+        .Select(static suite => (Name: suite.ToString(), Suite: suite))
+        .Append((Name: "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", Suite: TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256))
+        .Append((Name: "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305", Suite: TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256))
+        .ToFrozenDictionary(static each => each.Name, static each => each.Suite, StringComparer.Ordinal);
 
     /// <summary>The versions a port speaks.</summary>
     public static SslProtocols Versions(TlsOptions options) =>
         (options.MinVersion == Tls13 ? SslProtocols.None : SslProtocols.Tls12) | (options.MaxVersion == Tls12 ? SslProtocols.None : SslProtocols.Tls13);
 
-    /// <summary>The suites a port offers; null for the system's choice. Those of TLS 1.3 cannot be chosen, as in Go.</summary>
+    /// <summary>Returns the named suites, the strongest first, and those of TLS 1.3. Null if none is named.</summary>
     /// <exception cref="InvalidDataException">A name is not known.</exception>
     public static CipherSuitesPolicy? CipherSuites(TlsOptions options)
     {
@@ -54,6 +53,6 @@ internal static class TlsProtocolChoice
                 "--cipher-suites is not supported on Windows, where the operating system chooses the cipher suites");
         }
 
-        return new CipherSuitesPolicy([.. chosen.Union(Tls13Suites)]);
+        return new CipherSuitesPolicy([.. DefaultCipherSuites.Tls13, .. ByStrength.Intersect(chosen)]);
     }
 }

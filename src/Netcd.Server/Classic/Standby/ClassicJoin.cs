@@ -9,6 +9,7 @@ using Netcd.Network.Peers;
 using Netcd.Network.Tls;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
@@ -48,7 +49,7 @@ internal static class ClassicJoin
         TlsEndpoint? peerTls = TlsEndpoint.OfPeers(options, log);
         TlsEndpoint? clientTls = TlsEndpoint.OfClients(options, log);
         using var peers = new PeerHttpClient(new PeerTransportOptions { Tls = peerTls is null ? null : peerTls.ForClient });
-        var handler = new SocketsHttpHandler { SslOptions = clientTls?.ForClient() ?? new() };
+        var handler = new SocketsHttpHandler { SslOptions = clientTls?.ForClient() ?? SystemTrust.ForClient() };
         handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
         using var clients = new HttpClient(handler) { Timeout = 2 * CallTimeout };
         var calls = new HttpPeerCalls(peers);

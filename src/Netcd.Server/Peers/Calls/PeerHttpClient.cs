@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Core.Membership;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 
 namespace Netcd.Network.Peers;
@@ -91,8 +92,9 @@ public sealed class PeerHttpClient : IDisposable
         var tls = new SslStream(connection);
         try
         {
-            SslClientAuthenticationOptions settings = Options.Tls?.Invoke() ?? new SslClientAuthenticationOptions();
-            settings.TargetHost ??= IsUnix(url) ? "localhost" : context.DnsEndPoint.Host.TrimEnd('.');
+            SslClientAuthenticationOptions settings = Options.Tls?.Invoke() ?? SystemTrust.ForClient();
+            settings.WithTarget(settings.TargetHost ?? (IsUnix(url) ? "localhost" : context.DnsEndPoint.Host));
+            settings.CipherSuitesPolicy ??= DefaultCipherSuites.Policy;
             await tls.AuthenticateAsClientAsync(settings, cancellation);
             return tls;
         }
