@@ -38,11 +38,12 @@ internal static class PolicyRules
                 return;
             }
 
-            // Go ignores mappings once a certificate has had no policies, because nothing is left to map.
+            // Go does not object to a mapping that is inhibited, or that follows a certificate without policies.
             isTreeGone |= own.Policies.Count == 0;
+            bool isIgnored = isTreeGone || mapping <= 0;
             string problem = $"invalid policies: {path[i]} maps anyPolicy";
-            Require(isTreeGone || own.PolicyMappings.All(static pair => pair.Issuer != Any), problem);
-            Require(isTreeGone || own.PolicyMappings.All(static pair => pair.Subject != Any), problem);
+            Require(isIgnored || own.PolicyMappings.All(static pair => pair.Issuer != Any), problem);
+            Require(isIgnored || own.PolicyMappings.All(static pair => pair.Subject != Any), problem);
             expected = [.. valid.Except(own.PolicyMappings.Select(static pair => pair.Issuer))];
             expected.UnionWith(own.PolicyMappings.Where(IsMapped).Select(static pair => pair.Subject));
             explicitPolicy = Math.Min(explicitPolicy - step, own.RequireExplicitPolicy ?? int.MaxValue);
