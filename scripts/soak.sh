@@ -21,6 +21,7 @@
 #   undo       imports a deleted namespace's ConfigMaps from a backup, under a real API server (needs root)
 #   replay     replays a real API server's writes to etcd with `etcdutl replay`, also with planted bugs (needs root)
 #   tenants    checks for ten minutes that quotas protect one tenant from another
+#   certificates  compares 100,000 chains with Go, and removes each check of the verifier (needs micromamba)
 #   vm         checks the deb, the image, power cuts and the chart in a virtual machine, for a release (needs root and
 #              x64); PARTS="deb image power chart" selects among them
 #
@@ -146,6 +147,15 @@ soak_tenants() {
       --filter SharedClusterTests.With_quotas
 }
 
+soak_certificates() {
+  local -x NETCD_CHAINS=${NETCD_CHAINS:-100000} NETCD_CHAIN_FILE=$PWD/artifacts/soak/chains.txt
+  locked install_current_go && locked dotnet build tests/Netcd.Server.Tests -v quiet &&
+    sed 's/10min/60min/' tests/extended.runsettings >"$logs/long.runsettings" &&
+    dotnet test tests/Netcd.Server.Tests --no-build --settings "$logs/long.runsettings" --filter GoComparisonTests &&
+    echo "certificates: $(wc -l <"$NETCD_CHAIN_FILE") chains agree with Go" &&
+    tools/certificates/remove_checks.py "$NETCD_CHAIN_FILE"
+}
+
 soak_vm() {
   local parts
   read -ra parts <<<"${PARTS:-}"
@@ -162,6 +172,7 @@ size_of() {
     planted) sed -nE 's/^([0-9]+ of [0-9]+) found$/\1 bugs found/p' ;;
     threads) sed -n 's/^threads: //p' ;;
     space | undo | replay | vm) sed -n "s/^$1: //p" ;;
+    certificates) sed -n 's/^certificates: //p; /removed checks noticed/p' | paste -sd ';' ;;
     processes)
       awk '/^(held|FAILED) .* operations, / { faults += $5; operations += $7 }
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
@@ -179,7 +190,7 @@ size_of() {
 stages=("$@")
 (($# > 0)) ||
   stages=(seeds planted threads processes workloads clusters locks failover drills upgrade chart space undo replay
-    tenants)
+    tenants certificates)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2

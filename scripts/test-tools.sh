@@ -73,11 +73,18 @@ install_helm() {
   export HELM=$test_tools/kubernetes-helm-4.2.0/bin/helm
 }
 
+# Certificates are compared with a current Go. Debian's is too old to have the rules of etcd 3.7.
+install_current_go() {
+  install_conda_package go-nocgo 1.26.3 go || return
+  export NETCD_GO=$test_tools/go-nocgo-1.26.3/bin/go
+}
+
 install_test_tools() {
   install_debian_packages || return
   install_npm_packages tests/Netcd.Interop.Tests/Classic/Clients || return
   dotnet tool restore >/dev/null || return
   install_helm || return
+  install_current_go || return
 
   export IMAGE_PACKAGES=$test_tools/image-packages
   packaging/image/packages.sh "$(dpkg --print-architecture)" "$IMAGE_PACKAGES" || return

@@ -189,7 +189,9 @@ public sealed class TlsTests : IDisposable
     {
         using var stranger = new TestAuthority("stranger");
         await using TlsMember member = await TlsMember.StartAsync(_issuer, _root);
-        Assert.EndsWith($"x509: certificate signed by unknown authority (it is not in {stranger.CaFile})\"", await FailureAsync(member, Known with { CaFile = stranger.CaFile }), StringComparison.Ordinal);
+        string failure = await FailureAsync(member, Known with { CaFile = stranger.CaFile });
+        Assert.Contains("x509: certificate signed by unknown authority: CN=", failure, StringComparison.Ordinal);
+        Assert.EndsWith($" (it is not in {stranger.CaFile})\"", failure, StringComparison.Ordinal);
         Assert.Contains("--cacert", await FailureAsync(member, Known with { CaFile = null }), StringComparison.Ordinal);
         Assert.EndsWith("x509: certificate is not valid for any names, but wanted to match elsewhere\"", await FailureAsync(member, Known with { ServerName = "elsewhere" }), StringComparison.Ordinal);
     }

@@ -3,6 +3,7 @@ using System.Text;
 using Netcd.Etcd.Check;
 using Netcd.Server.Logging;
 using Netcd.Server.Tests.Tls;
+using Netcd.Server.Tests.Tls.Chains;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Hosting;
@@ -65,10 +66,53 @@ public sealed class CheckCommandTests
         Assert.DoesNotContain("x509", Check(Flags("good", trusted: issuer), 0, "OK"));
         Check(Flags("good", key: "old"), 1, "private key does not match");
         Check(Flags("good", trusted: other), port == "peer" ? 1 : 0, "unknown authority");
-        Check(Flags("elsewhere"), 1, "does not match the advertised URL");
+        Check(Flags("elsewhere"), 0, "does not match the advertised URL");
         Check(Flags("old"), 1, "has expired");
         Check(Flags("early"), 1, "is not valid until");
     }
+
+    [LinuxFact]
+    public void A_peer_name_that_the_certificate_lacks_is_an_error_only_if_peers_have_no_other_URL()
+    {
+        using var files = new ChainFiles();
+        files.Write();
+
+        Check(PeerFlags(files, "https://unused:1"), 1, "does not match the advertised URL");
+        Check(PeerFlags(files, "https://127.0.0.1:1", "https://unused:1"), 0, "does not match the advertised URL");
+    }
+
+    [LinuxFact]
+    public void Members_may_trust_only_each_others_certificates()
+    {
+        using var files = new ChainFiles();
+        files.Leaf.Set(Draft.Basic, Der.Sequence(Der.True)).Issuer = null;
+        string flags = PeerFlags(files, "https://127.0.0.1:1");
+        files.Write();
+        Check(flags, 1, "unknown authority");
+
+        files.Trusted = [files.Leaf with { Subject = Der.Name("b"), Key = TestKey.P256[2] }];
+        files.Write();
+        Assert.DoesNotContain("x509", Check(flags, 0, "lists the certificates of other members"));
+
+        files.Leaf.Set(Draft.ExtendedUsage, Der.Sequence(Der.Id("1.3.6.1.5.5.7.3.1")));
+        files.Write();
+        Check(flags, 1, "does not allow clientAuth");
+    }
+
+    [LinuxFact]
+    public void A_key_that_OpenSSL_refuses_is_an_error()
+    {
+        using var files = new ChainFiles();
+        files.Leaf.Key = TestKey.Rsa(768);
+        files.Write();
+        Check(PeerFlags(files, "https://127.0.0.1:1"), 1, "key too small");
+    }
+
+    private static string PeerFlags(ChainFiles files, params string[] urls) =>
+        $"--name=a --listen-peer-urls=https://127.0.0.1:1 --initial-advertise-peer-urls={string.Join(',', urls)} "
+        + $"--initial-cluster=a={string.Join(",a=", urls)},b=https://127.0.0.1:2 "
+        + $"--peer-cert-file={files.Folder["member.crt"]} --peer-key-file={files.Folder["member.key"]} "
+        + $"--peer-trusted-ca-file={files.Folder["ca.crt"]}";
 
     private static string Check(string flags, int status, string text)
     {

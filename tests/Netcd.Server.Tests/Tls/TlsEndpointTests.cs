@@ -145,7 +145,9 @@ public sealed class TlsEndpointTests : IDisposable
         await using TlsServer server = await TlsServer.StartAsync(Plain);
         Assert.Equal("", await server.RefusalAsync(Mutual));
         Assert.Equal("client certificate authentication failed", await server.RefusalAsync(Mutual with { AllowedCommonNames = "bob" }));
-        Assert.Equal("tls: failed to verify certificate: x509: certificate signed by unknown authority", await server.RefusalAsync(Mutual with { TrustedCaFile = _stranger.CaFile }));
+        Assert.StartsWith(
+            "tls: failed to verify certificate: x509: certificate signed by unknown authority: ",
+            await server.RefusalAsync(Mutual with { TrustedCaFile = _stranger.CaFile }));
     }
 
     [Fact]

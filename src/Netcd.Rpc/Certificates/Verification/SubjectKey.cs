@@ -63,8 +63,7 @@ internal sealed class SubjectKey
         if (_type == SignatureAlgorithm.Rsa)
         {
             Require(_modulus.GetBitLength() >= MinRsaBits, "the RSA key has fewer than 1024 bits");
-            Require(_exponent <= int.MaxValue, "the RSA exponent is too large");
-            Require(_exponent > 1, "the RSA exponent is 1");
+            Require(_exponent > 1 && _exponent <= int.MaxValue, "the RSA exponent is out of range");
         }
 
         try
