@@ -42,6 +42,9 @@ internal sealed class TlsSettings
         ClientCertificateContext = _certificate?.Invoke(),
         CertificateChainPolicy = Policy(),
         RemoteCertificateValidationCallback = Accept,
+
+        // From .NET 12, a resumed session would skip the callback.
+        AllowTlsResume = Environment.Version.Major < 12,
     }.WithTarget(_options.ServerName ?? host);
 
     private X509ChainPolicy Policy()

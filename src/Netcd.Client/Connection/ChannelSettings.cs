@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Client;
 
 namespace Netcd.Client.Connection;
@@ -32,7 +33,7 @@ internal static class ChannelSettings
         TimeSpan silence = options.KeepAliveTimeout;
         return new RpcChannelOptions
         {
-            NextTls = settings is null ? null : () => settings.For(host),
+            NextTls = settings is null ? null : () => settings.For(host).WithDeferredTrust(),
             ConnectTimeout = Acceptable(options.DialTimeout),
             KeepAliveInterval = Acceptable(ping > TimeSpan.Zero && ping < ShortestPing ? ShortestPing : ping),
             KeepAliveTimeout = silence <= TimeSpan.Zero

@@ -21,6 +21,9 @@ public static class CertificateTrust
 
     private const string Prefix = "x509: ";
 
+    // Go's TLS has this limit, so that an unknown client cannot make signature checks expensive.
+    private const int MaxPresentedRsaBits = 8192;
+
     private static readonly ConditionalWeakTable<X509Certificate2, Anchor> Anchors = [];
 
     /// <summary>Validates the name and the chain of a server's certificate, as the callback of a TLS client.</summary>
@@ -40,10 +43,9 @@ public static class CertificateTrust
     /// <returns>Null if it is trusted. Otherwise, the reason, which starts with Go's words.</returns>
     public static string? Refuse(X509Certificate2 certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        bool isAcceptedByPlatform = !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors);
         if (chain is null)
         {
-            return isAcceptedByPlatform ? null : UnknownAuthority;
+            return UnknownAuthority;
         }
 
         X509ChainPolicy policy = chain.ChainPolicy;
@@ -54,7 +56,7 @@ public static class CertificateTrust
         {
             return policy.TrustMode == X509ChainTrustMode.CustomRootTrust
                 ? RefuseByOwnRules(certificate, policy, now)
-                : RefuseByPlatform(chain, isAcceptedByPlatform, now);
+                : RefuseByPlatform(chain, !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors), now);
         }
         catch (ViolationException e)
         {
@@ -69,11 +71,20 @@ public static class CertificateTrust
             policy.ExtraStore.Where(each => !each.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
         try
         {
-            ChainVerifier.Verify(
-                [.. others.Prepend(certificate).Select(static each => ParsedCertificate.Parse(each.RawDataMemory))],
+            ParsedCertificate[] presented =
+            [
+                ParsedCertificate.Parse(certificate.RawDataMemory),
+                .. others.Select(static each => KnownIssuers.Parse(each.RawDataMemory)),
+            ];
+            ParsedCertificate? huge = Array.Find(presented, static each => each.Key.RsaBits > MaxPresentedRsaBits);
+            Require(huge is null, $"{huge} has an RSA key larger than {MaxPresentedRsaBits} bits");
+
+            IEnumerable<string> usages = policy.ApplicationPolicy.Cast<Oid>().Select(static usage => usage.Value ?? "");
+            KnownIssuers.Add(ChainVerifier.Verify(
+                presented,
                 [.. anchors.Select(static anchor => anchor.Parsed).OfType<ParsedCertificate>()],
-                [.. policy.ApplicationPolicy.Cast<Oid>().Select(static usage => usage.Value ?? "")],
-                now);
+                [.. usages.DefaultIfEmpty(ChainVerifier.ServerUsage)],
+                now));
             return null;
         }
         catch (ViolationException e) when (

@@ -27,14 +27,17 @@ public sealed class TrustedCertificates
     /// <summary>How to verify a client's certificate.</summary>
     public X509ChainPolicy PolicyForClients() => Policy(ClientUse);
 
-    private X509ChainPolicy Policy(Oid use)
+    /// <summary>The policy for clients, without the trusted certificates. See <see cref="DeferredTrust"/>.</summary>
+    internal X509ChainPolicy DeferredPolicyForClients() => Policy(ClientUse, isDeferred: true);
+
+    private X509ChainPolicy Policy(Oid use, bool isDeferred = false)
     {
         var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
         policy.ApplicationPolicy.Add(use);
         if (_files is not null)
         {
             policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            policy.CustomTrustStore.AddRange(_files.Current);
+            policy.CustomTrustStore.AddRange(isDeferred ? new X509Certificate2Collection() : _files.Current);
         }
 
         return policy;

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Netcd.Rpc.Certificates;
 
 namespace Netcd.Rpc.Client;
 
@@ -21,7 +22,10 @@ internal sealed class ProtocolProbe(Func<CancellationToken, ValueTask<Socket>> c
         await TryAsync(async (stream, limit) =>
         {
             using var tls = new SslStream(stream);
-            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = host, RemoteCertificateValidationCallback = (_, _, _, _) => hasAnswered = true }, limit).ConfigureAwait(false);
+            SslClientAuthenticationOptions settings = SystemTrust.ForClient();
+            settings.TargetHost = host;
+            settings.RemoteCertificateValidationCallback = (_, _, _, _) => hasAnswered = true;
+            await tls.AuthenticateAsClientAsync(settings, limit).ConfigureAwait(false);
         }).ConfigureAwait(false);
         return hasAnswered;
     }

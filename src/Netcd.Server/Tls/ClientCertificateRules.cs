@@ -32,12 +32,8 @@ internal sealed class ClientCertificateRules(IReadOnlyList<string> commonNames, 
             return null;
         }
 
-        // The platform's path may lack presented certificates that the verifier has used.
-        X509Certificate2[] shown = chain is null ? [certificate] :
-        [
-            certificate, .. chain.ChainPolicy.ExtraStore,
-            .. chain.ChainElements.Select(static element => element.Certificate),
-        ];
+        // As in etcd, only presented certificates count. A root may have the serial number of a revoked certificate.
+        X509Certificate2[] shown = [certificate, .. chain?.ChainPolicy.ExtraStore ?? []];
         return shown.FirstOrDefault(revoked.Contains) is { } found ? $"transport: certificate serial {found.SerialNumber.ToLowerInvariant()} revoked" : null;
     }
 }

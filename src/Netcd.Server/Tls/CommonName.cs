@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates.Verification;
 
 namespace Netcd.Network.Tls;
 
@@ -7,20 +9,17 @@ namespace Netcd.Network.Tls;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CommonName
 {
-    private const string Oid = "2.5.4.3";
-
-    /// <summary>The name; empty when there is none. With several the last one counts, as in Go.</summary>
+    /// <summary>Returns the name, or an empty string if there is none. Of several, the last counts, as in Go.</summary>
     public static string Of(X509Certificate2 certificate)
     {
-        string name = "";
-        foreach (X500RelativeDistinguishedName part in certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false))
+        try
         {
-            if (!part.HasMultipleElements && part.GetSingleElementType().Value == Oid)
-            {
-                name = part.GetSingleElementValue() ?? "";
-            }
+            var subject = new AsnReader(certificate.SubjectName.RawData, AsnEncodingRules.DER);
+            return new DistinguishedName(subject).CommonName;
         }
-
-        return name;
+        catch (Exception e) when (e is AsnContentException or Rule.ViolationException)
+        {
+            return "";
+        }
     }
 }

@@ -97,7 +97,9 @@ public sealed class TlsEndpoint
         CipherSuitesPolicy = _suites ?? DefaultCipherSuites.Policy,
         ClientCertificateRequired = RequiresClientCertificate,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        CertificateChainPolicy = RequiresClientCertificate ? Certificates.Trusted.PolicyForClients() : null,
+        CertificateChainPolicy = RequiresClientCertificate ? Certificates.Trusted.DeferredPolicyForClients() : null,
+        RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            RefuseClient(certificate as X509Certificate2, chain, errors) is null,
         AllowRenegotiation = false,
 
         // A session that is resumed would pass by the revocation list.
@@ -106,22 +108,30 @@ public sealed class TlsEndpoint
 
     /// <summary>Settings of a connection that goes out to a port of the same kind, made anew for each.</summary>
     /// <exception cref="InvalidDataException">The files were not needed at the start, and now they are missing or broken.</exception>
-    public SslClientAuthenticationOptions ForClient() => new()
+    public SslClientAuthenticationOptions ForClient() => new SslClientAuthenticationOptions
     {
         TargetHost = _serverName,
         EnabledSslProtocols = _versions,
         CipherSuitesPolicy = _suites ?? DefaultCipherSuites.Policy,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        CertificateChainPolicy = _isSelfSigned ? null : Certificates.Trusted.PolicyForServers(),
+        CertificateChainPolicy = Certificates.Trusted.PolicyForServers(),
         ClientCertificateContext = Certificates.Outgoing.Current,
         RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
             _isSelfSigned || Accept(TargetName.Of(sender), certificate as X509Certificate2, chain, errors),
-    };
+
+        // From .NET 12, a resumed session would skip the callback.
+        AllowTlsResume = Environment.Version.Major < 12,
+    }.WithDeferredTrust();
 
     /// <summary>Judges the certificate of a connection that comes in.</summary>
     /// <returns>Null when it is accepted, else why not.</returns>
     public string? RefuseClient(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
+        if (RequiresClientCertificate && chain is { ChainPolicy.CustomTrustStore: { Count: 0 } deferred })
+        {
+            deferred.AddRange(Certificates.Trusted.PolicyForClients().CustomTrustStore);
+        }
+
         string? refusal = RequiresClientCertificate ? Certificates.Rules.Refuse(certificate, chain, errors) : null;
         if (refusal is null && certificate is not null)
         {

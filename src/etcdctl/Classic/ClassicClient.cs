@@ -5,7 +5,9 @@ using Netcd.Client;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcdctl.Classic;
 
@@ -28,6 +30,8 @@ internal sealed class ClassicClient : IDisposable
         handler.Proxy = EnvironmentProxy.ForEtcd(context.Environment);
         handler.UseProxy = handler.Proxy is not null;
         handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
+        handler.SslOptions.RemoteCertificateValidationCallback = CertificateTrust.AcceptServer;
+        handler.SslOptions.CertificateChainPolicy = new TrustedCertificates("", NullLog.Instance).PolicyForServers();
         if (endpoints.FirstOrDefault(static e => e.StartsWith("https://", StringComparison.Ordinal)) is { } secure)
         {
             handler.SslOptions = (tls ?? new EtcdTlsOptions()).ToHttp(new Uri(secure).Host);

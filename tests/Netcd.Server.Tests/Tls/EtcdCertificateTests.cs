@@ -125,6 +125,43 @@ public sealed class EtcdCertificateTests : IDisposable
     }
 
     [LinuxFact]
+    public async Task A_known_intermediate_CA_counts_only_while_its_root_is_trusted()
+    {
+        _files.Others = [_files.Leaf.Issuer = Draft.Ca("issuer", TestKey.P256[2], _files.Root)];
+        TlsEndpointOptions member = _files.Write();
+        string own = _files.Folder["server-ca.crt"];
+        File.Copy(member.TrustedCaFile, own);
+        await using TlsServer server = await TlsServer.StartAsync(member with { TrustedCaFile = own });
+        Assert.Equal("", await server.RefusalAsync(member));
+        Assert.Equal("", await server.RefusalAsync(member));
+
+        File.WriteAllText(own, PemEncoding.WriteString("CERTIFICATE", Draft.Ca("root", TestKey.P256[3]).Encode()));
+
+        Assert.NotEqual("", await server.RefusalAsync(member));
+    }
+
+    [LinuxFact]
+    public async Task Revoking_the_serial_number_that_the_root_also_has_does_not_affect_other_certificates()
+    {
+        _files.Leaf.Serial = 2;
+        byte[] now = Time(DateTimeOffset.UtcNow), revoked = Sequence(Sequence(Integer(_files.Root.Serial), now));
+        File.WriteAllBytes(_files.Folder["crl"], Sequence(Sequence(Sequence(), _files.Root.Subject, now, revoked)));
+        TlsEndpointOptions member = _files.Write() with { CrlFile = _files.Folder["crl"] };
+        await using TlsServer server = await TlsServer.StartAsync(member);
+        Assert.Equal("", await server.RefusalAsync(member));
+    }
+
+    [LinuxFact]
+    public async Task A_common_name_counts_beside_another_attribute()
+    {
+        byte[] team = Sequence(Id("2.5.4.10"), Text(12, "teams")), user = Sequence(Id("2.5.4.3"), Text(12, "alice"));
+        _files.Leaf.Subject = Sequence(Name("root")[2..], Value(0x31, user, team));
+        TlsEndpointOptions member = _files.Write();
+        await using TlsServer server = await TlsServer.StartAsync(member with { AllowedCommonNames = "alice" });
+        Assert.Equal("", await server.RefusalAsync(member));
+    }
+
+    [LinuxFact]
     public async Task A_key_file_is_read_despite_an_exclusive_lock()
     {
         TlsEndpointOptions member = _files.Write();

@@ -22,6 +22,14 @@ internal static class AsnReading
     public static int? ReadOptionalCount(this AsnReader reader, Asn1Tag tag) =>
         reader.IsNext(tag) ? reader.ReadCount(tag) : null;
 
+    /// <summary>Reads an object identifier. Outside of policies, Go refuses one with a very large number.</summary>
+    public static string ReadShortId(this AsnReader reader)
+    {
+        string id = reader.ReadObjectIdentifier();
+        Require(id.Split('.').All(static arc => int.TryParse(arc, out _)), "an object identifier is too large");
+        return id;
+    }
+
     public static byte[] ReadWholeBytes(this AsnReader reader)
     {
         byte[] bytes = reader.ReadBitString(out int unusedBits);

@@ -14,7 +14,7 @@ internal sealed class CertificateExtensions
         while (list is { HasData: true })
         {
             AsnReader extension = list.ReadSequence();
-            string id = extension.ReadObjectIdentifier();
+            string id = extension.ReadShortId();
             bool isCritical = extension.IsNext(Asn1Tag.Boolean) && extension.ReadBoolean();
             Require(seen.Add(id), "it has an extension twice");
             if (!Read(id, isCritical, new AsnReader(extension.ReadOctetString(), AsnEncodingRules.DER)) && isCritical)
@@ -77,7 +77,7 @@ internal sealed class CertificateExtensions
                 MaxPathLength = basic.ReadOptionalCount(Asn1Tag.Integer);
                 return true;
             case "2.5.29.37":
-                ExtendedUsages = value.ReadList(static usage => usage.ReadObjectIdentifier());
+                ExtendedUsages = value.ReadList(static usage => usage.ReadShortId());
                 return true;
             case "2.5.29.17":
                 Names = new AlternativeNames(value);
@@ -101,9 +101,12 @@ internal sealed class CertificateExtensions
                 InhibitAnyPolicy = value.ReadCount();
                 return true;
 
-            // The last two say where to download revocation lists and issuers. Nothing is ever downloaded.
+            // The last two say where to download revocation lists and issuers. The verifier downloads nothing.
             case "2.5.29.31":
-                value.ReadList(static point => point.ReadSequence());
+                List<AsnReader?> names = value.ReadList(static point => point.ReadSequence().ReadOptionalSequence(0));
+                Require(
+                    names.All(static name => name?.IsNext(Tag(0, isConstructed: true)) != false),
+                    "a CRL distribution point has no full name");
                 return true;
             case "1.3.6.1.5.5.7.1.1":
                 Require(!isCritical, "its authority information access is marked critical");

@@ -102,7 +102,7 @@ internal sealed class ChainVerifier
     {
         try
         {
-            issuer.Key.Verify(child.Algorithm, child.SignedPart.Span, child.Signature);
+            child.CheckSignedBy(issuer.Key);
         }
         catch (ViolationException e)
         {

@@ -20,15 +20,19 @@ internal sealed class DistinguishedName
             for (AsnReader set = parts.ReadSetOf(skipSortOrderValidation: true); set.HasData;)
             {
                 AsnReader attribute = set.ReadSequence();
-                string type = attribute.ReadObjectIdentifier();
+                string type = attribute.ReadShortId();
                 string value = Decode(attribute.PeekTag(), attribute.PeekContentBytes().Span);
                 commonName = type == "2.5.4.3" ? value : commonName;
                 first ??= value;
             }
         }
 
+        CommonName = commonName ?? "";
         _text = Printable(commonName is null ? first : "CN=" + commonName);
     }
+
+    /// <summary>The last common name, or an empty string.</summary>
+    public string CommonName { get; }
 
     public bool Is(DistinguishedName other) => _encoded.Span.SequenceEqual(other._encoded.Span);
 

@@ -50,10 +50,13 @@ internal sealed class NameConstraints
         foreach (string email in names.Emails)
         {
             string what = $"email address {Printable(email)}";
-            (string, string)? mailbox = NameSyntax.MailboxOf(email);
+            (string Local, string Domain)? mailbox = NameSyntax.MailboxOf(email);
             Require(mailbox is not null, what);
             Require(IsPermitted(_permitted.Emails, allowed => IsWithin(mailbox ?? ("", ""), allowed)), what);
             Require(!_excluded.Emails.Any(denied => IsWithin(mailbox ?? ("", ""), denied)), what);
+            Require(
+                !_excluded.Emails.Any(denied => denied.Local is null && IsWildcardFor(mailbox?.Domain, denied.Domain)),
+                what);
         }
 
         foreach (string host in names.UriHosts)
@@ -61,8 +64,10 @@ internal sealed class NameConstraints
             string what = $"URI with the host '{Printable(host)}'";
             Require(host.Length > 0, what);
             Require(NameSyntax.AddressOf(host) is null, what);
+            Require(NameSyntax.IsDomain(host), what);
             Require(IsPermitted(_permitted.UriHosts, domain => IsWithin(host, domain)), what);
             Require(!_excluded.UriHosts.Any(domain => IsWithin(host, domain)), what);
+            Require(!_excluded.UriHosts.Any(domain => IsWildcardFor(host, domain)), what);
         }
     }
 
@@ -76,14 +81,21 @@ internal sealed class NameConstraints
         && (name.Length <= domain.Length || domain[0] == '.' || name[^(domain.Length + 1)] == '.'));
 
     /// <summary>The name <c>*.example</c> is valid for the host <c>a.example</c>, which may be excluded.</summary>
-    private static bool IsWildcardFor(string name, string domain) =>
-        name.StartsWith("*.", StringComparison.Ordinal)
-        && domain.AsSpan(Math.Max(domain.IndexOf('.'), 0)).Equals(name.AsSpan(1), StringComparison.OrdinalIgnoreCase);
+    private static bool IsWildcardFor(string? name, string domain) =>
+        name is ['*', ..]
+        && domain.Contains('.')
+        && Parent(name).Equals(Parent(domain), StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>A network is an address followed by a mask.</summary>
+    private static ReadOnlySpan<char> Parent(ReadOnlySpan<char> name) =>
+        name.Contains('.') ? name[name.IndexOf('.')..] : [];
+
+    /// <summary>A network is an address followed by a mask. No IPv6 network contains a mapped IPv4 address.</summary>
     private static bool IsWithin(byte[] address, byte[] network) =>
         network.Length == 2 * address.Length
+        && IsMapped(address) == IsMapped(network.AsSpan(0, network.Length / 2))
         && HasPrefix(address, network, network.AsSpan(network.Length / 2));
+
+    private static bool IsMapped(ReadOnlySpan<byte> address) => address is [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, ..];
 
     private static bool HasPrefix(byte[] address, byte[] prefix, ReadOnlySpan<byte> mask)
     {

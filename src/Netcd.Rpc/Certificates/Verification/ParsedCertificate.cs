@@ -6,15 +6,18 @@ namespace Netcd.Rpc.Certificates.Verification;
 /// <summary>The fields of a certificate (RFC 5280, 4.1), read in the same way on every platform. Thread-safe.</summary>
 internal sealed class ParsedCertificate
 {
-    private readonly ReadOnlyMemory<byte> _encoded;
+    private readonly ReadOnlyMemory<byte> _signedPart;
+    private readonly SignatureAlgorithm _algorithm;
+    private readonly byte[] _signature;
+    private volatile SubjectKey? _provenSigner;
 
     private ParsedCertificate(ReadOnlyMemory<byte> encoded, ref DistinguishedName? subject)
     {
-        _encoded = encoded;
+        Encoded = encoded;
         var outer = new AsnReader(encoded, AsnEncodingRules.DER);
         AsnReader certificate = outer.ReadSequence();
         Require(!outer.HasData, "data follows the certificate");
-        SignedPart = certificate.PeekEncodedValue();
+        _signedPart = certificate.PeekEncodedValue();
         AsnReader fields = certificate.ReadSequence();
 
         int version = fields.ReadOptionalSequence(0) is { } explicitVersion ? explicitVersion.ReadCount() : 0;
@@ -22,7 +25,7 @@ internal sealed class ParsedCertificate
         IsVersion3 = version == 2;
         bool isNegative = fields.ReadIntegerBytes().Span[0] >= 0x80;
         ReadOnlyMemory<byte> algorithm = fields.PeekEncodedValue();
-        Algorithm = SignatureAlgorithm.Read(fields);
+        _algorithm = SignatureAlgorithm.Read(fields);
         Issuer = new DistinguishedName(fields);
         AsnReader validity = fields.ReadSequence();
         (NotBefore, NotAfter) = (ReadTime(validity), ReadTime(validity));
@@ -36,14 +39,12 @@ internal sealed class ParsedCertificate
         Extensions = new CertificateExtensions(IsVersion3 ? fields.ReadOptionalSequence(3)?.ReadSequence() : null);
 
         Require(certificate.ReadEncodedValue().Span.SequenceEqual(algorithm.Span), "it names two signature algorithms");
-        Signature = certificate.ReadWholeBytes();
+        _signature = certificate.ReadWholeBytes();
     }
 
-    public ReadOnlyMemory<byte> SignedPart { get; }
+    public ReadOnlyMemory<byte> Encoded { get; }
 
     public bool IsVersion3 { get; }
-
-    public SignatureAlgorithm Algorithm { get; }
 
     public DistinguishedName Issuer { get; }
 
@@ -56,8 +57,6 @@ internal sealed class ParsedCertificate
     public SubjectKey Key { get; }
 
     public CertificateExtensions Extensions { get; }
-
-    public byte[] Signature { get; }
 
     /// <summary>Reads a certificate in DER. The bytes must not change afterward.</summary>
     /// <exception cref="ViolationException">The certificate is malformed.</exception>
@@ -75,7 +74,17 @@ internal sealed class ParsedCertificate
         }
     }
 
-    public bool Is(ParsedCertificate other) => _encoded.Span.SequenceEqual(other._encoded.Span);
+    public bool Is(ParsedCertificate other) => Encoded.Span.SequenceEqual(other.Encoded.Span);
+
+    /// <inheritdoc cref="SubjectKey.Verify" path="/exception"/>
+    public void CheckSignedBy(SubjectKey key)
+    {
+        if (_provenSigner != key)
+        {
+            key.Verify(_algorithm, _signedPart.Span, _signature);
+            _provenSigner = key;
+        }
+    }
 
     public override string ToString() => Subject.ToString();
 

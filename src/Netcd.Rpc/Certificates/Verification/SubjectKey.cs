@@ -50,6 +50,9 @@ internal sealed class SubjectKey
         }
     }
 
+    /// <summary>The size of an RSA key, or 0 for another kind.</summary>
+    public long RsaBits => _modulus.GetBitLength();
+
     public bool Is(SubjectKey other) => _encoded.Span.SequenceEqual(other._encoded.Span);
 
     /// <exception cref="ViolationException">This key has not made the signature, or is not acceptable.</exception>
@@ -62,7 +65,7 @@ internal sealed class SubjectKey
                 : "the signature was made with another kind of key");
         if (_type == SignatureAlgorithm.Rsa)
         {
-            Require(_modulus.GetBitLength() >= MinRsaBits, "the RSA key has fewer than 1024 bits");
+            Require(RsaBits >= MinRsaBits, "the RSA key has fewer than 1024 bits");
             Require(_exponent > 1 && _exponent <= int.MaxValue, "the RSA exponent is out of range");
         }
 

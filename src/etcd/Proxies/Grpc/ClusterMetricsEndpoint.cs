@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.Network.Http;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http;
 
@@ -54,6 +55,7 @@ internal sealed class ClusterMetricsEndpoint : IHttpHandler
     {
         var handler = new SocketsHttpHandler { UseProxy = false, ActivityHeadersPropagator = null };
         handler.ConnectCallback = TcpConnector.ConnectHttpAsync;
+        handler.SslOptions = SystemTrust.ForClient();
         if (_files is not null)
         {
             try

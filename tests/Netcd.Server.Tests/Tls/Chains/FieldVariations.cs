@@ -92,6 +92,7 @@ internal static class FieldVariations
     {
         byte[] url = Text(0x86, "http://ca.invalid/");
         (string id, byte[] value) = s.Pick(
+            ("2.25.2147483648", Null), ("2.5.29.31", Sequence(Sequence(Value(0xA0, Value(0xA1, Sequence()))))),
             ("1.2.3", Null), (Draft.KeyId, Value(4, [1])), (Draft.IssuerKeyId, Sequence(Value(0x80, [1]))),
             ("1.3.6.1.5.5.7.1.1", Sequence(Sequence(Id("1.3.6.1.5.5.7.48.2"), url))),
             ("2.5.29.31", Sequence(Sequence(Value(0xA0, Value(0xA0, url))))), ("2.5.29.18", Sequence(url)),

@@ -19,7 +19,8 @@ internal static class NameVariations
     private static readonly string[] Uris =
     [
         "spiffe://a.etcd/b", "https://u:p@A.etcd:1/?q#f", "https://etcd", "//b.a.etcd", "https://other", "urn:a:b",
-        "https://10.0.0.1", "https://[::1]:1", "https://a..etcd", "https://a.etcd.", "https://a.etcd:x", "a/b:c",
+        "https://10.0.0.1", "https://[::1]:1", "https://a.etcd.:1", "spiffe://*.etcd/a",
+        "https://a..etcd", "https://a.etcd.", "https://a.etcd:x", "a/b:c",
         "https://a b", "https://a.etcd/%zz", "https://a.etcd/%41", "https://a%2eetcd", "https://a|b", "1a://a.etcd",
         "a_b://a.etcd", "://a.etcd", "https://a.etcd/\n",
     ];
@@ -27,7 +28,7 @@ internal static class NameVariations
     private static readonly string[] Mailboxes =
     [
         "u@a.etcd", "u@A.etcd", "U@a.etcd", "\"u\"@a.etcd", "u@etcd", "u@other", "u", "u.@a.etcd", "u@a..etcd",
-        "u v@a.etcd",
+        "u v@a.etcd", "u@*.etcd",
     ];
 
     public static Action<Scenario>[] All =>
@@ -59,7 +60,8 @@ internal static class NameVariations
 
     private static void DnsConstraints(Scenario s) => Constrain(
         s,
-        Text(Dns, s.Pick("a.etcd", "A.ETCD", "b.a.etcd", "ba.etcd", "*.etcd", "*.etcd", "etcd", "a.etcd.", "a b.etcd")),
+        Text(Dns, s.Pick(
+            "a.etcd", "A.ETCD", "b.a.etcd", "ba.etcd", "*.etcd", "*x.etcd", "*", "etcd", "a.etcd.", "a b.etcd")),
         () => Text(Dns, Domain(s)));
 
     private static void AddressConstraints(Scenario s) => Constrain(
@@ -67,13 +69,14 @@ internal static class NameVariations
         Value(Address, Bytes(s.Pick("10.0.0.1", "10.0.0.1", "10.1.0.1", "a00::1", "::ffff:10.0.0.1"))),
         () => Value(Address, [.. s.Pick<string[]>(
             ["10.0.0.0", "255.255.0.0"], ["10.0.0.9", "255.0.0.0"], ["0.0.0.0", "0.0.0.0"], ["a00::", "ffff::"],
-            ["11.0.0.0", "255.0.0.0"], ["10.0.0.0", "255.0.255.0"], ["10.0.0.0"]).SelectMany(Bytes)]));
+            ["11.0.0.0", "255.0.0.0"], ["10.0.0.0", "255.0.255.0"], ["10.0.0.0"], ["::", "::"],
+            ["::ffff:10.0.0.0", "ffff:ffff:ffff:ffff:ffff:ffff:ff00:0"]).SelectMany(Bytes)]));
 
     private static void EmailConstraints(Scenario s) => Constrain(
         s, Text(Email, s.Pick(Mailboxes)), () => Text(Email, s.Pick(Domain(s), "u@a.etcd", s.Pick(Mailboxes))));
 
     private static void UriConstraints(Scenario s) =>
-        Constrain(s, Text(Uri, s.Pick(Uris[..8])), () => Text(Uri, s.Random.OneIn(9) ? "10.0.0.1" : Domain(s)));
+        Constrain(s, Text(Uri, s.Pick(Uris[..10])), () => Text(Uri, s.Random.OneIn(9) ? "10.0.0.1" : Domain(s)));
 
     private static void OddConstraints(Scenario s)
     {

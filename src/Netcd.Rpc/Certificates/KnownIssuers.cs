@@ -1,0 +1,34 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Netcd.Rpc.Certificates.Verification;
+
+namespace Netcd.Rpc.Certificates;
+
+/// <summary>
+/// Keeps the intermediate CAs of accepted chains, so that their keys are imported and their signatures are checked only
+/// once. It keeps no verdict: an entry is used only if it is presented again, and all rules then apply. Thread-safe.
+/// </summary>
+internal static class KnownIssuers
+{
+    private const int Capacity = 256;
+
+    private static readonly ConcurrentDictionary<string, ParsedCertificate> ByHash = [];
+
+    /// <inheritdoc cref="ParsedCertificate.Parse"/>
+    public static ParsedCertificate Parse(ReadOnlyMemory<byte> encoded) =>
+        ByHash.TryGetValue(Hash(encoded), out ParsedCertificate? known) ? known : ParsedCertificate.Parse(encoded);
+
+    /// <summary>Remembers the certificates between the leaf and the trust anchor of a valid path.</summary>
+    public static void Add(IReadOnlyList<ParsedCertificate> path)
+    {
+        for (int i = 1; i < path.Count - 1; i++)
+        {
+            if (ByHash.TryAdd(Hash(path[i].Encoded), path[i]) && ByHash.Count > Capacity)
+            {
+                ByHash.Clear();
+            }
+        }
+    }
+
+    private static string Hash(ReadOnlyMemory<byte> encoded) => Convert.ToHexString(SHA256.HashData(encoded.Span));
+}
