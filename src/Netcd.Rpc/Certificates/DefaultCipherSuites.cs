@@ -36,11 +36,11 @@ internal static class DefaultCipherSuites
         TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384, TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384,
     ];
 
-    private static readonly Lazy<CipherSuitesPolicy?> Chosen = new(static () =>
-        OperatingSystem.IsLinux() && !IsStrong(OfferedBySystem()) ? new([.. Tls13, .. Tls12]) : null);
+    private static readonly Lazy<bool> IsSystemStrong = new(static () => IsStrong(OfferedBySystem()));
 
     /// <summary>The policy for a connection without configured suites. Null leaves the choice to the system.</summary>
-    public static CipherSuitesPolicy? Policy => Chosen.Value;
+    public static CipherSuitesPolicy? Policy =>
+        OperatingSystem.IsLinux() && !IsSystemStrong.Value ? field ??= new([.. Tls13, .. Tls12]) : null;
 
     /// <summary>Returns whether all suites have forward secrecy, and those with CBC come last.</summary>
     public static bool IsStrong(IReadOnlyList<TlsCipherSuite> suites) =>
