@@ -93,15 +93,15 @@ internal sealed class ChainVerifier
             }
         }
 
-        bool IsCandidate(ParsedCertificate issuer) =>
-            issuer.Subject.Is(child.Issuer)
-            && !_path.Any(used => IsSameEntity(used, issuer));
+        bool IsCandidate(ParsedCertificate issuer) => issuer.Subject.Is(child.Issuer);
     }
 
     private bool TryIssuer(ParsedCertificate child, ParsedCertificate issuer, bool isAnchor)
     {
         try
         {
+            // As in Go, a candidate that would form a loop has counted toward the limit.
+            Require(!_path.Any(used => IsSameEntity(used, issuer)), "both have the same subject, key and names");
             child.CheckSignedBy(issuer.Key);
         }
         catch (ViolationException e)

@@ -64,13 +64,23 @@ internal static class NameVariations
             "a.etcd", "A.ETCD", "b.a.etcd", "ba.etcd", "*.etcd", "*x.etcd", "*", "etcd", "a.etcd.", "a b.etcd")),
         () => Text(Dns, Domain(s)));
 
-    private static void AddressConstraints(Scenario s) => Constrain(
-        s,
-        Value(Address, Bytes(s.Pick("10.0.0.1", "10.0.0.1", "10.1.0.1", "a00::1", "::ffff:10.0.0.1"))),
-        () => Value(Address, [.. s.Pick<string[]>(
-            ["10.0.0.0", "255.255.0.0"], ["10.0.0.9", "255.0.0.0"], ["0.0.0.0", "0.0.0.0"], ["a00::", "ffff::"],
-            ["11.0.0.0", "255.0.0.0"], ["10.0.0.0", "255.0.255.0"], ["10.0.0.0"], ["::", "::"],
-            ["::ffff:10.0.0.0", "ffff:ffff:ffff:ffff:ffff:ffff:ff00:0"]).SelectMany(Bytes)]));
+    private static void AddressConstraints(Scenario s)
+    {
+        string[]? last = null;
+        string address = s.Pick("10.0.0.1", "10.0.0.1", "10.1.0.1", "a00::1", "::ffff:10.0.0.1");
+        Constrain(s, Value(Address, Bytes(address)), () =>
+        {
+            const string Mapped = "::ffff:10.0.0.0";
+            string[] network = s.Pick<string[]>(
+                ["10.0.0.0", "255.255.0.0"], ["10.0.0.9", "255.0.0.0"], ["0.0.0.0", "0.0.0.0"], ["a00::", "ffff::"],
+                ["11.0.0.0", "255.0.0.0"], ["10.0.0.0", "255.0.255.0"], ["10.0.0.0"], ["::", "::"],
+                [Mapped, "ffff:ffff:ffff:ffff:ffff:ffff:ff00:0"]);
+
+            // Go can overlook a network that is listed beside a mapped one, which netcd must not imitate.
+            last = last is not null && (last[0] == Mapped || network[0] == Mapped) ? last : network;
+            return Value(Address, [.. last.SelectMany(Bytes)]);
+        });
+    }
 
     private static void EmailConstraints(Scenario s) => Constrain(
         s, Text(Email, s.Pick(Mailboxes)), () => Text(Email, s.Pick(Domain(s), "u@a.etcd", s.Pick(Mailboxes))));
