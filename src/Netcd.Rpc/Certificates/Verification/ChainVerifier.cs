@@ -101,7 +101,7 @@ internal sealed class ChainVerifier
         try
         {
             // As in Go, a candidate that would form a loop has counted toward the limit.
-            Require(!_path.Any(used => IsSameEntity(used, issuer)), "both have the same subject, key and names");
+            Require(!_path.Any(used => IsSameEntity(used, issuer)), "this certificate itself is not trusted");
             child.CheckSignedBy(issuer.Key);
         }
         catch (ViolationException e)

@@ -12,7 +12,7 @@ public sealed class GoComparisonTests
     [ExtendedFact]
     public void Verifier_accepts_exactly_the_chains_that_Go_accepts()
     {
-        int count = int.Parse(Environment.GetEnvironmentVariable("NETCD_CHAINS") ?? "4000");
+        int count = int.Parse(Environment.GetEnvironmentVariable("NETCD_CHAINS") ?? "5000");
         using TextWriter record = Environment.GetEnvironmentVariable("NETCD_CHAIN_FILE") is { } path
             ? File.CreateText(path)
             : TextWriter.Null;
