@@ -49,6 +49,10 @@ internal sealed class Scenario
         Action<Scenario>[] chosen = scenario.Random.GetItems(Variations, scenario.Random.Pick(1, 1, 1, 1, 2, 2, 3));
         Array.ForEach(chosen, vary => vary(scenario));
 
+        // Go does not detect the loop in a presented root whose subject and key the leaf has too, and gives up.
+        scenario.Presented.RemoveAll(each =>
+            each.Issuer is null && each.Key == scenario.Leaf.Key && each.Subject.SequenceEqual(scenario.Leaf.Subject));
+
         // ECDSA signatures are random, but a certificate that appears twice must have the same bytes.
         var encoded = new Dictionary<Draft, byte[]>(ReferenceEqualityComparer.Instance);
         byte[] Encode(Draft draft) => encoded[draft] = encoded.GetValueOrDefault(draft) ?? draft.Encode();
