@@ -24,7 +24,7 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
     /// <summary>The version that its member emulated while the cluster version was 3.0, or null.</summary>
     public EtcdRelease? Emulated { get; private init; }
 
-    /// <summary>The term of the last applied entry, or 0 if the file does not record it.</summary>
+    /// <summary>The term of the last applied entry, or 0 if the file does not reliably record it.</summary>
     public ulong AppliedTerm { get; init; }
 
     /// <summary>The key that was changed last, or null if there is none or its page is damaged.</summary>
@@ -66,12 +66,22 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
             MembershipReader.FromBackend(reader),
             reader.Get(BucketId.Meta, BucketNames.StorageVersion) is { Length: > 0 })
         {
-            AppliedTerm = reader.Number(BucketNames.Term),
+            AppliedTerm = TermIn(reader),
             NewestKey = NewestKeyIn(reader),
             Emulated = EtcdRelease.Parse(
                 Encoding.UTF8.GetString(reader.Get(BucketId.Meta, MembershipPaths.EmulatedVersionKey) ?? [])),
         };
     }
+
+    /// <summary>Returns the term of the last applied entry, or 0 if it is not known.</summary>
+    /// <remarks>
+    /// etcd 3.4 does not know that record. It can inherit one with a snapshot, and then keeps it unchanged while it
+    /// applies entries. No such member can have written a database whose cluster version is later.
+    /// </remarks>
+    public static ulong TermIn(BoltReader reader) =>
+        MembershipReader.FromBackend(reader).ClusterVersion >= EtcdRelease.V35.Line
+            ? reader.Number(BucketNames.Term)
+            : 0;
 
     private static byte[]? NewestKeyIn(BoltReader reader)
     {

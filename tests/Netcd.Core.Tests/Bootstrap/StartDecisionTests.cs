@@ -1,7 +1,9 @@
+using System.Text;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Core.Tests.WholeMember;
 using Netcd.Raft;
+using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -110,6 +112,28 @@ public sealed class StartDecisionTests
             member.Stop();
             return member;
         }
+    }
+
+    [Theory]
+    [InlineData("3.4.0", "restart")]
+    [InlineData("3.5.0", "refuse")]
+    public void The_term_of_a_database_counts_only_if_no_etcd_3_4_can_have_written_it(string version, string plan)
+    {
+        var disk = new MemoryDisk();
+        disk.CreateDirectory("/data");
+        using (BoltDatabase database = BoltDatabase.Open(disk, "/data/db", new BoltOptions(), NullLog.Instance))
+        {
+            using WriteTransaction write = database.BeginWrite();
+            WriteBucket meta = write.GetOrCreateBucket("meta"u8);
+            meta.Put("consistent_index"u8, [0, 0, 0, 0, 0, 0, 0, 3]);
+            meta.Put("term"u8, [0, 0, 0, 0, 0, 0, 0, 5]);
+            write.GetOrCreateBucket("cluster"u8).Put("clusterVersion"u8, Encoding.ASCII.GetBytes(version));
+            write.Commit();
+        }
+
+        StoredDatabase stored = StoredDatabase.Read(disk, "/data/db", NullLog.Instance);
+
+        Assert.Equal(plan, StartDecision.Decide(Used with { Database = stored }).Name);
     }
 
     private static StartFacts Applied(ulong index) =>

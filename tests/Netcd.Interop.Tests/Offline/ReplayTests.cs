@@ -106,6 +106,16 @@ public sealed class ReplayTests : IDisposable
     }
 
     [ExtendedFact]
+    public async Task A_term_that_etcd_3_4_has_inherited_is_ignored()
+    {
+        await using EtcdProcess etcd = await EtcdProcess.StartAsync(RealEtcd.V34.Etcd);
+        Run(etcd, "put one 1", "snapshot save @a", "put two 2", "snapshot save @b");
+        Alter("b", "term", "meta", static meta => meta.Put("term"u8, [0, 0, 0, 0, 0, 0, 1, 0]));
+
+        Replay(0, "a", "term", etcd);
+    }
+
+    [ExtendedFact]
     public async Task Inputs_that_prove_nothing_get_no_verdict()
     {
         await using EtcdProcess etcd = await EtcdProcess.StartAsync(RealEtcd.V35.Etcd);

@@ -1,4 +1,5 @@
 using Netcd.Core.Backend;
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Storage.Bolt;
@@ -30,8 +31,8 @@ internal sealed class ReplaySnapshot : IDisposable
     /// <summary>The index of the last applied entry.</summary>
     public ulong Index => Reader.Number(BucketNames.ConsistentIndex);
 
-    /// <summary>The term of that entry, or 0 for etcd 3.4, which does not record it.</summary>
-    public ulong Term => Reader.Number(BucketNames.Term);
+    /// <inheritdoc cref="StoredDatabase.TermIn"/>
+    public ulong Term => StoredDatabase.TermIn(Reader);
 
     /// <summary>The revision of the last compaction, or 0.</summary>
     public long Compacted => Math.Max(0, Math.Max(
