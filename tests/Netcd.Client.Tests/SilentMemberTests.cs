@@ -54,6 +54,22 @@ public sealed class SilentMemberTests
         Assert.Equal(hasServed ? ["freeze", "back"] : ["back"], _atFrozen);
     }
 
+    [Fact]
+    public async Task Writes_go_only_to_a_proxy_that_reaches_its_cluster()
+    {
+        await using FakeMember broken = await StartAsync(freezes: true, isProxy: true);
+        await using FakeMember healthy = await StartAsync(freezes: false, isProxy: true);
+        await using EtcdClient client = ClientOf(broken, healthy);
+
+        for (int i = 0; i < 4; i++)
+        {
+            await Soon.Async(client.Kv.PutAsync("a", ""));
+        }
+
+        Assert.Empty(_atFrozen);
+        _resumed.SetResult();
+    }
+
     [Theory]
     [InlineData("Alarm")]
     [InlineData("Downgrade")]
@@ -101,15 +117,19 @@ public sealed class SilentMemberTests
         }
     }
 
-    private Task<FakeMember> StartAsync(bool freezes)
+    private Task<FakeMember> StartAsync(bool freezes, bool isProxy = false)
     {
         return FakeMember.StartAsync(table => table
             .Unary(FakeMember.Range, RangeRequest.Parser, (_, _) => RespondAsync(new RangeResponse { Count = 1 }))
             .Unary("/etcdserverpb.Cluster/MemberList", MemberListRequest.Parser, (_, _) =>
             {
                 _probed.TrySetResult();
-                return RespondAsync(new MemberListResponse());
+                return isProxy
+                    ? new(new MemberListResponse { Members = { new Member { Name = "proxy" } } })
+                    : RespondAsync(new MemberListResponse());
             })
+            .Unary("/etcdserverpb.Lease/LeaseTimeToLive", LeaseTimeToLiveRequest.Parser, (_, _) =>
+                RespondAsync(new LeaseTimeToLiveResponse { TTL = -1 }))
             .Unary(Maintenance + "Alarm", AlarmRequest.Parser, (_, _) => WriteAsync("alarm", new AlarmResponse()))
             .Unary(Maintenance + "Downgrade", DowngradeRequest.Parser, (_, _) =>
                 WriteAsync("downgrade", new DowngradeResponse()))

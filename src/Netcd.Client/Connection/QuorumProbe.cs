@@ -44,17 +44,36 @@ internal sealed class QuorumProbe(Member member, TimeProvider clock)
         }
     }
 
+    /// <summary>Makes calls that every user may make, so that none is logged as a denied request.</summary>
+    private static async ValueTask<byte[]> AskAsync(RpcChannel channel, string? token, RpcCallOptions options)
+    {
+        try
+        {
+            byte[] response = await (token is null
+                ? channel.UnaryAsync("/grpc.health.v1.Health/Check", default, options)
+                : channel.UnaryAsync("/etcdserverpb.Cluster/MemberList", LinearizableList, options))
+                .ConfigureAwait(false);
+            if (token is null || MemberListResponse.Parser.ParseFrom(response).Members is not [{ ID: 0 }, ..])
+            {
+                return response;
+            }
+        }
+        catch (RpcException e) when (e.Code == RpcStatusCode.Unimplemented)
+        {
+            // A gRPC proxy has no health service.
+        }
+
+        // A gRPC proxy lists itself, without an ID, even if it reaches no member. It has to forward a lease lookup.
+        return await channel.UnaryAsync("/etcdserverpb.Lease/LeaseTimeToLive", default, options).ConfigureAwait(false);
+    }
+
     private async Task<RpcException?> RunAsync(RpcChannel channel, string? token)
     {
-        // Every user may list the members, and a health check needs no user, so neither is logged as a denied request.
-        (string path, byte[] request) = token is null
-            ? ("/grpc.health.v1.Health/Check", [])
-            : ("/etcdserverpb.Cluster/MemberList", LinearizableList);
         var options =
             new RpcCallOptions { Metadata = CallMetadata.For(token ?? "", needsLeader: true), Timeout = Limit };
         try
         {
-            await member.CallAsync((_, given) => channel.UnaryAsync(path, request, given), options, needsQuorum: true)
+            await member.CallAsync((_, given) => AskAsync(channel, token, given), options, needsQuorum: true)
                 .ConfigureAwait(false);
         }
         catch (RpcException e) when (!CallReport.BlamesMember(e))
