@@ -17,7 +17,6 @@ internal static class WaiterKeys
     public static readonly TimeSpan DetachedInterval = TimeSpan.FromSeconds(1);
 
     private const int PageSize = 256;
-    private const int LookupsAtOnce = 32;
 
     /// <summary>Returns whether a key has the lease that it is named after. A plain put detaches it.</summary>
     public static bool IsAttached(KeyValue pair, EtcdBytes prefix) => LeasesInName(pair, prefix).Contains(pair.Lease);
@@ -42,11 +41,16 @@ internal static class WaiterKeys
         (request.Key, request.RangeEnd) = (all.Start, all.End);
         request.SortTarget = RangeRequest.Types.SortTarget.Create;
 
+        var detached = new DetachedWaiters(client.Leases);
+
         // The first key is nearly always a waiter, so the first page has only that key.
         for (request.Limit = 1; ; request.Limit = PageSize)
         {
             RangeResponse page = await client.Kv.GetAsync(request.Clone(), cancellation).ConfigureAwait(false);
-            KeyValue? waiter = await FirstContenderAsync(client, prefix, page, cancellation).ConfigureAwait(false);
+            IEnumerable<(KeyValue, long)> named = page.Kvs.TakeWhile(pair => !IsAttached(pair, prefix))
+                .SelectMany(pair => LeasesInName(pair, prefix), static (pair, lease) => (pair, lease));
+            KeyValue? waiter = await detached.FindFirstAsync([.. named], cancellation).ConfigureAwait(false)
+                ?? page.Kvs.FirstOrDefault(pair => IsAttached(pair, prefix));
             if (waiter is not null || page.Kvs.Count < request.Limit)
             {
                 page.Kvs.Clear();
@@ -65,29 +69,6 @@ internal static class WaiterKeys
                 request.MaxCreateRevision = reached - 1;
             }
         }
-    }
-
-    private static async Task<KeyValue?> FirstContenderAsync(
-        EtcdClient client, EtcdBytes prefix, RangeResponse page, CancellationToken cancellation)
-    {
-        // A full page is application data such as orders/42, and a lookup for each key would be slow. Every recipe
-        // creates its key attached, so a detached key that was never rewritten cannot be a holder's.
-        bool isBulk = page.Kvs.Count == PageSize;
-        IEnumerable<(KeyValue Pair, long Lease)> candidates = page.Kvs
-            .TakeWhile(pair => !IsAttached(pair, prefix))
-            .SelectMany(pair => LeasesInName(pair, prefix), static (pair, lease) => (Pair: pair, Lease: lease))
-            .Where(named => !isBulk || named.Pair.Version > 1 || named.Lease > uint.MaxValue);
-        foreach ((KeyValue Pair, long Lease)[] batch in candidates.Chunk(LookupsAtOnce))
-        {
-            bool[] alive = await Task.WhenAll(batch.Select(one => client.Leases.ExistsAsync(one.Lease, cancellation)))
-                .ConfigureAwait(false);
-            if (Array.IndexOf(alive, true) is >= 0 and int first)
-            {
-                return batch[first].Pair;
-            }
-        }
-
-        return page.Kvs.FirstOrDefault(pair => IsAttached(pair, prefix));
     }
 
     /// <summary>Parses a key's last part. etcd writes it in hexadecimal, and Node's etcd3 in decimal.</summary>
