@@ -23,6 +23,7 @@ public sealed class LeaseClock : IDisposable
     private readonly Lessor _lessor;
     private readonly ILeaseProposer _proposer;
     private readonly ILog _log;
+    private readonly ExpiryLog _expiryLog;
     private readonly Counter _expired;
     private readonly ITimer _timer;
     private readonly Lock _lock = new();
@@ -40,12 +41,13 @@ public sealed class LeaseClock : IDisposable
     /// <param name="proposer">Proposes revocations and checkpoints.</param>
     /// <param name="clock">Source of the timer.</param>
     /// <param name="metrics">The registry for <c>etcd_debugging_server_lease_expired_total</c>.</param>
-    /// <param name="log">Receives warnings about failed proposals.</param>
+    /// <param name="log">Receives expiries, and warnings about failed proposals.</param>
     public LeaseClock(Lessor lessor, ILeaseProposer proposer, TimeProvider clock, MetricRegistry metrics, ILog log)
     {
         _lessor = lessor;
         _proposer = proposer;
         _log = log;
+        _expiryLog = new ExpiryLog(log);
         _batch = new long[Math.Max(1, lessor.Options.RevokeRate / 2)];
         _expired = metrics.Counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
         _timer = clock.CreateTimer(static state => ((LeaseClock)state!).Tick(), this, Interval, Interval);
@@ -78,6 +80,7 @@ public sealed class LeaseClock : IDisposable
             _isCheckpointing = true;
         }
 
+        _expiryLog.Tick();
         Launch();
         if (checkpoint)
         {
@@ -169,9 +172,14 @@ public sealed class LeaseClock : IDisposable
     {
         try
         {
+            int keys = _lessor.TryGet(id, out LeaseTimeToLive lease) ? _lessor.KeySize(id).Count : 0;
             if (_lessor.IsPrimary && await _proposer.RevokeAsync(id))
             {
                 _expired.Add();
+                if (keys > 0)
+                {
+                    _expiryLog.Add(id, lease.GrantedTtl, keys);
+                }
             }
         }
         catch (Exception e)

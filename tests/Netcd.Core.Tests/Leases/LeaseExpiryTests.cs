@@ -24,6 +24,26 @@ public sealed class LeaseExpiryTests : IDisposable
     }
 
     [Fact]
+    public void Expired_leases_with_keys_are_logged_at_a_bounded_rate()
+    {
+        Lessor.Promote(TimeSpan.Zero);
+        _fixture.Grant(1000, 10);
+        for (int id = 1; id <= 50; id++)
+        {
+            _fixture.Grant(id, 12);
+            Lessor.Attach(id, LessorFixture.Key($"k{id}"));
+        }
+
+        _fixture.Advance(11);
+        Assert.Empty(_fixture.Log.Lines);
+        _fixture.Advance(20);
+
+        Assert.Equal(11, _fixture.Log.Lines.Count);
+        Assert.Matches("^lease-id=0{14}[0-9a-f]{2} ttl=12 keys=1$", _fixture.Log.Lines[0].Fields);
+        Assert.Equal("leases=40 keys=40", _fixture.Log.Lines[^1].Fields);
+    }
+
+    [Fact]
     public void A_keepalive_gives_the_full_ttl_again()
     {
         Lessor.Promote(TimeSpan.Zero);

@@ -19,8 +19,10 @@ public sealed class LessorFixture : ILeaseProposer, IDisposable
     public LessorFixture(LessorOptions? options = null)
     {
         Lessor = new Lessor(Time, options ?? new LessorOptions(), Metrics, NullLog.Instance);
-        _clock = new LeaseClock(Lessor, this, Time, Metrics, NullLog.Instance);
+        _clock = new LeaseClock(Lessor, this, Time, Metrics, Log);
     }
+
+    public RecordingLog Log { get; } = new();
 
     public ManualTimeProvider Time { get; } = new();
 
