@@ -11,16 +11,54 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Integrity;
 
 /// <summary>
-/// Replaces a damaged WAL or snapshot file of a running member. Only a restart reads those files, so the member starts
-/// a new segment and takes a snapshot in it, after which nothing older is needed.
+/// Replaces a damaged or deleted WAL or snapshot file of a running member. Only a restart reads those files, so the
+/// member starts a new segment and takes a snapshot in it, after which nothing older is needed.
 /// </summary>
 internal sealed class LogRenewal(
     BootstrappedMember files, WalLoop wal, SnapshotTaker snapshots, Proposer proposer, IWorld world, ILog log)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
+    private volatile Action? _wake;
+    private volatile bool _isRunning;
+    private volatile bool _isMissing;
+    private ulong _seenSnapshot;
+
     /// <summary>Shows whether a renewal is in progress.</summary>
     public required IntegrityMetrics Metrics { get; init; }
+
+    /// <summary>Looks for a deleted file, which <see cref="WaitAsync"/> then replaces. It blocks on the disk.</summary>
+    public void CheckFiles()
+    {
+        if (!_isRunning && (_isMissing || FindMissing() is not null))
+        {
+            _isMissing = true;
+            Metrics.DamagedLog.Set(1);
+            _wake?.Invoke();
+        }
+    }
+
+    /// <summary>Waits for some time, and meanwhile replaces the files that <see cref="CheckFiles"/> misses.</summary>
+    public async Task WaitAsync(TimeSpan time, CancellationToken cancellation)
+    {
+        long began = world.Clock.GetTimestamp();
+        while (true)
+        {
+            // It has no timer, so it needs no disposal, with which a late wakeup could race.
+            var woken = new CancellationTokenSource();
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(woken.Token, cancellation);
+            _wake = woken.Cancel;
+            try
+            {
+                await world.Clock.DelayAsync(time - world.Clock.GetElapsedTime(began), either.Token);
+                return;
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                await ReplaceMissingAsync(cancellation);
+            }
+        }
+    }
 
     /// <summary>Takes the snapshot, which needs a quorum, and renames the damaged files to <c>.broken</c>.</summary>
     /// <param name="problem">What was found.</param>
@@ -29,6 +67,64 @@ internal sealed class LogRenewal(
     /// <param name="cancellation">Ends the wait for the snapshot.</param>
     /// <exception cref="IOException">The disk failed.</exception>
     public async Task RunAsync(
+        string problem, bool isWalDamaged, string[] snapshotFiles, CancellationToken cancellation)
+    {
+        _isRunning = true;
+        try
+        {
+            await RenewAsync(problem, isWalDamaged, snapshotFiles, cancellation);
+        }
+        finally
+        {
+            _isRunning = false;
+        }
+    }
+
+    private async Task ReplaceMissingAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            // The file may be back, or a snapshot may have made it obsolete.
+            if (await world.RunAsync("check files", FindMissing) is var (problem, isWal))
+            {
+                Metrics.Findings.Add();
+                await RunAsync(problem, isWal, [], cancellation);
+            }
+
+            _isMissing = false;
+            Metrics.DamagedLog.Set(0);
+        }
+        catch (IOException e)
+        {
+            log.Warn("failed to replace a deleted file; check the disk", [("error", e.Message)]);
+        }
+    }
+
+    private (string Problem, bool IsWal)? FindMissing()
+    {
+        try
+        {
+            if (files.Wal.FindMissingSegment() is { } sequence)
+            {
+                return ($"{files.WalPath}/{sequence:x16}-*.wal was deleted, but a restart needs it", true);
+            }
+
+            // From etcd 3.6 on, a member can have started without the file.
+            (ulong term, ulong index) = snapshots.Durable;
+            string path = $"{files.SnapshotPath}/{term:x16}-{index:x16}.snap";
+            bool exists = world.Disk.FileExists(path);
+            bool wasThere = index > 0 && (index != files.SnapshotIndex || index == Volatile.Read(ref _seenSnapshot));
+            Volatile.Write(ref _seenSnapshot, exists || wasThere ? index : 0);
+            return !exists && wasThere && index == snapshots.Durable.Index ? ($"{path} was deleted", false) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The loss of a whole directory has a monitor of its own, and a scrub reports a failing disk.
+            return null;
+        }
+    }
+
+    private async Task RenewAsync(
         string problem, bool isWalDamaged, string[] snapshotFiles, CancellationToken cancellation)
     {
         Metrics.DamagedLog.Set(1);

@@ -31,13 +31,13 @@ internal sealed class Scrubber(
     /// <summary>Saves the key index, without which a member cannot start on a damaged database after a crash.</summary>
     public required Action SaveKeyIndex { get; init; }
 
-    /// <summary>Scrubs at the configured interval until it is canceled.</summary>
+    /// <summary>Scrubs at the configured interval, and replaces deleted files in between, until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         TimeSpan pause = options.ScrubInterval < FirstPause ? options.ScrubInterval : FirstPause;
-        while (options.ScrubInterval > TimeSpan.Zero)
+        while (true)
         {
-            await world.Clock.DelayAsync(pause, cancellation);
+            await Renewal.WaitAsync(options.ScrubInterval > TimeSpan.Zero ? pause : TimeSpan.MaxValue, cancellation);
             long began = world.Clock.GetTimestamp();
             try
             {

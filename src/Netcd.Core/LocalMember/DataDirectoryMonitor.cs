@@ -13,6 +13,7 @@ namespace Netcd.Core.LocalMember;
 internal sealed class DataDirectoryMonitor : IDisposable
 {
     private const int ChecksPerReport = 60;
+    private const int ChecksPerListing = 5;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -21,6 +22,7 @@ internal sealed class DataDirectoryMonitor : IDisposable
     private readonly ITimer _timer;
     private volatile string? _loss;
     private int _isChecking;
+    private int _checks;
     private int _checksSinceLoss;
 
     /// <summary>Creates the monitor, which calls <paramref name="onLoss"/> once, with the cause.</summary>
@@ -36,6 +38,9 @@ internal sealed class DataDirectoryMonitor : IDisposable
 
     /// <summary>Called when the files that the member has open are back at their paths.</summary>
     public required Action OnReturn { get; init; }
+
+    /// <summary>Called every few seconds, to check the files that only a restart needs.</summary>
+    public required Action CheckOlderFiles { get; init; }
 
     /// <summary>Starts the periodic checks.</summary>
     public void Start() => _timer.Change(Interval, Interval);
@@ -74,6 +79,10 @@ internal sealed class DataDirectoryMonitor : IDisposable
             {
                 _onLoss(loss);
             }
+        }
+        else if (_loss is null && ++_checks % ChecksPerListing == 0)
+        {
+            CheckOlderFiles();
         }
 
         Volatile.Write(ref _isChecking, 0);

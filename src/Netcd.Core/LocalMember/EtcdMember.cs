@@ -79,6 +79,7 @@ public sealed partial class EtcdMember
         _directory = new DataDirectoryMonitor(environment, Withdraw)
         {
             OnReturn = () => Fault(new RepairRestartException("the data directory is back")),
+            CheckOlderFiles = _integrity.CheckFiles,
         };
         faults.HoldsLastCopy = () => Announcer.HasPublished && _directory.FindLoss() is not null;
         _peerHandler = NewPeerHandler(_integrity.Repair);

@@ -71,6 +71,15 @@ internal sealed class IntegrityTasks
             ? _policy.OnUnusable(damage, HasOtherVoters())
             : reason;
 
+    /// <inheritdoc cref="LogRenewal.CheckFiles"/>
+    public void CheckFiles()
+    {
+        if (Repair is null)
+        {
+            _scrubber.Renewal.CheckFiles();
+        }
+    }
+
     /// <summary>Starts the tasks.</summary>
     /// <param name="stop">Is called with the reason when the member must stop or restart.</param>
     /// <param name="cancellation">Ends the tasks.</param>

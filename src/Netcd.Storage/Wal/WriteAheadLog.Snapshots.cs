@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Netcd.Primitives;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Wal;
 
@@ -47,12 +48,35 @@ public sealed partial class WriteAheadLog
         Invariant.That(index <= DurableSnapshot.Index, "releasing WAL segments that a restart may need");
         int next = _segments.FindIndex(s => s.Name.FirstIndex >= index);
         int release = (next < 0 ? _segments.Count : next) - 1;
+        Volatile.Write(ref _firstNeeded, _segments[Math.Max(release, 0)].Name.Sequence);
         for (int i = 0; i < release; i++)
         {
             _segments[i].Dispose();
         }
 
         _segments.RemoveRange(0, Math.Max(release, 0));
+    }
+
+    /// <summary>Returns the number of a deleted segment that a restart needs, or null. Thread-safe.</summary>
+    /// <exception cref="IOException">The directory cannot be read.</exception>
+    internal ulong? FindMissingSegment()
+    {
+        // The two limits enclose the listing, so that neither a new segment nor a purge looks like a loss.
+        ulong tail = _namedTail.Name.Sequence;
+        HashSet<ulong> present =
+            [.. WalFileName.List(_disk, _directory, NullLog.Instance).Select(static name => name.Sequence)];
+        ulong needed = Volatile.Read(ref _firstNeeded);
+
+        // A start reads all segments to find the snapshots, so even the obsolete ones must not have a gap.
+        for (ulong sequence = Math.Min(needed, present.Min()); sequence < tail; sequence++)
+        {
+            if (!present.Contains(sequence))
+            {
+                return sequence;
+            }
+        }
+
+        return null;
     }
 
     private void NoteDurableSnapshot()

@@ -40,6 +40,7 @@ public sealed partial class WriteAheadLog : IDisposable
     private readonly SegmentPipeline _pipeline;
     private readonly byte[] _zeros;
     private volatile WalSegment _namedTail;
+    private ulong _firstNeeded;
     private long _offset;
     private long _zeroedTo;
     private int _batchesUntilZeros;
@@ -55,6 +56,7 @@ public sealed partial class WriteAheadLog : IDisposable
         _metadata = metadata;
         _segments = segments;
         _namedTail = segments[^1];
+        _firstNeeded = segments[0].Name.Sequence;
         _encoder = new RecordEncoder();
         _zeros = new byte[Math.Min(options.ZeroAheadBytes, ZeroPieceBytes)];
         _pipeline = new SegmentPipeline(disk, directory, options.SegmentBytes, log);

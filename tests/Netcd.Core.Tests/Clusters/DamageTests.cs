@@ -112,6 +112,34 @@ public sealed class DamageTests
     }
 
     [Theory]
+    [InlineData("wal", 0, 10_000, true)]
+    [InlineData("wal", 1, 10_000, true)]
+    [InlineData("wal", 1, 30, true)]
+    [InlineData("snap", 0, 30, true)]
+    [InlineData("wal", 0, 30, false)]
+    public void A_running_member_replaces_a_deleted_file_if_a_restart_needs_it(
+        string kind, int position, ulong snapshotCount, bool isNeeded)
+    {
+        TestCluster cluster = Filled(1, o => o with
+        {
+            ScrubInterval = TimeSpan.Zero, WalSegmentBytes = 4000, SnapshotCount = snapshotCount, MaxWals = 0,
+        });
+        TestMember member = cluster.Members[0];
+        string directory = "/data/member/" + kind;
+        cluster.RunFor(6 * Second);
+
+        string[] names = [.. member.Disk.List(directory).Where(n => n.EndsWith(kind, StringComparison.Ordinal))];
+        member.Disk.Delete($"{directory}/{names[position]}");
+        cluster.RunFor(7 * Second);
+
+        Assert.Equal(isNeeded, member.Log.Has("replaced the damaged files"));
+        member.Crash();
+        member.Start();
+        cluster.Run(() => member.IsAnnounced);
+        Assert.Equal("amount=1", member.Local("balance"));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_member_with_other_keys_is_named_without_an_alarm(bool compacts)
