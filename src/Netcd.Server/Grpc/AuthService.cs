@@ -1,7 +1,13 @@
 using Google.Protobuf;
 using Netcd.Core.Api;
+using Netcd.Core.Auth;
+using Netcd.Core.Requests;
+using Netcd.Core.Scheduling;
+using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 
 namespace Netcd.Server.Grpc;
@@ -32,8 +38,40 @@ internal sealed class AuthService(
         Add<AuthRoleGetRequest, AuthRoleGetResponse>(table, "RoleGet", InternalRequestKind.AuthRoleGet, AuthRoleGetRequest.Parser, static (r, h) => r.Header = h);
         Add<AuthRoleListRequest, AuthRoleListResponse>(table, "RoleList", InternalRequestKind.AuthRoleList, AuthRoleListRequest.Parser, static (r, h) => r.Header = h);
         Add<AuthRoleDeleteRequest, AuthRoleDeleteResponse>(table, "RoleDelete", InternalRequestKind.AuthRoleDelete, AuthRoleDeleteRequest.Parser, static (r, h) => r.Header = h);
-        Add<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse>(table, "RoleGrantPermission", InternalRequestKind.AuthRoleGrantPermission, AuthRoleGrantPermissionRequest.Parser, static (r, h) => r.Header = h);
+        table.Unary("/etcdserverpb.Auth/RoleGrantPermission", AuthRoleGrantPermissionRequest.Parser, (call, request) =>
+            responses.CompleteAsync<AuthRoleGrantPermissionResponse>(
+                call, GrantAsync(call, request), static (r, h) => r.Header = h));
         Add<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse>(table, "RoleRevokePermission", InternalRequestKind.AuthRoleRevokePermission, AuthRoleRevokePermissionRequest.Parser, static (r, h) => r.Header = h);
+    }
+
+    /// <summary>
+    /// When etcd applies a grant, it replaces only the first of a role's permissions that begin at that key. Beside any
+    /// other, it adds a copy, and the old permission stays in force. All members must apply entries in that way, so
+    /// such a grant is refused before it is proposed.
+    /// </summary>
+    private async ValueTask<ApplyResult> GrantAsync(RpcCall call, AuthRoleGrantPermissionRequest request)
+    {
+        (Credentials credentials, RequestOrigin origin) = (callers.CredentialsOf(call), scheduling.OriginOf(call));
+        if (request.Perm is { PermType: Permission.Types.Type.Read or Permission.Types.Type.Write } wanted)
+        {
+            ApplyResult role = await auth.ChangeAsync(
+                credentials, InternalRequestKind.AuthRoleGet, new AuthRoleGetRequest { Role = request.Name }, origin);
+            if (role.Error is not (EtcdError.None or EtcdError.RoleNotFound))
+            {
+                return role;
+            }
+
+            if (role.Response is AuthRoleGetResponse found && found.Perm.Where(had => had.Key == wanted.Key).Skip(1)
+                .Any(had => had.RangeEnd == wanted.RangeEnd && had.PermType != wanted.PermType))
+            {
+                throw new RpcException(
+                    RpcStatusCode.FailedPrecondition,
+                    "the role would keep its current permission for this range, because it has another one that "
+                    + "begins at the same key; remove it with `role revoke-permission`, then grant the new one");
+            }
+        }
+
+        return await auth.ChangeAsync(credentials, InternalRequestKind.AuthRoleGrantPermission, request, origin);
     }
 
     private void Add<TRequest, TResponse>(RpcServiceTable table, string method, InternalRequestKind kind, MessageParser<TRequest> parser, Action<TResponse, ResponseHeader> setHeader)
