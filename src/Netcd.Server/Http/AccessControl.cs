@@ -18,13 +18,20 @@ public sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog l
     private const string Any = "*";
     private const string IgnoredName = "CommonName of client sending a request against gateway will be ignored and not used as expected";
 
+    // A browser's WebSocket cannot set headers, so it sends the token as a subprotocol.
+    private static readonly string[] TokenHeaders =
+        ["Authorization", "Grpc-Metadata-Authorization", "Grpc-Metadata-Token", "Sec-WebSocket-Protocol"];
+
     private readonly FrozenSet<string> _hosts = options.HostWhitelist.ToFrozenSet(StringComparer.Ordinal);
     private readonly FrozenSet<string> _origins = options.Cors.ToFrozenSet(StringComparer.Ordinal);
 
     private readonly bool _allowsAnyHost = AllowsAny(options.HostWhitelist);
     private readonly bool _allowsAnyOrigin = AllowsAny(options.Cors);
 
-    /// <summary>Whether certificates name users now: a JSON call whose certificate names one is refused, because it would be made without that user's rights.</summary>
+    /// <summary>
+    /// Whether certificates currently name users. A JSON call never acts as that user, so it is refused unless it logs
+    /// in or has a token.
+    /// </summary>
     public Func<bool> CertificatesNameUsers { get; init; } = static () => false;
 
     /// <inheritdoc/>
@@ -36,7 +43,8 @@ public sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog l
             return PlainResponses.Error(exchange, 421, Misdirected(host));
         }
 
-        if (exchange.ClientCertificate is { } certificate && CertificatesNameUsers() && IsJsonCall(exchange.Path) && CommonName.Of(certificate).Length > 0)
+        if (exchange.ClientCertificate is { } certificate && CertificatesNameUsers() && IsJsonCall(exchange.Path)
+            && CommonName.Of(certificate).Length > 0 && !UsesPassword(exchange))
         {
             return PlainResponses.Error(exchange, 400, IgnoredName);
         }
@@ -54,6 +62,10 @@ public sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog l
     }
 
     private static bool IsJsonCall(string path) => path.StartsWith("/v3/", StringComparison.Ordinal) || path.StartsWith("/v3beta/", StringComparison.Ordinal);
+
+    private static bool UsesPassword(HttpExchange exchange) =>
+        exchange.Path.EndsWith("/auth/authenticate", StringComparison.Ordinal)
+        || TokenHeaders.Any(name => exchange.RequestHeaders[name].ToString().Length > 0);
 
     private static bool AllowsAny(IReadOnlyCollection<string> list) => list.Count == 0 || list.Contains(Any);
 

@@ -28,7 +28,7 @@ internal sealed partial class InitCommand(StandardStreams streams)
         Flag.Text(Dir, "directory to write the files to", "etcd-cluster"),
         new(User, FlagKind.List, "", "comma-separated users who get a certificate in addition to root"),
         new(Client, FlagKind.List, "",
-            "clients who get a certificate without a user name, for password logins and the JSON gateway"),
+            "clients who get a certificate without a user name, for password logins"),
         Flag.Number(Days, "number of days for which new certificates are valid", 3650),
         Flag.Text(ConfigDir,
             "configuration directory on the machines (default /etc/etcd, or under --dir for local members)"),
