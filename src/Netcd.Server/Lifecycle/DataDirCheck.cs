@@ -94,7 +94,10 @@ public static class DataDirCheck
             string name = Path.GetFileName(entry);
             hasMember |= name == MemberFolder;
             hasProxy |= name == ProxyFolder;
-            if (name is not (MemberFolder or ProxyFolder or "damaged" or "removed"))
+
+            // Data that was moved aside has a name such as removed, removed.1 or wal.removed.1.
+            if (name is not (MemberFolder or ProxyFolder or "damaged" or "fixtures")
+                && !name.Split('.').Contains("removed"))
             {
                 log.Warn("found invalid file under data directory", [("filename", name), ("data-dir", path)]);
             }

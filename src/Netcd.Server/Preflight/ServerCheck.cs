@@ -20,6 +20,7 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
         report.Add(FindingKind.Unchecked, "whether the ports are free, and whether the peers accept this member");
         report.Try(new PathCheck(options, report).Run);
         bool canUsePaths = report.Errors == 0;
+        report.Try(new ListenCheck(options.Urls, report).Run);
         new CertificateCheck(options, clock.GetUtcNow(), report).Run();
         report.Try(() => AuthTokenSettings.Build(options.Auth, clock, report));
         report.Try(() => QuotaFile.Read(options.Limits.QuotaFile), "--quota-file: ");
@@ -78,8 +79,17 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
         bool hasFinalIds = ReferenceEquals(complete.Cluster, options.Cluster) && !usesRoute;
         report.Identity = preview.Facts.Log?.Owner ?? (hasFinalIds ? plan.Cluster?.Identity : null);
         AddIf(usesRoute, FindingKind.Unchecked, "the advertised URLs, which a start takes from the default route");
+        AddIf(
+            plan.Kind == StartKind.Join && ListsOnlyItself(complete), FindingKind.Error,
+            "--initial-cluster-state is existing, but --initial-cluster lists no other member to join. Use the "
+            + "settings that `etcdctl member add` prints, or the state new for a new cluster");
         Report(preview);
     }
+
+    private bool ListsOnlyItself(EtcdOptions complete) =>
+        options.Cluster is { DiscoverySrv: "", DiscoveryUrl: "", DiscoveryV3.Endpoints.Length: 0 }
+        && Core.Membership.InitialCluster.TryParse(complete.Cluster.InitialCluster, out var members, out _)
+        && members!.Entries.All(entry => entry.Name == options.Name);
 
     /// <summary>Returns what a server does that does not simply open its files as a member.</summary>
     private (string, string)? FindOtherPlan(bool isInitialized) =>

@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.CommandLine.Output;
 using Netcd.Etcd.Configuration;
+using Netcd.Etcd.Flags;
 using Netcd.Server.Logging;
 using Netcd.Server.Preflight;
 using Netcd.Storage.Disk.Local;
@@ -12,6 +13,9 @@ internal sealed class CheckCommand(
     StandardStreams streams, IReadOnlyDictionary<string, string> environment, TimeProvider clock)
 {
     public const string Name = "check";
+
+    private const string NothingFound =
+        "only the defaults were checked. Pass the flags, variables or --config-file of the service";
 
     private const string Help =
         """
@@ -53,6 +57,11 @@ internal sealed class CheckCommand(
         if (loaded is not null)
         {
             new ServerCheck(loaded.Options, new LocalDisk(), clock, report).Run();
+            SuggestNewNames(loaded.Given, report);
+            if (loaded.Given.Count == 0 && report.Plan?.Name == "bootstrap")
+            {
+                report.Add(FindingKind.Warning, NothingFound);
+            }
         }
         else if (report.Errors == 0)
         {
@@ -63,6 +72,23 @@ internal sealed class CheckCommand(
         string? directory = loaded is null ? null : Path.GetFullPath(loaded.Options.DataDir);
         int status = streams.Print(format == "json" ? ToJson(report, directory) : ToText(report, directory));
         return report.Errors > 0 ? 1 : status;
+    }
+
+    /// <summary>etcd 3.5 refuses the names of 3.6, so they would block the way back from a cluster of 3.5.</summary>
+    private static void SuggestNewNames(IEnumerable<FlagSetting> given, CheckReport report)
+    {
+        foreach ((FlagSpec spec, FlagValue value, string origin) in report.Version is null or "3.5" ? [] : given)
+        {
+            string? replacement = spec is { IsDeprecated: false, ReplacedBy: "", AliasOf: { } current } ? current
+                : spec.Gate.Length > 0 && origin.Contains("experimental", StringComparison.OrdinalIgnoreCase)
+                    ? $"--feature-gates={spec.Gate}={value.Text}"
+                : null;
+            if (replacement is not null)
+            {
+                report.Add(
+                    FindingKind.Warning, $"this name is deprecated (setting {origin}, replacement {replacement})");
+            }
+        }
     }
 
     private static string TakeFormat(List<string> arguments)
@@ -95,6 +121,8 @@ internal sealed class CheckCommand(
         ];
         int warnings = report.Findings.Count(static finding => finding.Kind == FindingKind.Warning);
         string verdict = report.Errors > 0 ? "FAILED: fix the errors above before you start or restart this member."
+            : report.Findings.Any(static finding => finding.Text == NothingFound)
+                ? "NOTHING TO CHECK: found no settings and no data."
             : warnings > 0 ? "OK: no error found in what could be checked. Read the warnings above."
             : "OK: no error found in what could be checked.";
         return string.Concat(rows.Where(static row => row.Text is not null)

@@ -83,6 +83,14 @@ internal sealed class ConfigurationLoader(
             return null;
         }
 
+        if (file.Error.Length == 0)
+        {
+            var security = new IgnoredSecurity(file.Settings, _defaultLog);
+            file.UnknownKeys.ForEach(unknown => security.Check(unknown.Key, unknown.Key, "set"));
+            given.All.ToList().ForEach(flag => security.Check(flag.Origin, flag.Spec.Target, flag.Value.Text));
+            security.CheckVariables(environment);
+        }
+
         return file.Error.Length > 0
             ? Refuse(_defaultLog, words, file.Error, file.Line > 0 ? [("path", path), ("line", file.Line)] : [])
             : Finish(file.Settings, words, path, out _);
@@ -135,6 +143,7 @@ internal sealed class ConfigurationLoader(
             return Refuse(_defaultLog, words, error);
         }
 
+        new IgnoredSecurity(settings, _defaultLog).CheckVariables(environment);
         foreach (string name in (string[])["raft-read-timeout", "raft-write-timeout"])
         {
             if (settings[name].Number < 5_000_000_000)
@@ -197,6 +206,7 @@ internal sealed class ConfigurationLoader(
 
         WarnOfDeprecated(settings, options, log);
         WarnOfNoEffect(settings, log);
+        UnitWarnings.Write(settings, log);
         if (error.Length > 0)
         {
             return Refuse(log, words, error);
@@ -206,6 +216,7 @@ internal sealed class ConfigurationLoader(
         return new LoadedConfiguration(WithDefaults(options, log), log, level, _isWatched)
         {
             IgnoredWithFile = path is null ? null : _ignored,
+            Given = [.. settings.All.ExceptBy(EnvironmentVariables.ImageDefaults(environment), static s => s.Origin)],
         };
     }
 
@@ -260,16 +271,6 @@ internal sealed class ConfigurationLoader(
             if (setting.Spec.IsDeprecated)
             {
                 log.Warn($"--{setting.Spec.Name} is deprecated in 3.5 and will be decommissioned in 3.6.");
-            }
-            else if (setting.Spec is { AliasOf: { } current, ReplacedBy: "" })
-            {
-                dryRun?.Warn("this name is deprecated", [("setting", setting.Origin), ("replacement", current)]);
-            }
-            else if (setting.Spec.Gate.Length > 0
-                && setting.Origin.Contains("experimental", StringComparison.OrdinalIgnoreCase))
-            {
-                string gate = $"--feature-gates={setting.Spec.Gate}={setting.Value.Text}";
-                dryRun?.Warn("this name is deprecated", [("setting", setting.Origin), ("replacement", gate)]);
             }
         }
     }

@@ -1,3 +1,4 @@
+using Netcd.Etcd.Flags;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
@@ -12,4 +13,7 @@ internal sealed record LoadedConfiguration(EtcdOptions Options, ILog Log, LogLev
 {
     /// <summary>The settings without effect and the keys to use instead, or null if no file is in use.</summary>
     public IReadOnlyList<(string Setting, string Key)>? IgnoredWithFile { get; init; }
+
+    /// <summary>The settings that the user has given and that are in effect.</summary>
+    public IReadOnlyList<FlagSetting> Given { get; init; } = [];
 }

@@ -62,7 +62,8 @@ internal sealed record FlagSpec(string Name, FlagKind Kind, string Default, Flag
     };
 
     /// <summary>Whether it belongs to a feature that etcd lacks, so that etcd's syntax does not apply.</summary>
-    public bool IsOwn => Group is FlagGroup.Backup or FlagGroup.Audit or FlagGroup.Overload;
+    public bool IsOwn =>
+        Group is FlagGroup.Backup or FlagGroup.Audit or FlagGroup.Overload || Name == "scrub-interval";
 
     /// <summary>Whether it may stand without a value on the command line.</summary>
     public bool IsBool => Kind is FlagKind.Bool or FlagKind.Ignored;

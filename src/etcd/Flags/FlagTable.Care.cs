@@ -45,7 +45,10 @@ internal static partial class FlagTable
             { Set = Into.Audit((o, v) => o with { IncludesValues = v.IsTrue }) },
         new("audit-log-maxsize", FlagKind.UInt, "100", FlagGroup.Audit,
             "Size in megabytes at which the audit log is rotated.")
-            { Set = Into.Audit((o, v) => o with { Rotation = o.Rotation with { MaxSizeMegabytes = v.Int } }) },
+        {
+            Unit = FlagUnit.Megabytes,
+            Set = Into.Audit((o, v) => o with { Rotation = o.Rotation with { MaxSizeMegabytes = v.Int } }),
+        },
         new("audit-log-maxbackup", FlagKind.UInt, "10", FlagGroup.Audit,
             "Number of rotated audit logs to keep (0 keeps all).")
             { Set = Into.Audit((o, v) => o with { Rotation = o.Rotation with { MaxBackups = v.Int } }) },

@@ -9,6 +9,9 @@ internal enum FlagUnit
     /// <summary>Bytes.</summary>
     Bytes,
 
+    /// <summary>Megabytes.</summary>
+    Megabytes,
+
     /// <summary>Milliseconds.</summary>
     Milliseconds,
 

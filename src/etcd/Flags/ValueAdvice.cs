@@ -55,6 +55,11 @@ internal static class ValueAdvice
             return BytesOf(text) is { } bytes ? $"write the number of bytes: {bytes}" : "";
         }
 
+        if (spec.Unit == FlagUnit.Megabytes)
+        {
+            return BytesOf(text) is >= 1 << 20 and var size ? $"write the number of megabytes: {size >> 20}" : "";
+        }
+
         if (spec.Unit == FlagUnit.None || InformalDuration.Parse(text) is not { } time)
         {
             return "";
@@ -66,14 +71,14 @@ internal static class ValueAdvice
     }
 
     // 2GB are 2147483648 bytes in etcd's own documents.
-    private static string? BytesOf(string text)
+    private static long? BytesOf(string text)
     {
         string size = text.Trim().ToUpperInvariant();
         size = size.TrimEnd('B').TrimEnd('I');
         int power = size.Length == 0 ? 0 : Multiples.IndexOf(size[^1]) + 1;
         size = power == 0 ? size : size[..^1];
         return decimal.TryParse(size.Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal number) && number < 1 << 20
-            ? decimal.Truncate(number * (1L << (10 * power))).ToString(CultureInfo.InvariantCulture)
+            ? (long)(number * (1L << (10 * power)))
             : null;
     }
 

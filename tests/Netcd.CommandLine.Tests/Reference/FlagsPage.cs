@@ -27,8 +27,8 @@ internal static class FlagsPage
           and their variables. A key has the name of its flag unless the description gives another one, in which a dot
           separates nested keys.
 
-        Durations use Go's syntax, such as `500ms` or `1m30s`. Lists are separated by commas. To turn off a switch that
-        is on by default, write `--name=false`.
+        Durations use Go's syntax, such as `500ms` or `1m30s`. In the file, those that etcd has too are numbers of
+        nanoseconds. Lists are separated by commas. To turn off a switch that is on by default, write `--name=false`.
 
         """;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Text;
 using Netcd.Etcd.Check;
 using Netcd.Server.Logging;
@@ -18,7 +19,14 @@ public sealed class CheckCommandTests
     [InlineData("-w json --emulated-version=3.6", 0, "\"emulatedVersion\":\"3.6\"")]
     [InlineData("-wjson", 0, "\"ok\":true")]
     [InlineData("--write-out JSON", 0, "\"ok\":true")]
-    [InlineData("--initial-cluster-state=existing", 0, "would join")]
+    [InlineData("--initial-cluster-state=existing", 1, "lists no other member")]
+    [InlineData("--initial-cluster-state=existing --initial-cluster=default=http://localhost:2380,b=http://b:2380", 0,
+        "would join")]
+    [InlineData("--listen-peer-urls=http://localhost:2379", 1, "the same port")]
+    [InlineData("--listen-metrics-urls=http://0.0.0.0:2379", 1, "the same port")]
+    [InlineData("--listen-metrics-urls=http://127.0.0.2:2379", 0, "OK")]
+    [InlineData("--listen-metrics-urls=http://127.0.0.1:0,http://0.0.0.0:0", 0, "OK")]
+    [InlineData(Secure + " --auto-tls --listen-client-urls=http://127.0.0.1:1,https://127.0.0.1:1", 0, "OK")]
     [InlineData("--proxy=on", 0, "v2 proxy")]
     [InlineData("--discovery-srv=example.invalid", 0, "SRV records")]
     [InlineData("--experimental-memory-mlock", 0, "deprecated")]
@@ -34,6 +42,35 @@ public sealed class CheckCommandTests
     [InlineData("--auth-token=other", 1, "simple or jwt")]
     public void Settings_are_judged_without_creating_a_file(string flags, int status, string text) =>
         Check(flags, status, text);
+
+    [LinuxFact]
+    public void An_address_that_the_machine_lacks_is_an_error()
+    {
+        Check("--listen-metrics-urls=http://192.0.2.10:1", 1, "does not have the address 192.0.2.10");
+        Check("--listen-metrics-urls=http://[2001:db8::1]:1", 1, "does not have the address 2001:db8::1");
+        Assert.All(
+            NetworkInterface.GetAllNetworkInterfaces().Where(static i => i.OperationalStatus == OperationalStatus.Up)
+                .SelectMany(static i => i.GetIPProperties().UnicastAddresses)
+                .Where(static u => !u.Address.IsIPv6LinkLocal),
+            static own => Check($"--listen-metrics-urls=http://{new IPEndPoint(own.Address, 1)}", 0, "OK"));
+    }
+
+    [Fact]
+    public void Names_that_etcd_3_5_would_refuse_are_not_suggested_at_that_version() => Assert.DoesNotContain(
+        "deprecated",
+        Check("--emulated-version=3.5 --experimental-initial-corrupt-check --experimental-memory-mlock", 0, "OK"));
+
+    [Fact]
+    public void The_verdict_says_that_there_are_no_settings_and_no_data()
+    {
+        using var output = new MemoryStream();
+
+        new CheckCommand(new StandardStreams(output, output), new Dictionary<string, string>(), TimeProvider.System)
+            .Run("etcd", []);
+
+        Assert.Contains("no settings and no data", Encoding.UTF8.GetString(output.ToArray()).Split('\n')[^2]);
+        Assert.DoesNotContain("no settings", Check("--name=a", 0, "OK"));
+    }
 
     [UnixFact]
     public void Paths_that_cannot_be_written_are_errors()

@@ -68,6 +68,20 @@ public sealed class DataDirCheckTests : IDisposable
         Assert.Contains(_log.Lines, l => l.Message == "check file permission" && l.Fields.Contains("\"drwxr-xr-x\"", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("removed.1")]
+    [InlineData("wal.removed.2")]
+    [InlineData("damaged")]
+    [InlineData("fixtures")]
+    public void The_directories_that_a_member_has_created_are_not_called_invalid(string name)
+    {
+        EtcdOptions options = At("own");
+        Directory.CreateDirectory(Path.Join(options.DataDir, name));
+
+        Assert.True(DataDirCheck.Inspect(options, out _, _log));
+        Assert.False(_log.Has("invalid file"));
+    }
+
     [Fact]
     public void Both_a_member_and_a_proxy_in_one_directory_are_fatal()
     {

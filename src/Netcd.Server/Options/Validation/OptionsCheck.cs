@@ -29,7 +29,10 @@ public static class OptionsCheck
             options.Urls.ListenClient.Count > 0 && options.Urls.AdvertiseClient.Count == 0 ? AdvertiseClientUrlsRequired : "",
             MaintenanceError(options),
             options.Member.ScrubRate <= 0 ? "--scrub-rate must be positive; --scrub-interval=0 disables scrubs" : "",
-            options.Member.ScrubInterval < TimeSpan.Zero ? "--scrub-interval must not be negative" : "",
+            options.Member.ScrubInterval < TimeSpan.Zero ? "--scrub-interval must not be negative"
+                : options.Member.ScrubInterval is { Ticks: > 0, TotalMilliseconds: < 100 }
+                    ? "--scrub-interval must be 0 or at least 100ms"
+                : "",
             TlsError(options.Tls),
             TracingError(options.Monitoring),
             BackupError(options.Backup),
