@@ -91,6 +91,66 @@ public sealed class EvidenceTests
         Assert.Equal([("app", isMarked), ("", false)], load.Rows!.Select(row => (row.User, load.IsThrottled(row))));
     }
 
+    [Theory]
+    [InlineData("x509: unknown authority", "", "m1 cannot connect to m2: x509: unknown authority.", false)]
+    [InlineData("unexpected EOF", "x509: wrong address", "m1 refuses connections: x509: wrong address.", false)]
+    [InlineData("connect: connection refused", "x509: a stranger", "connection refused", true)]
+    public void The_errors_of_peer_connections_are_passed_on(string error, string refusal, string text, bool isDown)
+    {
+        string metrics = $"netcd_peer_error{{error=\"{error}\",peer=\"2\"}} 1"
+            + (refusal.Length > 0 ? $"\nnetcd_peer_refusal{{error=\"{refusal}\"}} 1" : "");
+
+        OverviewAnswer found = Of(Sample(1, metrics, leader: 0), new(Sample(2).Member, false));
+
+        Assert.Contains(found.Risks, risk => risk.Reason.Contains(text, StringComparison.Ordinal));
+        Assert.Equal(isDown, found.Next!.Text.Contains("--take-over-from", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_refused_stranger_leaves_the_cluster_healthy() =>
+        Assert.Equal("healthy", Of(Sample(1, "netcd_peer_refusal{error=\"x509: expired\"} 1"), Sample(2)).State);
+
+    [Theory]
+    [InlineData(118, 0, 0, "degraded")]
+    [InlineData(118, 0, 20, "healthy")]
+    [InlineData(12, 6, 0, "healthy")]
+    public void Many_recent_elections_without_restarts_are_critical(int changes, int starts, int minutes, string state)
+    {
+        ClusterEvent Event(string kind, int i) =>
+            new() { Kind = kind, Text = $"{i}", UnixMilliseconds = minutes * -60_000L };
+        var events = new RecentEvents
+        {
+            Events =
+            {
+                Enumerable.Range(0, changes).Select(i => Event("leader", i)),
+                Enumerable.Range(changes, starts).Select(i => Event("start", i)),
+            },
+        };
+
+        Assert.Equal(state, Overview.Of(new(DateTimeOffset.UnixEpoch, [Sample(1) with { Events = events }]), 0).State);
+    }
+
+    [Fact]
+    public void Leader_changes_with_a_tiny_election_timeout_name_its_unit() => Assert.Contains(
+        "milliseconds",
+        Of(Sample(1, "etcd_server_leader_changes_seen_total 118\nnetcd_election_timeout_seconds 0.01")).Next!.Text);
+
+    [Theory]
+    [InlineData(0, 100, null)]
+    [InlineData(0, 300_000, "completes no requests")]
+    [InlineData(900, 9000, "makes 900 requests")]
+    public void Waiting_alone_is_no_load(double requests, double weight, string? text)
+    {
+        var client = new ClientCost { Address = "a", Requests = requests, Weight = weight, WaitSeconds = 2 };
+        var report = new ClusterReport { Members = { new MemberReport { Clients = { client } } } };
+        var sample = new ClusterSample(default, [Sample(1)]);
+
+        RiskAnswer[] risks = [.. SharingRisks.Of(report, sample, sample)];
+
+        Assert.Equal(text is null ? 0 : 1, risks.Length);
+        Assert.All(risks, risk => Assert.Contains(text!, risk.Reason));
+    }
+
     private static OverviewAnswer Of(params MemberSample[] members) => Overview.Of(new(default, members), 0);
 
     private static MemberSample Sample(ulong id, string metrics = "", ulong leader = 1) =>

@@ -20,19 +20,22 @@ internal static class MemberFaults
         .. CertificateRisks.OfUnreachable(sample),
         .. ClockRisks.OfRejecting(sample),
         .. AddressFaults.Of(sample),
+        .. PeerErrors.OfTls(sample),
         .. sample.IsDown ? [] : OfNetwork(sample),
     ];
 
     /// <summary>Returns whether the cause of the failed connections to a member has a finding of its own.</summary>
     public static bool Explains(ClusterSample sample, MemberSample member) =>
-        AddressFaults.Explains(sample, member) || ClockRisks.RejectsCertificates(member);
+        AddressFaults.Explains(sample, member) || ClockRisks.RejectsCertificates(member)
+        || PeerErrors.Explains(sample, member);
 
-    /// <summary>Says where members are dialed and where they listen, as far as that is known.</summary>
-    public static string Addresses(IEnumerable<MemberSample> members) => string.Concat(
+    /// <summary>Says where members are dialed, where they listen and what fails, as far as that is known.</summary>
+    public static string Addresses(ClusterSample sample, IEnumerable<MemberSample> members) => string.Concat(
         from member in members
         where member.Member.PeerURLs.Count > 0
         select $" {member.Name} is dialed at {string.Join(',', member.Member.PeerURLs)}"
-            + (member.Figures?.Settings.ListenPeerUrls is { } urls ? $" and listens at {urls}." : "."));
+            + (member.Figures?.Settings.ListenPeerUrls is { } urls ? $" and listens at {urls}." : ".")
+            + PeerErrors.About(sample, member));
 
     private static RiskAnswer OfLostDirectory(ClusterSample sample, MemberSample member)
     {
@@ -54,7 +57,7 @@ internal static class MemberFaults
     {
         MemberSample[] voters =
             [.. sample.Voters.Where(m => m.DiskStall is null && !m.HasLostDirectory && !Explains(sample, m))];
-        string Check(string[] names) => CheckNetwork + Addresses(voters.Where(member => names.Contains(member.Name)));
+        string Check(string[] names) => CheckNetwork + Addresses(sample, voters.Where(m => names.Contains(m.Name)));
 
         string[] closed = Names(voters, member => member is { Answers: false, Integrity: null }
             && (sample.HasServedRead || member is { IsSeenByPeers: true, PeerProblem: not null }));

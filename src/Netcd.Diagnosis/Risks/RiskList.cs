@@ -23,6 +23,7 @@ internal static class RiskList
             .Concat(StalledDisks(sample))
             .Concat(MemberFaults.Of(sample))
             .Concat(Outages(sample))
+            .Concat(ElectionRisks.Of(sample))
             .Concat(sample.Members.Where(static member => member.Answers).SelectMany(member => OfMember(sample, member)))
             .Concat(CoverageRisks.Of(sample))
             .Concat(Connections(sample))
@@ -103,7 +104,8 @@ internal static class RiskList
                 ? new(
                     sample.IsDown ? Severity.Critical : Severity.Warning,
                     $"{member.Name} is down",
-                    $"None of the responding members is connected to it, and a direct request failed: {cause}.",
+                    $"None of the responding members is connected to it, and a direct request failed: {cause}."
+                    + PeerErrors.About(sample, member),
                     Member: member.Member.Name)
                 : new(
                     Severity.Warning,
@@ -173,7 +175,8 @@ internal static class RiskList
                     Severity.Warning,
                     $"{member.Name} cannot reach {Amounts.List(unreached, "or")}",
                     "They are running, so check the network between their peer ports. If the leader fails now, the "
-                    + "others may be unable to elect a new one.",
+                    + "others may be unable to elect a new one."
+                    + PeerErrors.About(sample, suspects.Where(other => unreached.Contains(other.Name))),
                     sample.IsDown ? null : "etcdctl member list --write-out=table",
                     member.Member.Name);
             }

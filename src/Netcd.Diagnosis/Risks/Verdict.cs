@@ -50,7 +50,7 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         {
             const string Check = "If this lasts longer than a few seconds, check that the members are running and "
                 + "that they can reach each other's peer ports.";
-            var check = new NextStep(Check + MemberFaults.Addresses(sample.Voters), null);
+            var check = new NextStep(Check + MemberFaults.Addresses(sample, sample.Voters), null);
             return new("down", $"No leader: {up}, but writes are failing.", check);
         }
 

@@ -39,15 +39,18 @@ internal static class SharingRisks
             : null;
     }
 
+    // Requests also wait for an election or a stalled disk, so waiting counts only together with some work.
     private static RiskAnswer? Overload(ClientCost[] load) =>
-        (load.Sum(static row => row.WaitSeconds) >= 1 || load.Sum(static row => row.Weight) >= 250_000)
+        load.Sum(static row => row.Weight) >= (load.Sum(static row => row.WaitSeconds) >= 1 ? 5_000 : 250_000)
         && LoadRanking.Group(load, "client").First() is var top
             ? new(
                 Severity.Warning,
                 "The cluster is under heavy load",
-                $"The most expensive client is {Who(top)}{Where(top)}. Each second, it makes {top.Requests:0.#} "
-                + $"requests, reads {Amounts.OfBytes(top.ReadBytes)} and writes {Amounts.OfBytes(top.WrittenBytes)}. "
-                + "You can slow it down with etcdctl throttle.",
+                $"The most expensive client is {Who(top)}{Where(top)}. " + (top.Requests < 0.1
+                    ? "It completes no requests, so its cost comes from TLS handshakes, logins or refused or "
+                        + "unfinished requests."
+                    : $"Each second, it makes {top.Requests:0.#} requests, reads {Amounts.OfBytes(top.ReadBytes)} and "
+                        + $"writes {Amounts.OfBytes(top.WrittenBytes)}. You can slow it down with etcdctl throttle."),
                 "etcdctl top --by=client")
             : null;
 

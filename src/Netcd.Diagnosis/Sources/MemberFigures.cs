@@ -22,6 +22,7 @@ public sealed record MemberFigures
         "netcd_history_needs_retention",
         "netcd_data_directory_lost", "netcd_backup_revision", "netcd_member_is_voter",
         .. IntegrityReport.Names, .. SettingsReport.Names, .. RequestReport.Names, "netcd_member_peer_urls",
+        PeerErrorReport.ErrorName, PeerErrorReport.RefusalName, "etcd_server_leader_changes_seen_total",
     ];
 
     /// <summary>When it was read.</summary>
@@ -117,6 +118,12 @@ public sealed record MemberFigures
     /// <summary>What the member says about its settings.</summary>
     internal SettingsReport Settings { get; init; } = new();
 
+    /// <summary>Why its peer connections fail.</summary>
+    internal PeerErrorReport PeerErrors { get; init; } = PeerErrorReport.None;
+
+    /// <summary>The leader changes that it has seen since it started.</summary>
+    internal long LeaderChanges { get; init; }
+
     /// <summary>The durations and failures of its requests.</summary>
     internal RequestReport Requests { get; init; } = new(null, []);
 
@@ -147,6 +154,8 @@ public sealed record MemberFigures
         {
             At = at,
             Settings = SettingsReport.Of(page),
+            PeerErrors = PeerErrorReport.Of(page),
+            LeaderChanges = (long)(page.Sum("etcd_server_leader_changes_seen_total") ?? 0),
             Requests = RequestReport.Of(page),
             Members = [.. MembersOf(page).Select(member => WithPeerUrls(member, page))],
             HasLostDirectory = page.Sum("netcd_data_directory_lost") > 0,

@@ -10,9 +10,11 @@ internal sealed record SettingsReport
     private const string V2Name = "netcd_backup_omits_v2_keys";
     private const string TakeoverName = "netcd_takeover_configured";
     private const string OwnName = "netcd_member_settings";
+    private const string TimeoutName = "netcd_election_timeout_seconds";
 
     /// <summary>The metrics that are read.</summary>
-    public static string[] Names => [FileName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName];
+    public static string[] Names =>
+        [FileName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName, TimeoutName];
 
     public bool UsesFile { get; init; }
 
@@ -28,6 +30,9 @@ internal sealed record SettingsReport
     /// <summary>The URLs at which the member listens for peers, or null if they are not reported.</summary>
     public string? ListenPeerUrls { get; init; }
 
+    /// <summary>The configured election timeout, or null if it is not reported.</summary>
+    public double? ElectionMilliseconds { get; init; }
+
     public bool IsRestoredAlone { get; init; }
 
     public bool OmitsV2Keys { get; init; }
@@ -41,6 +46,7 @@ internal sealed record SettingsReport
         UnrecordedPeerUrls = page.LabelsOf(PeerUrlName, "configured").FirstOrDefault(),
         Name = page.LabelsOf(OwnName, "name").FirstOrDefault(),
         ListenPeerUrls = page.LabelsOf(OwnName, "listen").FirstOrDefault(),
+        ElectionMilliseconds = page.Sum(TimeoutName) * 1000,
         IsRestoredAlone = page.Sum(AloneName) > 0,
         OmitsV2Keys = page.Sum(V2Name) > 0,
         HasTakeover = page.Sum(TakeoverName) > 0,

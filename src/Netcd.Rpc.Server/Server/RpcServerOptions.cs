@@ -41,6 +41,9 @@ public sealed class RpcServerOptions : HttpServerOptions
     /// <summary>The number of connections beyond <see cref="MaxConnections"/> that later ones may replace.</summary>
     internal int MaxVisitors { get; init; }
 
+    /// <summary>Receives the reason of each failed TLS handshake, on any thread.</summary>
+    internal Action<string>? OnRejected { get; init; }
+
     /// <summary>How long a TLS handshake may take. Default: 10 s, etcd's.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -44,6 +44,7 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
         }
 
         stop.ThrowIfCancellationRequested();
+        options.OnRejected?.Invoke(reason);
         options.Log.Warn(
             $"rejected connection on {listener.Purpose} endpoint",
             [("remote-addr", remote), ("server-name", ssl.TargetHostName), .. details, ("error", reason)]);

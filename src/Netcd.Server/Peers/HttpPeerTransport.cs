@@ -180,6 +180,10 @@ public sealed class HttpPeerTransport(PeerHttpClient http, PeerMetrics metrics, 
         Task.WhenAll(stopping).GetAwaiter().GetResult();
     }
 
+    /// <summary>Returns the peers to which connections currently fail, each with the last error.</summary>
+    internal IEnumerable<(ulong Peer, string Error)> Errors() => Volatile.Read(ref _peers)
+        .Select(static peer => (peer.Key, peer.Value.Error)).Where(static peer => peer.Error.Length > 0);
+
     /// <summary>The links to a peer, or null.</summary>
     internal PeerLink? FindPeer(ulong id) => Volatile.Read(ref _peers).GetValueOrDefault(id);
 

@@ -43,6 +43,9 @@ internal sealed class PeerLink : IPeerLink
     /// <summary>Since when the peer is connected; null when it is not.</summary>
     public DateTimeOffset? ActiveSince => _context.Status.ActiveSince;
 
+    /// <summary>Why connections to the peer currently fail, or an empty string.</summary>
+    public string Error => _context.Status.Failure is [_, ..] failure ? failure : _prober.Error;
+
     /// <inheritdoc/>
     public void Send(in Message message)
     {

@@ -9,6 +9,7 @@ internal sealed class PeerStatus(LinkContext context)
     private readonly Lock _lock = new();
     private readonly Gauge _active = context.Metrics.Active.With(context.LocalText, context.PeerText);
     private DateTimeOffset? _since;
+    private volatile string _lastFailure = "";
 
     /// <summary>Since when it is active; null when it is not.</summary>
     public DateTimeOffset? ActiveSince
@@ -24,6 +25,9 @@ internal sealed class PeerStatus(LinkContext context)
 
     /// <summary>Whether it is active.</summary>
     public bool IsActive => ActiveSince is not null;
+
+    /// <summary>Why a link failed last, or an empty string while the peer is active.</summary>
+    public string Failure => IsActive ? "" : _lastFailure;
 
     /// <summary>Returns whether all streams to and from the peer are open.</summary>
     public Func<bool> HasAllStreams { get; set; } = static () => false;
@@ -52,6 +56,7 @@ internal sealed class PeerStatus(LinkContext context)
     public void Deactivate(string action, string source, string reason)
     {
         string error = $"failed to {action} {context.PeerText} on {source} ({reason})";
+        _lastFailure = reason;
         lock (_lock)
         {
             if (_since is null)

@@ -12,6 +12,7 @@ namespace Netcd.Server.Peers.Links;
 internal sealed class Prober
 {
     private const double Smoothing = 0.125;
+    private const int ProbesPerHandshake = 15;
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan HealthyReport = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan UnhealthyReport = TimeSpan.FromSeconds(5);
@@ -23,6 +24,8 @@ internal sealed class Prober
     private readonly LinkContext _context;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
+    private object? _certificate;
+    private int _probes;
     private ProbeState _state = new(false, TimeSpan.Zero, TimeSpan.Zero, "");
 
     /// <summary>Begins to probe.</summary>
@@ -33,6 +36,9 @@ internal sealed class Prober
             Task.Run(() => UntilStoppedAsync(ProbeAllAsync)).Observe(context.Log, "peer prober"),
             Task.Run(() => UntilStoppedAsync(ReportAllAsync)).Observe(context.Log, "peer status report"));
     }
+
+    /// <summary>Why the last probe failed, or an empty string.</summary>
+    public string Error => _state.Error;
 
     /// <summary>Ends the probes and waits for their end.</summary>
     public async Task StopAsync()
@@ -69,14 +75,21 @@ internal sealed class Prober
         {
             using var limit = new CancellationTokenSource(ProbeInterval, _context.Clock);
             using CancellationTokenRegistration stopped = _stop.Token.UnsafeRegister(static limit => ((CancellationTokenSource)limit!).Cancel(), limit);
+            using PeerHttpClient? fresh = NeedsHandshake(url) ? new(_context.Options) : null;
             long start = _context.Clock.GetTimestamp();
             using HttpRequestMessage request = PeerHttpClient.Request(HttpMethod.Get, url, "/raft/probing");
-            using HttpResponseMessage response = await _context.Http.SendAsync(request, limit.Token);
+            using HttpResponseMessage response = await (fresh ?? _context.Http).SendAsync(request, limit.Token);
             string text = await PeerResponse.ReadTextAsync(response, limit.Token);
             TimeSpan roundTrip = _context.Clock.GetElapsedTime(start);
             if (response.StatusCode != HttpStatusCode.OK || !TryParse(text, out DateTimeOffset peerTime))
             {
                 _state = _state with { IsHealthy = false, Error = $"unexpected http status {(int)response.StatusCode} or body" };
+                return;
+            }
+
+            if (fresh is not null && _state.IsHealthy)
+            {
+                // A handshake would distort the round-trip time and the clock difference.
                 return;
             }
 
@@ -87,6 +100,22 @@ internal sealed class Prober
         {
             _state = _state with { IsHealthy = false, Error = FailureText.Of(e) };
         }
+    }
+
+    /// <summary>
+    /// An open connection outlives its certificates, and would hide that the next one will be refused. A probe
+    /// therefore uses a new connection after a renewal, after a failure, and once a minute.
+    /// </summary>
+    private bool NeedsHandshake(string url)
+    {
+        if (!url.StartsWith("https:", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        object? current = _context.Options.Tls?.Invoke().ClientCertificateContext;
+        bool isRenewed = Interlocked.Exchange(ref _certificate, current) != current;
+        return isRenewed || !_state.IsHealthy || ++_probes % ProbesPerHandshake == 0;
     }
 
     private static bool TryParse(string text, out DateTimeOffset time)

@@ -8,6 +8,7 @@ using Netcd.Network.Tls;
 using Netcd.Rpc.Http;
 using Netcd.Server.Audit;
 using Netcd.Server.Hosting;
+using Netcd.Server.Metrics;
 using Netcd.Server.Peers;
 using Netcd.Server.Peers.Endpoints;
 using Netcd.Server.Peers.Links;
@@ -37,6 +38,7 @@ internal sealed class PeerNetwork : IDisposable
 
         _http = new PeerHttpClient(PeerClientSettings.Of(options, tls, dependencies.Log));
         _overHttp = new HttpPeerTransport(_http, new PeerMetrics(dependencies.Metrics), dependencies.Log, Statistics);
+        PeerErrorMetrics.RegisterOutgoing(dependencies.Metrics, _overHttp.Errors);
         Transport = _overHttp;
         Calls = new HttpPeerCalls(_http);
     }

@@ -7,6 +7,7 @@ using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
+using Netcd.Server.Metrics;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 using EndPoints = Netcd.Network.Settings.EndPoints;
@@ -46,6 +47,7 @@ internal sealed class ServerListeners : IAsyncDisposable
         {
             Log = log,
             OpensLater = options.Auth.RootPassword is not null,
+            OnRejected = PeerErrorMetrics.RegisterIncoming(metrics, TimeProvider.System),
             MaxConnections = _budget?.Peers,
             MaxVisitors = DescriptorBudget.Visitors,
         };

@@ -42,6 +42,8 @@ internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster, P
             ]);
         metrics.Gauges("netcd_member_settings", "1, with the member's --name and --listen-peer-urls.", "name", "listen")
             .With(options.Name, string.Join(',', options.Urls.ListenPeer.Select(static url => url.Text))).Set(1);
+        metrics.Gauge("netcd_election_timeout_seconds", "The member's --election-timeout, in seconds.")
+            .Set(options.Raft.ElectionTimeout.TotalSeconds);
         metrics.GaugeFrom(
             "netcd_restored_alone",
             "1 if the member is alone at the default peer URL although --initial-cluster lists others, otherwise 0.",
