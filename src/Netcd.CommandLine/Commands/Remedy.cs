@@ -30,7 +30,9 @@ public static partial class Remedy
                 : "Durations use the units h, m, s and ms, as in 1h30m.";
         }
 
-        if (SizeWithUnit().Match(error) is { Success: true } size && long.TryParse(size.Groups["number"].ValueSpan, CultureInfo.InvariantCulture, out long number))
+        if (!error.Contains("\"--rev", StringComparison.Ordinal)
+            && SizeWithUnit().Match(error) is { Success: true } size
+            && long.TryParse(size.Groups["number"].ValueSpan, CultureInfo.InvariantCulture, out long number))
         {
             // 2GB are 2147483648 bytes in etcd's own documents.
             double bytes = number * Math.Pow(1024, "KMGT".IndexOf(char.ToUpperInvariant(size.Groups["unit"].Value[0])) + 1);

@@ -27,6 +27,13 @@ internal static class SharingCalls
     public static Task<ClusterReport> ThrottleAsync(this EtcdClient client, Throttle throttle, bool isLocal = false) =>
         CallAsync(client, Throttle, new ThrottleRequest { Throttle = throttle, Local = isLocal }, ClusterReport.Parser);
 
+    public static Task<MemberReport> InspectAsync(this EtcdClient client, InspectRequest request) =>
+        CallAsync(client, Inspect, request, MemberReport.Parser);
+
+    /// <summary>Lists the members without a quorum, also through a gRPC proxy.</summary>
+    public static Task<Protocol.Rpc.MemberListResponse> ListMembersAsync(this EtcdClient client) =>
+        client.Cluster.ListBehindProxyAsync(default);
+
     /// <summary>Returns null if the server lacks the method or the user lacks the permission.</summary>
     public static async Task<T?> IfOfferedAsync<T>(this Task<T> call)
         where T : class

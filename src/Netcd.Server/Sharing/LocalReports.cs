@@ -16,6 +16,8 @@ namespace Netcd.Server.Sharing;
 /// <summary>Carries out this member's part of an operator's call after it was authorized. Thread-safe.</summary>
 internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, AuditLog? audit, ILog log)
 {
+    private const long MaxAgeMilliseconds = long.MaxValue / TimeSpan.TicksPerMillisecond;
+
     private static readonly string[] MetricNames = [.. MemberFigures.Names, "grpc_server_handled_total"];
 
     public required Throttles Throttles { get; init; }
@@ -27,6 +29,8 @@ internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, Au
     public required QuotaMonitor Quotas { get; init; }
 
     public required EventRecorder Events { get; init; }
+
+    public required RevisionTimes Times { get; init; }
 
     public ulong ClusterId => member.ClusterId;
 
@@ -59,6 +63,9 @@ internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, Au
             Status = member.IsRepairing ? ByteString.Empty : Status().ToByteString(),
             Metrics = ByteString.CopyFrom(page.WrittenSpan),
             Events = request.WithEvents ? Events.Read() : null,
+            FirstRevision = request.AgeMilliseconds <= 0
+                ? 0
+                : Times.FirstWithin(TimeSpan.FromMilliseconds(Math.Min(request.AgeMilliseconds, MaxAgeMilliseconds))),
             UnixMilliseconds = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
         };
     }

@@ -43,6 +43,7 @@ internal sealed class SharingService : IDisposable
             QuotaFile = new QuotaFile(options.Limits.QuotaFile, SetRules, clock, metrics, log),
             Quotas = quotas,
             Events = new EventRecorder(member, events, metrics, clock),
+            Times = new RevisionTimes(() => member.Header.Revision, clock),
         };
         Members = new OperatorCalls(member.Members, _local, peers, options);
         PeerEndpoint = new OperatorEndpoint(member.Members, _local);
@@ -71,6 +72,8 @@ internal sealed class SharingService : IDisposable
 
     public LoadMeter Meter => _local.Meter;
 
+    public RevisionTimes Times => _local.Times;
+
     public void Register(RpcServiceTable table)
     {
         table.Unary(SharingCalls.Usage, UsageRequest.Parser, UsageAsync);
@@ -83,6 +86,7 @@ internal sealed class SharingService : IDisposable
     {
         _local.QuotaFile.Dispose();
         _local.Events.Dispose();
+        Times.Dispose();
         Meter.Dispose();
     }
 

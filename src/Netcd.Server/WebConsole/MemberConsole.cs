@@ -17,7 +17,6 @@ namespace Netcd.Server.WebConsole;
 /// <summary>The console that a member brings along. It asks nobody anything until somebody looks.</summary>
 internal sealed class MemberConsole : IAsyncDisposable
 {
-    private readonly MemberInsight _insight;
     private readonly ConsoleSite _site;
 
     /// <summary>Puts it together.</summary>
@@ -32,14 +31,11 @@ internal sealed class MemberConsole : IAsyncDisposable
     {
         // The name stands for the connection; no network knows it.
         var strangers = new EtcdClientOptions { Endpoints = [$"http://{ClientAddress.ConsoleHost}"], Dial = (_, _) => dialAsync(null) };
-        _insight = new MemberInsight(calls, member.Header, member.Auth, member.Watches, TimeProvider.System)
-        {
-            Meter = sharing.Meter,
-        };
+        var insight = new MemberInsight(calls, member.Auth, member.Watches, sharing);
         _site = new ConsoleSite(new ConsoleSettings(strangers)
         {
             Source = new MemberSource(member.Members, member.Maintenance, sharing.Members),
-            Insight = _insight,
+            Insight = insight,
             ClientOfCertificate = name => new EtcdClient(strangers with { Token = callers.Vouch(name) }),
             IsReadOnly = options.Http.IsConsoleReadOnly,
             RemedyOfReadOnly = "This member was started with --console-read-only.",
@@ -47,7 +43,7 @@ internal sealed class MemberConsole : IAsyncDisposable
             Netcd = BuildInfo.Netcd,
             ClusterId = MemberIds.ToText(member.ClusterId),
         });
-        var access = new ConsoleAccess(options, () => _insight.AsksForUsers);
+        var access = new ConsoleAccess(options, () => insight.AsksForUsers);
         Handler = new ConsoleHandler(_site, options.Tls.Client.ClientCertAuth, access, dialAsync);
         sharing.Meter.WindowBegan += Sample;
 
@@ -64,13 +60,6 @@ internal sealed class MemberConsole : IAsyncDisposable
     /// <summary>Answers at the client port.</summary>
     public ConsoleHandler Handler { get; }
 
-    /// <summary>The member has caught up with its cluster and serves clients.</summary>
-    public void Begin() => _insight.Begin();
-
     /// <inheritdoc/>
-    public ValueTask DisposeAsync()
-    {
-        _insight.Dispose();
-        return _site.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives.GoText;
 
@@ -72,6 +73,12 @@ internal static class ClassicMemberCommands
         }
 
         using ClassicClient client = await ClassicClient.OpenAsync(context, invocation.Flags);
+        if ((await MembersAsync(client)).Find(m => m.Name.Length > 0 && m.Name == name && !m.PeerUrls.Contains(url))
+            is { } namesake)
+        {
+            throw new ClassicExit(ClassicExit.BadArguments, MemberNames.InUse(namesake.Id, name));
+        }
+
         ClassicReply reply = await client.SendAsync(HttpMethod.Post, Path, UrlsBody([url]));
         string id = ClassicMember.ReadOne(reply.BodyOrExit()).Id;
         context.Out.Line($"Added member named {name} with ID {id} to cluster");

@@ -45,7 +45,7 @@ internal static class DoctorCommand
 
     private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
     {
-        var commands = new SuggestedCommands(invocation.Flags);
+        var commands = new SuggestedCommands(invocation.Flags, context.Environment);
         await using CtlSession session = CtlSession.Prepare(context, invocation);
         await using EtcdClient client = await ConnectAsync(session);
         await using var sampler = new ClusterSampler(new ClientSource(client), context.Clock);

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Netcd.Client;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
@@ -47,6 +48,9 @@ internal static class ImportCommand
             Flag.Text("prefix", "import only the keys of the input that have this prefix"),
             Flag.Text("dest-prefix", "replace --prefix, or else the exported prefix, with this one"),
             Flag.Switch("include-expired", "also import locks, and make keys whose lease is gone permanent"),
+            Flag.Number(
+                ImportUndo.RevisionFlag, "return the keys in the arguments to this revision, and read no input"),
+            Flag.Text(ImportUndo.FileFlag, "with --undo, a file with one key in base64 on each line"),
         ],
         Run = RunAsync,
     };
@@ -55,24 +59,26 @@ internal static class ImportCommand
     {
         RequireValues(invocation);
         ImportOptions options = OptionsOf(invocation.Flags);
-        if (invocation.Arguments is not [{ Length: > 0 } path])
-        {
-            throw CommandException.BadArguments("import needs one argument: a file, or - for standard input");
-        }
-
-        var commands = new SuggestedCommands(invocation.Flags);
+        ByteString[]? undone = options.UndoRevision > 0 ? ImportUndo.KeysOf(invocation) : null;
+        string? path = undone is not null ? null
+            : invocation.Arguments is [{ Length: > 0 } given] ? given
+            : throw CommandException.BadArguments("import needs one argument: a file, or - for standard input");
+        var commands = new SuggestedCommands(invocation.Flags, context.Environment);
         await using CtlSession session = BulkClient.Prepare(context, invocation, readsInput: path == "-");
         bool isDryRun = invocation.Flags.Bool("dry-run");
         var printer = new ChangePrinter(context.Out, session.Printer.Format, "import");
         var report = new ImportReport(context, printer, isDryRun);
         using var desired = new DesiredKeys(options);
-        Load(context, path, desired);
+        if (path is not null)
+        {
+            Load(context, path, desired);
+        }
 
         await using EtcdClient client = await BulkClient.ConnectAsync(session);
         using var aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Clock);
         var kv = new BulkKv(client, aborted.Token);
         (List<PlannedWrite> plan, long revision) = await session.TryAsync(
-            PlanAsync(context, kv, desired, options, report),
+            PlanAsync(context, kv, desired, options, report, undone),
             explain: static error => $"{error}. Nothing was imported");
         if (isDryRun)
         {
@@ -104,13 +110,10 @@ internal static class ImportCommand
             // A transaction without a response may have taken effect.
             bool isUncertain = aborted.IsCancellationRequested || writing.Exception?.InnerException
                 is RpcException { Code: RpcStatusCode.DeadlineExceeded or RpcStatusCode.Unavailable };
-            if (report.NameLosses() || (isUncertain && revision > 0))
+            ByteString[] keys = [.. writer.Written, .. isUncertain ? writer.Unconfirmed : []];
+            if (report.NameLosses() || (isUncertain && revision > 0 && keys.Length > 0))
             {
-                context.Warn(new ImportUndo(desired, options.Target, commands.Complete).Describe(plan, revision));
-                if (commands.NamesUser && !context.Environment.ContainsKey("ETCDCTL_PASSWORD"))
-                {
-                    context.Warn("Set ETCDCTL_PASSWORD first, because a command in a pipe cannot ask for it.");
-                }
+                context.Warn(ImportUndo.Describe(keys, revision, commands.Complete("etcdctl import")));
             }
         }
 
@@ -119,10 +122,15 @@ internal static class ImportCommand
 
     /// <summary>Returns the writes, and a revision that has the values which they discard, or else 0.</summary>
     private static async Task<(List<PlannedWrite>, long)> PlanAsync(
-        CtlContext context, BulkKv kv, DesiredKeys desired, ImportOptions options, ImportReport report)
+        CtlContext context, BulkKv kv, DesiredKeys desired, ImportOptions options, ImportReport report,
+        ByteString[]? undone)
     {
         var guard = new PruneGuard(desired, options);
-        if (options.Prunes)
+        if (undone is not null)
+        {
+            await desired.LoadPastAsync(kv, undone, options.UndoRevision);
+        }
+        else if (options.Prunes)
         {
             await desired.AddSurplusAsync(kv);
             if (!options.IsForced)
@@ -154,6 +162,11 @@ internal static class ImportCommand
 
         foreach ((string word, string next) in invocation.Words.Zip(invocation.Words.Skip(1)))
         {
+            if (word == "--")
+            {
+                return;
+            }
+
             if (FlagOf(word) is { Kind: not FlagKind.Bool } flag && (FlagOf(next.Split('=')[0]) is not null
                 || (flag.Name is "prefix" or "dest-prefix" && next.StartsWith('-'))))
             {
@@ -175,15 +188,25 @@ internal static class ImportCommand
         {
             IsForced = flags.Bool("force"),
         };
+        if (flags.IsSet(ImportUndo.RevisionFlag) || flags.IsSet(ImportUndo.FileFlag))
+        {
+            return flags.Int64(ImportUndo.RevisionFlag) is > 0 and var revision
+                && options is { Prefix: null, DestinationPrefix: null, Prunes: false }
+                ? options with { UndoRevision = revision, Overwrites = true, IsForced = true }
+                : throw CommandException.BadArguments(
+                    "--undo needs a positive revision, and excludes --prefix, --dest-prefix and --prune");
+        }
+
         if (options is { IsForced: true, Prunes: false })
         {
             throw CommandException.BadArguments("--force applies only to --prune. To replace values, use --overwrite");
         }
 
         // An empty prefix is more likely an unset shell variable than a wish to prune the whole cluster.
-        return options is { Prunes: true, Target: [] }
+        return options is { Prunes: true, Target: [] } and not { IsForced: true, DestinationPrefix: [] }
             ? throw CommandException.BadArguments(
-                "--prune needs a non-empty --prefix or --dest-prefix, as in --prune --prefix /app/")
+                "--prune needs a non-empty --prefix or --dest-prefix, as in --prune --prefix /app/"
+                + (options.DestinationPrefix is null ? "" : ". If you mean to prune all keys, add --force"))
             : options;
 
         byte[]? BytesOf(string name) => flags.IsSet(name) ? ArgumentBytes.Encode(flags.Text(name)) : null;

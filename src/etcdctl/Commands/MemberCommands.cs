@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.Core.Membership;
+using Netcd.Diagnosis.Sharing;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
@@ -113,7 +114,17 @@ internal static class MemberCommands
 
         string peerUrls = PeerUrls(invocation);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        Task<MemberAddResponse> call = session.Client.Cluster.AddAsync(Checked(peerUrls), invocation.Flags.Bool("learner"));
+        string[] checkedUrls = Checked(peerUrls);
+
+        // The server never learns the name. If the URL is in use too, its own error says more.
+        MemberListResponse list = await session.TryAsync(session.Client.ListMembersAsync());
+        if (list.Members.FirstOrDefault(m => m.Name.Length > 0 && m.Name == invocation.Arguments[0]) is { } namesake
+            && !list.Members.Any(member => member.PeerURLs.Intersect(checkedUrls).Any()))
+        {
+            throw CommandException.BadArguments(MemberNames.InUse($"{namesake.ID:x}", namesake.Name));
+        }
+
+        Task<MemberAddResponse> call = session.Client.Cluster.AddAsync(checkedUrls, invocation.Flags.Bool("learner"));
         MemberAddResponse added = await session.TryAsync(call);
         await session.PrintAsync(new MemberAddedAnswer(added, invocation.Arguments[0], peerUrls));
         if (!added.Member.IsLearner && added.Members.Count(static member => !member.IsLearner) == 2)
@@ -165,7 +176,7 @@ internal static class MemberCommands
             "learner" => false,
             _ => throw CommandException.BadArguments("--role must be voter or learner"),
         };
-        var commands = new SuggestedCommands(invocation.Flags);
+        var commands = new SuggestedCommands(invocation.Flags, context.Environment);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         using var interrupted = new CancellationTokenSource();
         using IDisposable signals = context.Interrupts.Catch(interrupted.Cancel);

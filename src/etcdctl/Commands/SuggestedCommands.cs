@@ -5,8 +5,9 @@ using Netcd.Etcdctl.Session;
 namespace Netcd.Etcdctl.Commands;
 
 /// <summary>Adds the user's connection flags to suggested commands, so that they act on the same cluster.</summary>
-/// <param name="flags">The flags before the environment is applied, which reaches a command by itself.</param>
-internal sealed class SuggestedCommands(FlagValues flags)
+/// <param name="flags">The flags before the environment is applied.</param>
+/// <param name="environment">The variables, which the user may have set for this one command only.</param>
+internal sealed class SuggestedCommands(FlagValues flags, IReadOnlyDictionary<string, string> environment)
 {
     private const string Tool = "etcdctl ";
     private const string And = " && ";
@@ -15,13 +16,14 @@ internal sealed class SuggestedCommands(FlagValues flags)
     private static readonly string[] Omitted =
         [GlobalFlags.Password, GlobalFlags.Debug, OutputFlags.WriteOut.Name, OutputFlags.Hex.Name];
 
-    private readonly string[] _flags = GlobalFlags.All
-        .Where(flag => flags.IsSet(flag.Name) && !Omitted.Contains(flag.Name))
-        .Select(flag => $"--{flag.Name}={ValueOf(flag.Name, flags)} ")
-        .ToArray();
-
-    /// <summary>Whether the commands name a user, whose password they leave out.</summary>
-    public bool NamesUser { get; } = flags.IsSet(GlobalFlags.User);
+    private readonly string[] _flags =
+    [
+        .. from flag in GlobalFlags.All
+           where !Omitted.Contains(flag.Name)
+           let value = flags.IsSet(flag.Name) ? ValueOf(flag.Name, flags) : VariableOf(flag, environment)
+           where value is not null
+           select $"--{flag.Name}={value} ",
+    ];
 
     /// <summary>Whether to give more time to commands that take longer than the default on a large database.</summary>
     public bool ExtendsTimeout { get; set; }
@@ -44,6 +46,14 @@ internal sealed class SuggestedCommands(FlagValues flags)
 
     private string WithFlags(string command) => command.Insert(Tool.Length, FlagsFor(command))
         + (ExtendsTimeout && command.Split(' ')[1] is "compact" or "defrag" ? " --command-timeout=10m" : "");
+
+    // A flag for the login would hide the secret in its variable. Without a login, a command fails harmlessly.
+    private static string? VariableOf(Flag flag, IReadOnlyDictionary<string, string> environment) =>
+        flag.Name is not (GlobalFlags.User or GlobalFlags.AuthToken)
+        && environment.GetValueOrDefault(FlagEnvironment.NameOf(flag.Name)) is [_, ..] text
+        && new FlagValues([flag]).Set(flag, text).Length == 0
+            ? ShellText.Quote(text)
+            : null;
 
     // Secrets stay out of the output, which often ends up in tickets. etcdctl prompts for a missing password.
     private static string ValueOf(string name, FlagValues flags) => name switch

@@ -21,7 +21,8 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
 
     private readonly ByteString _key = KvArguments.BytesOf(argument);
     private readonly bool _isPrefix = flags.Bool("prefix");
-    private readonly SuggestedCommands _commands = new(flags);
+    private readonly SuggestedCommands _commands = new(flags, context.Environment);
+    private long _since;
     private int _restored;
     private int _skipped;
 
@@ -41,12 +42,14 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
 
               etcdctl undelete --prefix --dry-run config/
               etcdctl undelete --prefix --rev 1234 config/
+              etcdctl undelete --prefix --since 10m config/
             """,
         Flags =
         [
             Flag.Switch("prefix", "restore deleted keys that have the given prefix"),
             Flag.Number("rev", "restore only the keys whose last deletion has this revision"),
-            Flag.Number("since", "restore the keys deleted at this revision or later (1 means all)"),
+            Flag.Text(
+                "since", "restore the keys deleted since this revision (1 means all), or since an age such as 10m"),
             Flag.Switch("dry-run", "list the keys that would be restored without restoring them"),
             Flag.Switch("include-expired", "with --prefix, also restore released locks and keys whose lease is gone"),
         ],
@@ -67,14 +70,15 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
             throw CommandException.BadArguments("undelete command needs one argument, the key");
         }
 
-        if (((string[])["rev", "since"]).Where(flags.IsSet).Select(flags.Int64).ToArray() is not ([] or [> 0]))
+        if (flags.IsSet("rev") && (flags.IsSet("since") || flags.Int64("rev") <= 0))
         {
             throw CommandException.BadArguments("give a positive revision in either --rev or --since");
         }
 
+        SinceArgument? since = flags.IsSet("since") ? SinceArgument.Parse(flags.Text("since")) : null;
         var command = new UndeleteCommand(context, flags, argument);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        return await session.TryAsync(command.RestoreAsync(session), explain: error =>
+        return await session.TryAsync(command.RestoreAsync(session, since), explain: error =>
             error == EtcdError.Compacted.Message() ? $"the keys were just compacted{command.BackupAdvice}"
             : command._restored > 0 ? $"{error}; run the command again to restore the rest"
             : error);
@@ -82,8 +86,9 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
 
     private static string NameOf(ByteString key) => TerminalText.Printable(key.ToStringUtf8());
 
-    private async Task<int> RestoreAsync(CtlSession session)
+    private async Task<int> RestoreAsync(CtlSession session, SinceArgument? since)
     {
+        _since = since is null ? 0 : await since.RevisionAsync(session.Client);
         var past = new KeyPast(session.Client);
         var undeletion = new Undeletion(new BulkKv(session.Client));
         KeyRange range = _isPrefix ? KeyRange.Prefix(_key) : KeyRange.One(_key);
@@ -95,6 +100,11 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
 
         ILookup<TombstoneState, Tombstone> chosen =
             Choose(await undeletion.InspectAsync(past.CompactedAt)).ToLookup(static gone => gone.State);
+        foreach (Tombstone present in chosen[TombstoneState.Exists])
+        {
+            context.Complain($"Skipped {NameOf(present.Key)}: it exists again.\n");
+        }
+
         List<Tombstone> keys = [.. chosen[TombstoneState.Restorable]];
         foreach (Tombstone expired in chosen[TombstoneState.Expired])
         {
@@ -171,8 +181,8 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
     {
         if (flags.IsSet("rev") || flags.IsSet("since"))
         {
-            (long only, long since) = (flags.Int64("rev"), flags.Int64("since"));
-            return all.FindAll(gone => only > 0 ? gone.Revision == only : gone.Revision >= since);
+            long only = flags.Int64("rev");
+            return all.FindAll(gone => only > 0 ? gone.Revision == only : gone.Revision >= _since);
         }
 
         // A deletion that is already undone counts too. Otherwise, a second run would revive the one before it.
@@ -235,7 +245,7 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
                 + BackupAdvice);
         }
 
-        long first = Math.Max(flags.Int64("rev"), flags.Int64("since"));
+        long first = Math.Max(flags.Int64("rev"), _since);
         bool mayMissKeys = compactedAt > 0 && first <= compactedAt;
         if (_restored > 0)
         {

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Netcd.CommandLine.Commands;
 using Netcd.Primitives.GoText;
+using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Transfer;
@@ -83,6 +84,20 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
         {
             Move(SourcePrefix, destination);
         }
+    }
+
+    /// <summary>Takes the state that some keys had at a revision, instead of an input.</summary>
+    public async Task LoadPastAsync(BulkKv kv, IEnumerable<ByteString> keys, long revision)
+    {
+        foreach (ByteString[] batch in kv.Batches(keys, static key => key.Length))
+        {
+            RangeRequest[] reads = [.. batch.Select(key => new RangeRequest { Key = key, Revision = revision })];
+            _entries.AddRange(batch.Zip(await kv.ReadAsync(reads), (key, past) => past is null
+                ? new Entry(key.ToByteArray(), 0, Deleted, 0, 0)
+                : new Entry(key.ToByteArray(), _values.Add(past.Value.Span), past.Value.Length, 0, past.Lease)));
+        }
+
+        _entries.Sort(KeyOrder);
     }
 
     /// <summary>Adds a deletion for each key under the stated prefix that the input lacks.</summary>

@@ -67,7 +67,7 @@ internal sealed class ImportPlan(BulkKv kv, DesiredKeys desired, ImportOptions o
             // A running client owns the key, which may be a lock or a registration.
             report.Kept(key);
         }
-        else if (state.Current is { Lease: not 0 } leased)
+        else if (state.Current is { Lease: not 0 } leased && options.UndoRevision == 0)
         {
             // The owner of the key relies on its expiry, whatever lease the input has.
             return new GuardedWrite(key, value, leased.Lease, leased.ModRevision);

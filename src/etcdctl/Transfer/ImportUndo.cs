@@ -1,81 +1,74 @@
-using System.Text.Unicode;
 using Google.Protobuf;
+using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Output;
 
 namespace Netcd.Etcdctl.Transfer;
 
 /// <summary>
-/// Builds the command that undoes an import, by importing an earlier revision. That also reverts what other clients
-/// write in the meantime, so it covers only the narrowest prefixes that contain the planned writes.
+/// Builds the command that undoes an import. It names each key that the import wrote, because any prefix could also
+/// cover the keys of other clients. The values stay in the cluster's history.
 /// </summary>
-/// <param name="desired">The keys of the import.</param>
-/// <param name="target">The prefix that the user has stated, or an empty one.</param>
-/// <param name="complete">Adds the connection flags to the start of a command.</param>
-internal sealed class ImportUndo(DesiredKeys desired, byte[] target, Func<string, string?> complete)
+internal static class ImportUndo
 {
-    private const int MaxPrefixes = 5;
-    private const int MaxSingleDeletions = 10;
+    public const string RevisionFlag = "undo";
+    public const string FileFlag = "undo-keys";
+
+    private const int MaxListedBytes = 400;
 
     /// <summary>Returns the advice, with the command on its last line.</summary>
-    /// <param name="plan">The writes in key order, of which at least one replaces or deletes a key.</param>
+    /// <param name="keys">The keys that were written or deleted.</param>
     /// <param name="revision">A revision between the plan and the first write.</param>
-    public string Describe(List<PlannedWrite> plan, long revision)
+    /// <param name="import">The start of the command, with the connection flags.</param>
+    public static string Describe(IReadOnlyList<ByteString> keys, long revision, string? import)
     {
-        List<string> steps = [];
-        List<PlannedWrite> left = [];
-        foreach (PlannedWrite[] writes in ByDirectory(plan))
+        try
         {
-            PlannedWrite[] created = Array.FindAll(writes, static write => write.ModRevision == 0);
-            ReadOnlySpan<byte> prefix = SharedPrefix(KeyOf(writes[0]).Span, KeyOf(writes[^1]).Span);
-
-            // --prune takes neither an empty prefix nor an empty export, and it keeps leased keys.
-            bool restores = created.Length < writes.Length;
-            bool prunes = restores && !prefix.IsEmpty && created.Any(static write => write.Lease == 0);
-            left.AddRange(created.Where(write => !prunes || write.Lease != 0));
-            if (restores)
-            {
-                string pruning = prunes ? $" --prune --prefix={KeyArgument.Quote(prefix)}" : "";
-                steps.Add($"{complete("etcdctl export")} --rev {revision} {KeyArgument.Positional(prefix)} | "
-                    + $"{complete("etcdctl import")} --overwrite{pruning} -");
-            }
+            bool fits = keys.Sum(static key => key.Length + 1L) <= MaxListedBytes
+                && !keys.Any(static key => key.Span.Contains((byte)0));
+            string arguments = fits
+                ? "-- " + string.Join(' ', keys.Select(static key => KeyArgument.Quote(key.Span)))
+                : $"--{FileFlag}={TerminalText.Printable(ShellText.Quote(Save(keys)))}";
+            return $"Until revision {revision} is compacted, you can undo the import, and any later change of the "
+                + $"keys that it wrote, with:\n  {import} --{RevisionFlag}={revision} {arguments}";
         }
-
-        if (left.Count <= MaxSingleDeletions && !left.Exists(write => KeyOf(write).Span.Contains((byte)0)))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            steps.AddRange(left.Select(w => $"{complete("etcdctl del")} {KeyArgument.Positional(KeyOf(w).Span)}"));
-            left.Clear();
+            return $"Cannot save the list of keys for an undo: {e.Message} Until it is compacted, "
+                + $"`etcdctl export --rev {revision}` prints the earlier values.";
         }
-
-        return (left.Count > 0 ? $"An undo does not delete the new {new KeySample(left.Select(KeyOf))}\n" : "")
-            + $"Until revision {revision} is compacted, you can undo the import, and any later change of the exported "
-            + $"keys, with:\n  {string.Join(" && ", steps)}";
     }
 
-    private ByteString KeyOf(PlannedWrite write) => desired.KeyAt(write.Index);
-
-    /// <summary>Without a stated prefix, the keys may have little in common, such as only the first slash.</summary>
-    private PlannedWrite[][] ByDirectory(List<PlannedWrite> plan) =>
-        target.Length == 0 && !plan.Select(DirectoryOf).Distinct().Skip(MaxPrefixes).Any()
-            ? [.. plan.GroupBy(DirectoryOf).Select(static writes => writes.ToArray())]
-            : [[.. plan]];
-
-    private ByteString DirectoryOf(PlannedWrite write)
+    /// <summary>Returns the keys that such a command names.</summary>
+    /// <exception cref="CommandException">It names none, or its file is not a list of keys.</exception>
+    public static ByteString[] KeysOf(Invocation invocation)
     {
-        ByteString key = KeyOf(write);
-        return key.Span[1..].IndexOf((byte)'/') is >= 0 and var i ? ByteString.CopyFrom(key.Span[..(i + 2)]) : key;
+        string path = invocation.Flags.Text(FileFlag);
+        ArgumentBytes.RequireText([path]);
+        try
+        {
+            ByteString[] keys =
+            [
+                .. invocation.Arguments.Select(static key => ByteString.CopyFrom(ArgumentBytes.Encode(key)))
+                    .Concat(path.Length > 0 ? File.ReadLines(path).Select(ByteString.FromBase64) : [])
+                    .Where(static key => !key.IsEmpty).Distinct(),
+            ];
+            return keys.Length > 0
+                ? keys
+                : throw CommandException.BadArguments($"--{RevisionFlag} needs keys, as arguments or in --{FileFlag}");
+        }
+        catch (FormatException)
+        {
+            throw new CommandException(
+                ExitCode.InvalidInput, $"{path} must have one key in base64 on each line. Nothing was imported");
+        }
     }
 
-    private ReadOnlySpan<byte> SharedPrefix(ReadOnlySpan<byte> first, ReadOnlySpan<byte> last)
+    /// <summary>Writes the keys to a file that only the user can read, and returns its path.</summary>
+    private static string Save(IEnumerable<ByteString> keys)
     {
-        ReadOnlySpan<byte> shared = first[..first.CommonPrefixLength(last)];
-        shared = shared.IndexOf((byte)0) is >= 0 and var nul ? shared[..nul] : shared;
-
-        // Two texts can differ in the middle of a character.
-        while (shared.Length > target.Length && !Utf8.IsValid(shared) && Utf8.IsValid(first))
-        {
-            shared = shared[..^1];
-        }
-
-        return shared;
+        string path = Path.GetTempFileName();
+        File.WriteAllLines(path, keys.Select(static key => key.ToBase64()));
+        return path;
     }
 }

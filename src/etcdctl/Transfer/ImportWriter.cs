@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Google.Protobuf;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.Primitives.GoText;
@@ -11,6 +13,15 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
 {
     private const int ConcurrentWrites = 4;
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentQueue<ByteString> _written = [];
+    private readonly ConcurrentDictionary<ByteString, bool> _pending = [];
+
+    /// <summary>The keys that were written or deleted.</summary>
+    public IEnumerable<ByteString> Written => _written;
+
+    /// <summary>The keys that were sent, and for which no outcome has arrived.</summary>
+    public IEnumerable<ByteString> Unconfirmed => _pending.Keys;
 
     /// <summary>Stops the import between transactions, so that the outcome of each write is known.</summary>
     public CancellationToken Interrupted { get; init; }
@@ -31,6 +42,7 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
         catch (RpcException e) when (BulkKv.IsTooLarge(e))
         {
             // Only the server knows its limits, and it has applied nothing.
+            _pending.Clear();
         }
 
         await WriteInBatchesAsync(plan);
@@ -41,14 +53,15 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
     {
         if (await kv.TryCommitAsync(writes))
         {
-            Array.ForEach(writes, write => report.Attempted(write, WriteOutcome.Written));
+            Array.ForEach(writes, write => Record(write, WriteOutcome.Written));
             return true;
         }
 
+        _pending.Clear();
         long[] revisions = await kv.RevisionsAsync(writes.Select(static write => write.Key));
         foreach (GuardedWrite write in writes.Where((write, i) => write.ModRevision != revisions[i]))
         {
-            report.Attempted(write, WriteOutcome.Conflict);
+            Record(write, WriteOutcome.Conflict);
         }
 
         context.Complain("Nothing was imported, because keys changed after they were read.\n");
@@ -61,7 +74,7 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
         PlannedWrite largest = plan.MaxBy(write => (!desired.IsDeletion(write.Index), SizeOf(write)));
         try
         {
-            await kv.WriteAsync([Load(largest)], report.Attempted);
+            await kv.WriteAsync([Load(largest)], Record);
         }
         catch (RpcException e) when (BulkKv.IsTooLarge(e))
         {
@@ -86,7 +99,7 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
                 new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWrites, CancellationToken = Interrupted },
                 async (batch, _) =>
                 {
-                    await kv.WriteAsync([.. batch.Select(Load)], report.Attempted);
+                    await kv.WriteAsync([.. batch.Select(Load)], Record);
                     line.ShowCount(report.Written, plan.Count);
                     long period = (long)(context.Clock.GetElapsedTime(started) / LogInterval);
                     if (!line.IsShown && Interlocked.Exchange(ref logged, period) < period)
@@ -99,6 +112,21 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
 
     private int SizeOf(PlannedWrite write) => desired.SizeAt(write.Index);
 
-    private GuardedWrite Load(PlannedWrite write) =>
-        new(desired.KeyAt(write.Index), desired.ValueAt(write.Index), write.Lease, write.ModRevision);
+    private GuardedWrite Load(PlannedWrite write)
+    {
+        ByteString key = desired.KeyAt(write.Index);
+        _pending[key] = true;
+        return new(key, desired.ValueAt(write.Index), write.Lease, write.ModRevision);
+    }
+
+    private void Record(GuardedWrite write, WriteOutcome outcome)
+    {
+        if (outcome == WriteOutcome.Written)
+        {
+            _written.Enqueue(write.Key);
+        }
+
+        _pending.TryRemove(write.Key, out _);
+        report.Attempted(write, outcome);
+    }
 }

@@ -21,7 +21,7 @@ internal sealed class PruneGuard(DesiredKeys desired, ImportOptions options)
     /// <exception cref="CommandException">It looks like a slip.</exception>
     public void Check()
     {
-        if ((EmptyInput() ?? MismatchedPrefixes() ?? StrayKey() ?? MistypedKey() ?? Neighbors()) is { } slip)
+        if ((EmptyInput() ?? Root() ?? MismatchedPrefixes() ?? StrayKey() ?? MistypedKey() ?? Neighbors()) is { } slip)
         {
             string loss = new KeySample(Deleted) is { Count: > 0 } keys ? $" --prune would have deleted {keys}." : "";
             throw new CommandException(
@@ -52,6 +52,12 @@ internal sealed class PruneGuard(DesiredKeys desired, ImportOptions options)
 
     private string? EmptyInput() => Imported.Any() || !Deleted.Any() ? null
         : $"the export of {Quote(desired.SourcePrefix)} has no keys: check its prefix, its source and any filter";
+
+    /// <summary>An unset variable turns <c>/$ENV</c> into the root. Only an export can show that it is meant.</summary>
+    private string? Root() =>
+        options.Target is [(byte)'/'] && (options.DestinationPrefix is not null || desired.Input.Prefixes.Count == 0)
+            ? "the prefix \"/\" covers the keys of all applications: check it for an unset variable"
+            : null;
 
     private string? StrayKey() => desired.Input.Stray is var (key, line)
         ? $"line {line}: {Quote(key)} is outside the exported prefix: correct or remove that key"

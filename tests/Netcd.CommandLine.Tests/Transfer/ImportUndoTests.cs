@@ -1,6 +1,10 @@
 using System.Text;
+using Google.Protobuf;
+using Netcd.Client;
+using Netcd.Client.Kv;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Tests.Scripting;
+using Netcd.Protocol.Mvcc;
 using Netcd.TestSupport;
 using static Netcd.CommandLine.Tests.Transfer.TransferServer;
 
@@ -12,7 +16,7 @@ public sealed class ImportUndoTests(TransferServer server)
     private static readonly string[] Pieces = ["a", "b", "/", "'", "; ", "$x", "\n", "é", "è", "-", "\udcff", "\0"];
 
     [LinuxFact]
-    public async Task The_printed_command_undoes_a_random_import()
+    public async Task The_printed_command_undoes_a_random_import_but_no_write_of_another_client()
     {
         long lease = (await server.Client.Leases.GrantAsync(3000)).ID;
         int undone = 0;
@@ -23,7 +27,7 @@ public sealed class ImportUndoTests(TransferServer server)
             string prefix = $"{root}{string.Concat(random.GetItems(Pieces[..^1], random.Next(3)))}/";
             int size = seed % 10 == 0 ? 400 : random.Next(1, 8);
             await server.ImportAsync(Keys(random, prefix, size, lease) + Lines($"{root}z=neighbor"));
-            string before = (await server.RunAsync("export", "--", root)).Output;
+            Dictionary<ByteString, KeyValue> expected = await ReadAsync(root);
             string input = $$"""{"export":"begin"}{{Keys(random, prefix, size, lease)}}{"export":"end"}""";
 
             ToolRun run = await server.ImportAsync(
@@ -32,8 +36,9 @@ public sealed class ImportUndoTests(TransferServer server)
             Assert.True(run.ExitCode <= 1, $"seed {seed}: {run}");
             if (run.Error.Contains(" changed") || run.Error.Contains(" deleted"))
             {
+                await WriteBesideAsync(random, root, prefix, expected);
                 await FollowAdviceAsync(run);
-                Assert.True(before == (await server.RunAsync("export", "--", root)).Output, $"seed {seed}: {run}");
+                Assert.True(ContentOf(expected).SetEquals(ContentOf(await ReadAsync(root))), $"seed {seed}: {run}");
                 undone++;
             }
         }
@@ -54,6 +59,23 @@ public sealed class ImportUndoTests(TransferServer server)
     }
 
     [LinuxFact]
+    public async Task An_undo_reaches_the_endpoints_of_a_variable_that_is_no_longer_set()
+    {
+        await server.ImportAsync(Lines("variable/a=1"));
+        var run = new ToolRun
+        {
+            Input = Encoding.UTF8.GetBytes(Lines("variable/a=2")),
+            Environment = { ["ETCDCTL_ENDPOINTS"] = server.Client.Options.Endpoints[0] },
+        };
+
+        await run.RunAsync("etcdctl", "import", "--command-timeout=60s", "--overwrite", "-");
+
+        Assert.Contains(server.Client.Options.Endpoints[0], run.Error);
+        await FollowAdviceAsync(run);
+        Assert.Equal("a=1", await server.ContentAsync("variable/"));
+    }
+
+    [LinuxFact]
     public async Task An_interrupted_import_reports_its_writes_and_their_undo()
     {
         string input = Lines(Enumerable.Range(100, 300).Select(static i => $"halt/{i}=old"));
@@ -64,8 +86,39 @@ public sealed class ImportUndoTests(TransferServer server)
 
         Assert.Equal(130, run.ExitCode);
         Assert.Matches("(?s)Import: 1 changed.*Replaced 1 key: \"halt/100\".*interrupted. 1 of 300", run.Error);
+        await server.Client.Kv.PutAsync("halt/200", "later");
         await FollowAdviceAsync(run);
         Assert.DoesNotContain("new", await server.ContentAsync("halt/"));
+        Assert.Equal("=later", await server.ContentAsync("halt/200"));
+    }
+
+    private static HashSet<(ByteString, ByteString, long)> ContentOf(Dictionary<ByteString, KeyValue> pairs) =>
+        [.. pairs.Values.Select(static pair => (pair.Key, pair.Value, pair.Lease))];
+
+    private async Task<Dictionary<ByteString, KeyValue>> ReadAsync(string prefix) =>
+        (await server.Client.Kv.GetAsync(KeyRange.Prefix(prefix))).Kvs.ToDictionary(static pair => pair.Key);
+
+    /// <summary>Creates, changes and deletes keys that the import left alone, and expects those changes.</summary>
+    private async Task WriteBesideAsync(
+        Random random, string root, string prefix, Dictionary<ByteString, KeyValue> expected)
+    {
+        IEnumerable<ByteString> untouched = (await ReadAsync(root)).Values
+            .Where(pair => expected.GetValueOrDefault(pair.Key)?.ModRevision == pair.ModRevision)
+            .Select(static pair => pair.Key);
+        ByteString created = ByteString.CopyFrom(ArgumentBytes.Encode(prefix + "another"));
+        foreach (ByteString key in untouched.Take(5).Append(created).ToArray())
+        {
+            if (key != created && random.Next(2) == 0)
+            {
+                await server.Client.Kv.DeleteAsync(new EtcdBytes(key));
+                expected.Remove(key);
+            }
+            else
+            {
+                await server.Client.Kv.PutAsync(new EtcdBytes(key), "later");
+                expected[key] = new KeyValue { Key = key, Value = ByteString.CopyFromUtf8("later") };
+            }
+        }
     }
 
     private static string Keys(Random random, string prefix, int count, long lease) => string.Concat(

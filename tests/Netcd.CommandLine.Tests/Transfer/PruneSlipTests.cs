@@ -66,6 +66,23 @@ public sealed class PruneSlipTests(TransferServer server)
     }
 
     [LinuxTheory]
+    [InlineData("export slip/staging/", "--dest-prefix=/", true)]
+    [InlineData("export slip/staging/", "--dest-prefix=", true)]
+    [InlineData("export /", "--prefix=/", false)]
+    public async Task Pruning_everything_needs_force_unless_it_was_exported(string source, string flag, bool isSlip)
+    {
+        await ResetAsync();
+        await server.Client.Kv.PutAsync("/slip", "1");
+        string input = (await server.RunAsync(source.Split(' '))).Output;
+
+        ToolRun run = await server.ImportAsync(input, "--dry-run", "--prune", flag);
+        ToolRun forced = await server.ImportAsync(input, "--dry-run", "--prune", flag, "--force");
+
+        Assert.Equal((isSlip, isSlip), (run.ExitCode > 1, run.Error.Contains("add --force")));
+        Assert.Contains("Dry run:", forced.Error);
+    }
+
+    [LinuxTheory]
     [InlineData("--dest-prefix")]
     [InlineData("--password")]
     public async Task A_flag_without_its_value_does_not_swallow_dry_run(string flag)

@@ -12,6 +12,8 @@ public sealed class SlipHintTests(TransferServer server)
     [InlineData("ls /", "Did you mean this?\n\tget --prefix --keys-only PREFIX\n\n")]
     [InlineData("put a b --ttl=60", "`etcdctl lease grant SECONDS`")]
     [InlineData("undelete /app/", "begin with \"/app/\", add --prefix")]
+    [InlineData("undelete a --since=soon", "an age such as 10m")]
+    [InlineData("member add n0 --learner --peer-urls=http://127.0.0.1:1", "already has the name \"n0\"")]
     [InlineData("export a --prefix=b", "at most one prefix")]
     [InlineData("import - --force", "use --overwrite")]
     [InlineData("import -", "not valid base64: this form encodes all keys and values. For plain text")]

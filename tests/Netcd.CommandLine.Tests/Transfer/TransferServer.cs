@@ -58,6 +58,10 @@ public sealed class TransferServer : IAsyncLifetime, ICollectionFixture<Transfer
                 var run = await new ToolRun { Input = piped }.RunAsync(ArgumentBytes.Decode(words).Split('\0')[..^1]);
                 Assert.True(run.ExitCode == 0, $"{line}: {run}");
                 piped = run.Bytes;
+                if (command.Split("--undo-keys=") is [_, var list])
+                {
+                    File.Delete(list);
+                }
             }
         }
     }

@@ -56,6 +56,21 @@ public sealed class UndeleteTests(TransferServer server)
         Assert.Equal("", (await server.RunAsync("undelete", Key)).Error);
     }
 
+    [LinuxTheory]
+    [InlineData("10m")]
+    [InlineData("2 days ago")]
+    public async Task Since_takes_an_age_and_keys_that_exist_again_are_named(string age)
+    {
+        await server.ImportAsync(Lines($"{age}/a=1", $"{age}/b=2"));
+        await server.Client.Kv.DeleteAsync(KeyRange.Prefix($"{age}/"));
+        await server.Client.Kv.PutAsync($"{age}/b", "3");
+
+        ToolRun run = await server.RunAsync("undelete", "--prefix", $"{age}/", "--since", age);
+
+        Assert.Equal((0, "a=1 b=3"), (run.ExitCode, await server.ContentAsync($"{age}/")));
+        Assert.Contains($"Skipped {age}/b: it exists again", run.Error);
+    }
+
     /// <summary>The keys are long, so that their list fills the output buffer before the last batch.</summary>
     private async Task<string> FillAndDeleteAsync(string prefix, int valueBytes)
     {

@@ -139,7 +139,7 @@ internal sealed class ServerApi : IAsyncDisposable
     public Task<bool> ReachesItselfAsync() => _sharing.Members.ReachesItselfAsync();
 
     /// <summary>Signals that the member has caught up with its cluster.</summary>
-    public void Begin() => _console?.Begin();
+    public void Begin() => _sharing.Times.Begin();
 
     /// <summary>Closes the gateway's connection and sends the remaining traces. Stop the listeners first.</summary>
     public async ValueTask DisposeAsync()

@@ -1,0 +1,90 @@
+using Netcd.Rpc.Connections;
+
+namespace Netcd.Server.Sharing;
+
+/// <summary>Notes when this member reached which revision, because revisions have no times. Thread-safe.</summary>
+internal sealed class RevisionTimes : IDisposable
+{
+    /// <summary>When there are more notes, the older ones are thinned out.</summary>
+    private const int MaxNotes = 65_536;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly Comparer<Note> ByRevision =
+        Comparer<Note>.Create(static (a, b) => a.Revision.CompareTo(b.Revision));
+
+    private readonly Func<long> _revision;
+    private readonly TimeProvider _clock;
+    private readonly ITimer _timer;
+    private readonly Lock _gate = new();
+    private readonly List<Note> _notes = [];
+
+    public RevisionTimes(Func<long> revision, TimeProvider clock)
+    {
+        (_revision, _clock) = (revision, clock);
+        _timer = TimerThread.ForPolling(clock)
+            .CreateTimer(_ => Update(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Starts the notes. Call it once the member has caught up, because it replays old entries.</summary>
+    public void Begin()
+    {
+        Update();
+        _timer.Change(Interval, Interval);
+    }
+
+    /// <summary>Returns about when a revision was made, or null if that was before the notes began.</summary>
+    public DateTimeOffset? TimeOf(long revision)
+    {
+        lock (_gate)
+        {
+            if (_notes.Count == 0)
+            {
+                return null;
+            }
+
+            Update();
+            int index = _notes.BinarySearch(new(revision, 0), ByRevision);
+            index = index < 0 ? ~index : index;
+            return index == 0 || index == _notes.Count ? null : _clock.GetUtcNow() - AgeOf(_notes[index]);
+        }
+    }
+
+    /// <summary>Returns the first revision that may be younger than an age, or 0 if the notes begin too late.</summary>
+    public long FirstWithin(TimeSpan age)
+    {
+        lock (_gate)
+        {
+            // Revision 1 is the empty store, so nothing has happened before a note of it.
+            return _notes.FindLastIndex(note => AgeOf(note) >= age || note.Revision <= 1) is >= 0 and var index
+                ? _notes[index].Revision + 1
+                : 0;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _timer.Dispose();
+
+    private TimeSpan AgeOf(Note note) => _clock.GetElapsedTime(note.At);
+
+    private void Update()
+    {
+        long revision = _revision();
+        lock (_gate)
+        {
+            if (_notes.Count > 0 && _notes[^1].Revision >= revision)
+            {
+                return;
+            }
+
+            _notes.Add(new(revision, _clock.GetTimestamp()));
+            if (_notes.Count > MaxNotes)
+            {
+                // The newer half stays exact, because recent mistakes are the ones that get undone.
+                int i = 0;
+                _notes.RemoveAll(_ => i++ % 2 == 1 && i < MaxNotes / 2);
+            }
+        }
+    }
+
+    private readonly record struct Note(long Revision, long At);
+}

@@ -1,0 +1,52 @@
+using System.Globalization;
+using Netcd.Client;
+using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Flags;
+using Netcd.Diagnosis.Sharing;
+using Netcd.Primitives.GoText;
+using Netcd.Protocol.Sharing;
+
+namespace Netcd.Etcdctl.Commands;
+
+/// <summary>The value of <c>--since</c>, which is either a revision or an age.</summary>
+internal sealed record SinceArgument(long Revision, TimeSpan Age)
+{
+    /// <exception cref="CommandException">The text is neither.</exception>
+    public static SinceArgument Parse(string text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out long revision) && revision > 0 ? new(revision, default)
+        : InformalDuration.Parse(text.Replace(" ago", "", StringComparison.OrdinalIgnoreCase)) is { Ticks: > 0 } age
+            ? new(0, age)
+        : throw CommandException.BadArguments(
+            $"--since needs a positive revision or an age such as 10m, but got {GoQuote.Quote(text)}");
+
+    /// <summary>Returns the first revision of the period. Only a member that ran throughout knows it.</summary>
+    /// <exception cref="CommandException">No member knows it.</exception>
+    public async Task<long> RevisionAsync(EtcdClient client)
+    {
+        if (Revision > 0)
+        {
+            return Revision;
+        }
+
+        IEnumerable<ulong> members = (await client.ListMembersAsync()).Members
+            .Where(static member => member.Name.Length > 0).Select(static member => member.ID);
+        foreach (ulong id in members.Prepend(0UL))
+        {
+            var request = new InspectRequest
+            {
+                MemberId = id,
+                SkipMetrics = true,
+                AgeMilliseconds = (long)Math.Ceiling(Age.TotalMilliseconds),
+            };
+            if (await client.InspectAsync(request).IfOfferedAsync() is { FirstRevision: > 0 } report)
+            {
+                return report.FirstRevision;
+            }
+        }
+
+        throw new CommandException(
+            ExitCode.Error,
+            $"no member knows the revision of {InformalDuration.Format(Age)} ago, which takes netcd 0.7 or later and "
+            + "no restart since then. Give a revision instead; without --since, --dry-run lists the deletions");
+    }
+}
