@@ -38,7 +38,7 @@ internal sealed class LogRenewal(
         }
     }
 
-    /// <summary>Waits for some time, and meanwhile replaces the files that <see cref="CheckFiles"/> misses.</summary>
+    /// <summary>Waits for some time, and meanwhile replaces any file that <see cref="CheckFiles"/> reports.</summary>
     public async Task WaitAsync(TimeSpan time, CancellationToken cancellation)
     {
         long began = world.Clock.GetTimestamp();
