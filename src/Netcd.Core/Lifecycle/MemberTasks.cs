@@ -13,12 +13,9 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
     /// <summary>How long a stop waits for the tasks.</summary>
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
-    private const string Loop = "loop";
-
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
-    private readonly List<(string Name, string Kind)> _running = [];
-    private readonly List<(string Name, string Kind)> _loops = [];
+    private readonly List<string> _running = [];
     private TaskCompletionSource? _idle;
 
     /// <summary>Runs the tasks of a public class that is used without a member. It is never canceled.</summary>
@@ -28,19 +25,16 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
     public CancellationToken Stopping => _stop.Token;
 
     /// <summary>The names of the tasks and of the blocking work that have not ended.</summary>
-    public string[] Running => [.. Describe().Where(static each => each.Kind != Loop).Select(static each => each.Name)];
-
-    /// <summary>Lists the member's loops, and its tasks and blocking work that have not ended.</summary>
-    public (string Name, string Kind)[] Describe()
+    public string[] Running
     {
-        lock (_gate)
+        get
         {
-            return [.. _loops, .. _running];
+            lock (_gate)
+            {
+                return [.. _running];
+            }
         }
     }
-
-    /// <summary>Records a loop for <see cref="Describe"/>. The member stops its loops itself, in order.</summary>
-    public void AddLoop(string name) => Add(_loops, (name, Loop));
 
     /// <summary>Starts a task whose failure is logged.</summary>
     public void Run(string name, Func<CancellationToken, Task> work) => _ = RunAsync(name, work);
@@ -54,8 +48,11 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
     /// <summary>Runs blocking work. It also starts during a stop, because a task may wait for it.</summary>
     public void RunBlocking(IWorld world, string name, Action work)
     {
-        (string, string) entry = (name, "blocking work");
-        Add(_running, entry);
+        lock (_gate)
+        {
+            _running.Add(name);
+        }
+
         try
         {
             world.RunInBackground(name, () =>
@@ -66,14 +63,14 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
                 }
                 finally
                 {
-                    OnEnded(entry);
+                    OnEnded(name);
                 }
             });
         }
         catch (OutOfMemoryException)
         {
             // The process cannot start a thread.
-            OnEnded(entry);
+            OnEnded(name);
             throw;
         }
     }
@@ -101,15 +98,14 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
     private async Task RunAsync(
         string name, Func<CancellationToken, Task> work, bool isAlone = false, bool isVital = false)
     {
-        (string, string) entry = (name, isVital ? "vital task" : "task");
         lock (_gate)
         {
-            if (_stop.IsCancellationRequested || (isAlone && _running.Contains(entry)))
+            if (_stop.IsCancellationRequested || (isAlone && _running.Contains(name)))
             {
                 return;
             }
 
-            _running.Add(entry);
+            _running.Add(name);
         }
 
         try
@@ -129,23 +125,15 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
         }
         finally
         {
-            OnEnded(entry);
+            OnEnded(name);
         }
     }
 
-    private void Add(List<(string, string)> list, (string, string) entry)
+    private void OnEnded(string name)
     {
         lock (_gate)
         {
-            list.Add(entry);
-        }
-    }
-
-    private void OnEnded((string, string) entry)
-    {
-        lock (_gate)
-        {
-            _running.Remove(entry);
+            _running.Remove(name);
             if (_running.Count == 0)
             {
                 _idle?.SetResult();

@@ -24,11 +24,8 @@ internal sealed class MemberWorld(IWorld world, MemberTasks tasks) : IWorld
 
     public void FillSecret(Span<byte> buffer) => world.FillSecret(buffer);
 
-    public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never)
-    {
-        tasks.AddLoop(name);
-        return world.CreateLoop(name, turn, onFault, waits);
-    }
+    public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) =>
+        world.CreateLoop(name, turn, onFault, waits);
 
     public void Deliver(ICompletion completion) => world.Deliver(completion);
 

@@ -61,16 +61,6 @@ public sealed class MemberTasksTests
     }
 
     [Fact]
-    public void The_description_names_loops_and_tasks()
-    {
-        new MemberWorld(new StepWorld(), _tasks).CreateLoop("raft", static () => { }, _faults.Add);
-        _tasks.Run("scrubber", static _ => new TaskCompletionSource().Task);
-        _tasks.RunVital("takeover", static _ => new TaskCompletionSource().Task);
-
-        Assert.Equal([("raft", "loop"), ("scrubber", "task"), ("takeover", "vital task")], _tasks.Describe());
-    }
-
-    [Fact]
     public async Task Blocking_work_of_any_part_is_waited_for()
     {
         using var release = new ManualResetEventSlim();
