@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Core.Lifecycle;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -23,6 +24,7 @@ public sealed class LeaseClock : IDisposable
     private readonly Lessor _lessor;
     private readonly ILeaseProposer _proposer;
     private readonly ILog _log;
+    private readonly ExpiryLog _expiryLog;
     private readonly Counter _expired;
     private readonly ITimer _timer;
     private readonly Lock _lock = new();
@@ -40,16 +42,20 @@ public sealed class LeaseClock : IDisposable
     /// <param name="proposer">Proposes revocations and checkpoints.</param>
     /// <param name="clock">Source of the timer.</param>
     /// <param name="metrics">The registry for <c>etcd_debugging_server_lease_expired_total</c>.</param>
-    /// <param name="log">Receives warnings about failed proposals.</param>
+    /// <param name="log">Receives expiries, and warnings about failed proposals.</param>
     public LeaseClock(Lessor lessor, ILeaseProposer proposer, TimeProvider clock, MetricRegistry metrics, ILog log)
     {
         _lessor = lessor;
         _proposer = proposer;
         _log = log;
+        _expiryLog = new ExpiryLog(log);
         _batch = new long[Math.Max(1, lessor.Options.RevokeRate / 2)];
         _expired = metrics.Counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
         _timer = clock.CreateTimer(static state => ((LeaseClock)state!).Tick(), this, Interval, Interval);
     }
+
+    /// <summary>The owner of the background tasks.</summary>
+    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
 
     /// <summary>Stops ticking. Proposals in flight still complete.</summary>
     public void Dispose()
@@ -78,10 +84,11 @@ public sealed class LeaseClock : IDisposable
             _isCheckpointing = true;
         }
 
+        _expiryLog.Tick();
         Launch();
         if (checkpoint)
         {
-            _ = CheckpointAsync();
+            Tasks.Run("lease checkpoint", _ => CheckpointAsync());
         }
     }
 
@@ -123,7 +130,8 @@ public sealed class LeaseClock : IDisposable
     {
         while (TryTake(finished: null, out long id))
         {
-            _ = RevokeAllAsync(id);
+            long first = id;
+            Tasks.Run("lease expiry", _ => RevokeAllAsync(first));
         }
     }
 
@@ -169,9 +177,14 @@ public sealed class LeaseClock : IDisposable
     {
         try
         {
+            int keys = _lessor.TryGet(id, out LeaseTimeToLive lease) ? _lessor.KeySize(id).Count : 0;
             if (_lessor.IsPrimary && await _proposer.RevokeAsync(id))
             {
                 _expired.Add();
+                if (keys > 0)
+                {
+                    _expiryLog.Add(id, lease.GrantedTtl, keys);
+                }
             }
         }
         catch (Exception e)

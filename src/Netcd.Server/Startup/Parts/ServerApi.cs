@@ -54,11 +54,14 @@ internal sealed class ServerApi : IAsyncDisposable
         var stages = new SlowStages(metrics, TimeProvider.System);
         member.Raft.ViewChanged += stages.OnViewChanged;
         member.Raft.Disk.RefusingChanged += refuses => listeners.Clients.RefuseHttp2(refuses || member.IsRepairing);
-        member.Withdrawn += () =>
+        member.State.Changed += rules =>
         {
-            // Open watches would stay silent, so their connections end. New connections are needed for the snapshot.
-            listeners.Clients.RefuseHttp2(true);
-            listeners.Clients.RefuseHttp2(false);
+            // Open watches would stay silent, so their connections end. New connections are needed for a snapshot.
+            if (rules.Refusal is not null)
+            {
+                listeners.Clients.RefuseHttp2(true);
+                listeners.Clients.RefuseHttp2(member.IsRepairing);
+            }
         };
         CallAudit? callAudit = audit is null ? null : new CallAudit(audit, callers);
         MemberServices.Register(
@@ -139,7 +142,7 @@ internal sealed class ServerApi : IAsyncDisposable
     public Task<bool> ReachesItselfAsync() => _sharing.Members.ReachesItselfAsync();
 
     /// <summary>Signals that the member has caught up with its cluster.</summary>
-    public void Begin() => _console?.Begin();
+    public void Begin() => _sharing.Times.Begin();
 
     /// <summary>Closes the gateway's connection and sends the remaining traces. Stop the listeners first.</summary>
     public async ValueTask DisposeAsync()
