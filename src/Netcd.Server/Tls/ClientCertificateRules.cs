@@ -22,7 +22,7 @@ internal sealed class ClientCertificateRules(IReadOnlyList<string> commonNames, 
         : RevokedIn(certificate, chain);
 
     private bool IsAccepted(X509Certificate2 certificate) =>
-        hostNames.Count > 0 ? hostNames.Any(name => certificate.MatchesHostname(name, allowWildcards: true, allowCommonName: false))
+        hostNames.Count > 0 ? hostNames.Any(name => ServerNames.Refuse(certificate, name) is null)
         : commonNames.Count == 0 || commonNames.Contains(CommonName.Of(certificate));
 
     private string? RevokedIn(X509Certificate2 certificate, X509Chain? chain)
@@ -32,7 +32,8 @@ internal sealed class ClientCertificateRules(IReadOnlyList<string> commonNames, 
             return null;
         }
 
-        IEnumerable<X509Certificate2> shown = chain is null ? [certificate] : chain.ChainElements.Select(static element => element.Certificate);
+        // As in etcd, only presented certificates count. A root may have the serial number of a revoked certificate.
+        X509Certificate2[] shown = [certificate, .. chain?.ChainPolicy.ExtraStore ?? []];
         return shown.FirstOrDefault(revoked.Contains) is { } found ? $"transport: certificate serial {found.SerialNumber.ToLowerInvariant()} revoked" : null;
     }
 }

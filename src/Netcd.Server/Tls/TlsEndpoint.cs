@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
@@ -25,8 +26,8 @@ public sealed class TlsEndpoint
     {
         _serverName = serverName.Length > 0 ? serverName : null;
         RequiresClientCertificate = options.ClientCertAuth || options.TrustedCaFile.Length > 0;
-        _certificates = new(() => new EndpointCertificates(options, log), LazyThreadSafetyMode.PublicationOnly);
         _versions = TlsProtocolChoice.Versions(common);
+        _certificates = new(() => new(options, _versions, log), LazyThreadSafetyMode.PublicationOnly);
         _suites = TlsProtocolChoice.CipherSuites(common);
         _isSelfSigned = isSelfSigned;
         _flagPrefix = kind == "peer" ? "peer-" : "";
@@ -93,10 +94,12 @@ public sealed class TlsEndpoint
     {
         ServerCertificateContext = Certificates.Own.Current,
         EnabledSslProtocols = _versions,
-        CipherSuitesPolicy = _suites,
+        CipherSuitesPolicy = _suites ?? DefaultCipherSuites.Policy,
         ClientCertificateRequired = RequiresClientCertificate,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        CertificateChainPolicy = RequiresClientCertificate ? Certificates.Trusted.PolicyForClients() : null,
+        CertificateChainPolicy = RequiresClientCertificate ? Certificates.Trusted.DeferredPolicyForClients() : null,
+        RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            RefuseClient(certificate as X509Certificate2, chain, errors) is null,
         AllowRenegotiation = false,
 
         // A session that is resumed would pass by the revocation list.
@@ -105,21 +108,30 @@ public sealed class TlsEndpoint
 
     /// <summary>Settings of a connection that goes out to a port of the same kind, made anew for each.</summary>
     /// <exception cref="InvalidDataException">The files were not needed at the start, and now they are missing or broken.</exception>
-    public SslClientAuthenticationOptions ForClient() => new()
+    public SslClientAuthenticationOptions ForClient() => new SslClientAuthenticationOptions
     {
         TargetHost = _serverName,
         EnabledSslProtocols = _versions,
-        CipherSuitesPolicy = _suites,
+        CipherSuitesPolicy = _suites ?? DefaultCipherSuites.Policy,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        CertificateChainPolicy = _isSelfSigned ? null : Certificates.Trusted.PolicyForServers(),
+        CertificateChainPolicy = Certificates.Trusted.PolicyForServers(),
         ClientCertificateContext = Certificates.Outgoing.Current,
-        RemoteCertificateValidationCallback = (_, certificate, chain, errors) => _isSelfSigned || Accept(certificate as X509Certificate2, chain, errors),
-    };
+        RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+            _isSelfSigned || Accept(TargetName.Of(sender), certificate as X509Certificate2, chain, errors),
+
+        // From .NET 12, a resumed session would skip the callback.
+        AllowTlsResume = Environment.Version.Major < 12,
+    }.WithDeferredTrust();
 
     /// <summary>Judges the certificate of a connection that comes in.</summary>
     /// <returns>Null when it is accepted, else why not.</returns>
     public string? RefuseClient(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
+        if (RequiresClientCertificate && chain is { ChainPolicy.CustomTrustStore: { Count: 0 } deferred })
+        {
+            deferred.AddRange(Certificates.Trusted.PolicyForClients().CustomTrustStore);
+        }
+
         string? refusal = RequiresClientCertificate ? Certificates.Rules.Refuse(certificate, chain, errors) : null;
         if (refusal is null && certificate is not null)
         {
@@ -130,10 +142,10 @@ public sealed class TlsEndpoint
     }
 
     /// <exception cref="AuthenticationException">The server is refused; says why.</exception>
-    private bool Accept(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private bool Accept(string host, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         string? refused = Certificates.Rules.Refuse(certificate, chain, errors)
-            ?? (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? "tls: failed to verify certificate: x509: certificate is not valid for the name of the server" : null);
+            ?? (ServerNames.Refuse(certificate!, host) is { } why ? $"tls: failed to verify certificate: {why}" : null);
         return refused is null ? true : throw new AuthenticationException(refused);
     }
 
