@@ -59,7 +59,9 @@ public sealed partial class EtcdMember
         MemoryLogTrimmer memoryLog, SharedParts shared)
     {
         BootstrappedMember files = _environment.Files;
-        return new ApplyLoop(applier, confChanges, Backend, Store, _pending, AppliedIndex, Raft, shared.RaftMetrics, _environment.World, Fault)
+        return new ApplyLoop(
+            applier, confChanges, Backend, Store, _pending, AppliedIndex, Raft, shared.RaftMetrics, _environment.World,
+            Fault)
         {
             StartTerm = files.AppliedTerm,
             Outgoing = _outgoing,

@@ -28,7 +28,8 @@ internal sealed class ClusterChecks(EtcdClient client)
 
     /// <summary>Returns whether a cluster is in a state to answer the calls.</summary>
     public static bool CanRun(ClusterSample sample) =>
-        !sample.IsDown && !sample.Endpoints.IsSplit && sample.Members.Any(static member => member.Answers);
+        !sample.IsDown && !sample.Endpoints.IsSplit
+        && sample.Members.Any(static member => member.Answers && member.Integrity?.Agreement?.IsRefusing != true);
 
     /// <summary>Runs the checks.</summary>
     /// <param name="before">An earlier sample, for rates.</param>
