@@ -74,11 +74,9 @@ public sealed class SlicedRangeTests
     [Fact]
     public void Sort_yields_to_another_client_but_not_to_its_own_flow()
     {
-        // Linearizable reads would reach the queue in a random order.
-        var sort = new RangeRequest(ByValue) { Serializable = true };
-        var page = new RangeRequest(All) { Limit = 1000, Serializable = true };
+        var page = new RangeRequest(All) { Limit = 1000 };
 
-        _cluster.Do(() => Task.WhenAll(ReadAsync(sort, "a"), ReadAsync(page, "a"), ReadAsync(page, "b")));
+        _cluster.Do(() => Task.WhenAll(ReadAsync(ByValue, "a"), ReadAsync(page, "a"), ReadAsync(page, "b")));
 
         Assert.Equal(["b 1000 None", "a 0 None", "a 1000 None"], _finished);
     }
