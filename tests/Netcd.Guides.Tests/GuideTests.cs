@@ -11,33 +11,41 @@ public sealed class GuideTests
     /// <summary>Answer of a cluster that has just been started to a change of its members; nothing was changed.</summary>
     private const string TooEarly = "etcdserver: unhealthy cluster";
 
-    private const string Moving = "docs/guides/moving.md";
-
-    /// <summary>Five guides have no commands that can run here, and Netcd.Release.Tests runs those of install.md.</summary>
+    /// <summary>Guides without commands that can run here. Netcd.Release.Tests runs those of install.md.</summary>
     private static readonly string[] NotRunHere =
     [
-        "docs/guides/production.md", "docs/guides/security.md", "docs/guides/upgrade.md", "docs/guides/zones.md",
-        "docs/guides/kubernetes.md", "docs/guides/install.md", Moving,
+        "docs/guides/production.md", "docs/guides/security.md", "docs/guides/zones.md", "docs/guides/clients.md",
+        "docs/guides/kubernetes.md", "docs/guides/install.md",
     ];
 
-    /// <summary>Pages that do not need upstream etcd.</summary>
-    public static TheoryData<string> Pages =>
-        [.. Directory.EnumerateFiles(Path.Join(RepositoryPaths.Root, "docs/guides"), "*.md").Order(StringComparer.Ordinal)
-            .Select(static path => "docs/guides/" + Path.GetFileName(path)).Prepend("README.md").Except(NotRunHere)];
+    private static readonly string[] WithRealEtcd = ["docs/guides/moving.md", "docs/guides/upgrade.md"];
 
-    [ExtendedTheory]
-    [MemberData(nameof(Pages))]
-    public async Task A_page_works_as_typed(string page)
+    /// <summary>Each page, with the number of each of its examples.</summary>
+    public static TheoryData<string, int> Examples
     {
-        using var shell = new GuideShell();
-        await ReadAsync(page, shell);
+        get
+        {
+            IEnumerable<string> pages = Directory.EnumerateFiles(Path.Join(RepositoryPaths.Root, "docs/guides"), "*.md")
+                .Order(StringComparer.Ordinal).Select(static path => "docs/guides/" + Path.GetFileName(path));
+            var examples = new TheoryData<string, int>();
+            foreach (string page in pages.Prepend("README.md").Except(NotRunHere))
+            {
+                for (int number = 0; number < ExamplesOf(page).Count; number++)
+                {
+                    examples.Add(page, number);
+                }
+            }
+
+            return examples;
+        }
     }
 
-    [ExtendedFact]
-    public async Task The_move_from_etcd_and_back_works_as_typed()
+    [ExtendedTheory]
+    [MemberData(nameof(Examples))]
+    public async Task A_page_works_as_typed(string page, int example)
     {
-        using var shell = new GuideShell(hasRealEtcd: true);
-        await ReadAsync(Moving, shell);
+        using var shell = new GuideShell(hasRealEtcd: WithRealEtcd.Contains(page));
+        await ReadAsync(page, ExamplesOf(page)[example], shell);
     }
 
     [ExtendedFact]
@@ -53,11 +61,11 @@ public sealed class GuideTests
         await FollowAsync(shell, "Procfile", health, hasJobs: false);
     }
 
-    private static async Task ReadAsync(string page, GuideShell shell)
+    private static async Task ReadAsync(string page, List<(string Place, Block Block)> blocks, GuideShell shell)
     {
-        Assert.Contains(BlocksOf(page), b => b.Place.StartsWith(page, StringComparison.Ordinal) && b.Block.Steps.Count > 0);
+        Assert.Contains(blocks, b => b.Place.StartsWith(page, StringComparison.Ordinal) && b.Block.Steps.Count > 0);
         bool hasJobs = false;
-        foreach ((string place, Block block) in BlocksOf(page))
+        foreach ((string place, Block block) in blocks)
         {
             if (block.Kind == "Ctrl-C")
             {
@@ -77,6 +85,25 @@ public sealed class GuideTests
                 }
             }
         }
+    }
+
+    /// <summary>Splits a page into the examples that each start on a new machine.</summary>
+    private static List<List<(string Place, Block Block)>> ExamplesOf(string page)
+    {
+        List<List<(string Place, Block Block)>> examples = [[]];
+        foreach ((string Place, Block Block) one in BlocksOf(page))
+        {
+            if (one.Block.Kind == Block.NewMachine)
+            {
+                examples.Add([]);
+            }
+            else
+            {
+                examples[^1].Add(one);
+            }
+        }
+
+        return examples;
     }
 
     /// <summary>What is run of a page, with what it builds on.</summary>

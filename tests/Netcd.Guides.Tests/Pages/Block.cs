@@ -8,6 +8,9 @@ namespace Netcd.Guides.Tests.Pages;
 /// <param name="Steps">What is typed, with what is answered.</param>
 internal sealed record Block(string Kind, string Section, int Line, string Note, IReadOnlyList<Step> Steps)
 {
+    /// <summary>The comment, and the kind of its block, after which a page continues in a new shell.</summary>
+    public const string NewMachine = "new machine";
+
     /// <summary>Name of the window that it is typed in or ends; null for the main one.</summary>
     public string? Terminal => Note.StartsWith("terminal ", StringComparison.Ordinal) ? Note["terminal ".Length..] : Kind == "Ctrl-C" ? Note : null;
 

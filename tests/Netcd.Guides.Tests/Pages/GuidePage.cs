@@ -22,6 +22,10 @@ internal static partial class GuidePage
                 {
                     blocks.Add(new Block(word, section, i + 1, what, []));
                 }
+                else if (note == Block.NewMachine)
+                {
+                    blocks.Add(new Block(note, section, i + 1, "", []));
+                }
 
                 continue;
             }
