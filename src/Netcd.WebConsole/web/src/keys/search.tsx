@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError, explain, get, keyed } from '../api/client';
 import type { Found } from '../api/types';
-import { count } from '../parts/format';
+import { count, plural } from '../parts/format';
 import { KeyName } from '../parts/name';
 import { Empty, Failure } from '../parts/notice';
 import { link } from '../state/route';
@@ -58,7 +58,9 @@ export function SearchResults({ text, selected }: { text: string; selected: stri
   return (
     <div class="found">
       <p role="status" class="hint">
-        {isBusy ? `Searching… ${count(result.scanned)} keys checked` : `${count(result.matches.length)} found in ${count(result.scanned)} keys${result.next ? ' so far' : ''}`}
+        {isBusy
+          ? `Searching… ${plural(result.scanned, 'key')} checked`
+          : `${count(result.matches.length)} found in ${plural(result.scanned, 'key')}${result.next ? ' so far' : ''}`}
       </p>
       {error && <Failure error={error} retry={() => search(result, new AbortController().signal)} />}
       <ul>

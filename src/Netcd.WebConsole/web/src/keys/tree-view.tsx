@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { sizeOf } from '../api/bytes';
-import { compact, count } from '../parts/format';
+import { compact, plural } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { KeyName } from '../parts/name';
 import { Empty } from '../parts/notice';
@@ -140,7 +140,7 @@ function Line({ row, id, isActive, isSelected, press }: { row: Row; id: string; 
         <>
           <Icon name="chevron" />
           <KeyName of={row.entry.key} skip={skip} class="name" />
-          <small title={`${count(row.entry.count)} keys`}>{compact(row.entry.count)}</small>
+          <small title={plural(row.entry.count, 'key')}>{compact(row.entry.count)}</small>
         </>
       )}
       {row.kind === 'key' && (

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { silentSince } from '../api/client';
 import type { Member } from '../api/types';
-import { bytes, count, milliseconds, span } from '../parts/format';
+import { bytes, count, milliseconds, plural, span } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { now } from '../state/clock';
 import { clockAhead } from '../state/overview';
@@ -79,7 +79,7 @@ function Row({ of: m }: { of: Member }) {
           )}
         </Cell>
         <Cell title="Disk sync">{m.syncMs === null ? null : <Time ms={m.syncMs} good={10} why="Every write waits for a WAL sync, which should take less than 10 ms." />}</Cell>
-        <Cell title="Lag">{m.lag === null ? null : m.lag === 0 ? 'none' : `${count(m.lag)} entries`}</Cell>
+        <Cell title="Lag">{m.lag === null ? null : m.lag === 0 ? 'none' : plural(m.lag, 'entry', 'entries')}</Cell>
         <Cell title="Database">{m.dbSize === null ? null : <Space of={m} />}</Cell>
         <Cell title="Version">{m.version}</Cell>
         <Cell title="Last seen">{ago === null ? null : (m.state === 'ok' || m.state === 'slow') && silentSince.value === null ? 'now' : `${span(ago)} ago`}</Cell>

@@ -2,7 +2,7 @@ import type { ApiError } from '../api/client';
 import type { Member, Overview } from '../api/types';
 import { Advice } from '../parts/advice';
 import { Command } from '../parts/copy';
-import { compact, count, time } from '../parts/format';
+import { compact, count, plural, time } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { link } from '../state/route';
 
@@ -57,7 +57,7 @@ function Votes({ of }: { of: Overview }) {
   const voters = of.members.filter((m) => !m.isLearner).sort((a, b) => Number(isUp(b)) - Number(isUp(a)));
   const quorum = Math.floor(voters.length / 2) + 1;
   const alive = voters.filter(isUp).length;
-  const text = `${alive} of ${voters.length} voting members are up. The quorum is ${quorum}.`;
+  const text = `${alive} of ${plural(voters.length, 'voting member')} up. The quorum is ${quorum}.`;
   return (
     <div class="votes" role="img" aria-label={text} title={text}>
       {voters.map((m, i) => (
