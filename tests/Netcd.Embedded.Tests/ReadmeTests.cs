@@ -14,11 +14,15 @@ public sealed class ReadmeTests
     public void Code_is_that_of_the_examples(string page)
     {
         string tests = Path.GetDirectoryName(ThisFile())!;
-        string examples = string.Concat(Directory.EnumerateFiles(Path.Join(tests, "Examples"), "*.cs").Select(static file => WithoutIndents(File.ReadAllText(file))));
+        string examples = string.Concat(Directory.EnumerateFiles(Path.Join(tests, "Examples"), "*.cs").Select(ReadExample));
         string[] blocks = [.. File.ReadAllText(Path.Join(tests, "../..", page)).Split(Fence + "csharp\n").Skip(1).Select(static rest => rest[..rest.IndexOf(Fence, StringComparison.Ordinal)])];
         Assert.NotEmpty(blocks);
         Assert.All(blocks, block => Assert.Contains(WithoutIndents(block), examples, StringComparison.Ordinal));
     }
+
+    /// <summary>Returns an example without its namespace, which the pages leave out.</summary>
+    private static string ReadExample(string file) =>
+        WithoutIndents(File.ReadAllText(file)).Replace("namespace Netcd.Embedded.Tests.Examples;\n\n", "");
 
     private static string ThisFile([CallerFilePath] string path = "") => path;
 
