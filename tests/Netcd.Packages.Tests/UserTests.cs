@@ -35,7 +35,7 @@ public sealed class UserTests(UserMachine machine)
               <ItemGroup>
                 <PackageReference Include="Netcd.Testing" Version="{UserMachine.Version}" />
                 {References("Microsoft.NET.Test.Sdk", "xunit", "xunit.runner.visualstudio")}
-                <Using Include="Netcd.Client" /><Using Include="Netcd.Testing" /><Using Include="Xunit" />
+                <Using Include="Xunit" />
               </ItemGroup>
             </Project>
             """);
