@@ -81,6 +81,7 @@ public sealed partial class EtcdMember
         {
             OnReturn = () =>
                 Fault(new MemberRestartException(RestartReason.DirectoryReturned, "the data directory is back")),
+            CheckOlderFiles = _integrity.CheckFiles,
         };
         faults.HoldsLastCopy = () => State.HasPublished && _directory.FindLoss() is not null;
         _peerHandler = NewPeerHandler(_integrity.Repair);

@@ -70,6 +70,15 @@ internal sealed class IntegrityTasks
             ? _policy.OnUnusable(damage, HasOtherVoters())
             : reason;
 
+    /// <inheritdoc cref="LogRenewal.CheckFiles"/>
+    public void CheckFiles()
+    {
+        if (Repair is null)
+        {
+            _scrubber.Renewal.CheckFiles();
+        }
+    }
+
     /// <summary>Starts the tasks. Those that repair end with the reason why the member must restart.</summary>
     public void Start()
     {
