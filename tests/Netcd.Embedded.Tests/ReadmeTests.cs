@@ -14,7 +14,8 @@ public sealed class ReadmeTests
     public void Code_is_that_of_the_examples(string page)
     {
         string tests = Path.GetDirectoryName(ThisFile())!;
-        string examples = string.Concat(Directory.EnumerateFiles(Path.Join(tests, "Examples"), "*.cs").Select(ReadExample));
+        string examples =
+            string.Concat(Directory.EnumerateFiles(Path.Join(tests, "Examples"), "*.cs").Select(ReadExample));
         string[] blocks = [.. File.ReadAllText(Path.Join(tests, "../..", page)).Split(Fence + "csharp\n").Skip(1).Select(static rest => rest[..rest.IndexOf(Fence, StringComparison.Ordinal)])];
         Assert.NotEmpty(blocks);
         Assert.All(blocks, block => Assert.Contains(WithoutIndents(block), examples, StringComparison.Ordinal));
