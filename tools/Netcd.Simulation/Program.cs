@@ -1,3 +1,3 @@
 using Netcd.Simulation.Runs;
 
-return CommandLine.Run(args, Console.Out);
+return CommandLine.Run(args, Console.Out, Console.Error);

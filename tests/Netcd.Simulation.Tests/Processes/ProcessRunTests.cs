@@ -1,7 +1,6 @@
 using Netcd.Processes;
 using Netcd.Simulation.Processes;
 using Netcd.Simulation.Runs;
-using Netcd.Simulation.Verification;
 using Netcd.TestSupport;
 
 namespace Netcd.Simulation.Tests.Processes;
@@ -15,10 +14,10 @@ public sealed class ProcessRunTests
         var options = new RunOptions(ProcessProfiles.Find("kill")!, 2) { Length = TimeSpan.FromSeconds(4) };
         var run = new ProcessRun(options, new Toolset("netcd", NetcdServer.Path, "", null));
 
-        IReadOnlyList<Violation> violations = run.Run();
+        RemoteResult result = run.Run();
 
-        Assert.True(violations.Count == 0, string.Join('\n', violations));
-        Assert.NotEmpty(run.Plan);
-        Assert.True(run.Operations > 20, $"only {run.Operations} requests were answered");
+        Assert.True(result.Violations.Count == 0, string.Join('\n', result.Violations));
+        Assert.NotEmpty(result.Faults);
+        Assert.True(result.Operations > 20, $"only {result.Operations} requests were answered");
     }
 }

@@ -1,6 +1,8 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Auth;
+using Netcd.Protocol.Election;
+using Netcd.Protocol.Lock;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Simulation.Clients;
@@ -67,6 +69,12 @@ public class Client
 
     /// <summary>Ends a lease.</summary>
     public Task<Operation> RevokeAsync(LeaseRevokeRequest request) => RunAsync(OperationKind.Revoke, request);
+
+    /// <summary>Waits for a lock at a real member.</summary>
+    public Task<Operation> LockAsync(LockRequest request) => RunAsync(OperationKind.Lock, request);
+
+    /// <summary>Waits for the leadership in an election at a real member.</summary>
+    public Task<Operation> CampaignAsync(CampaignRequest request) => RunAsync(OperationKind.Campaign, request);
 
     /// <summary>Renews a lease. Not part of the recorded history.</summary>
     public Task<(CallStatus Status, Answer Answer)> KeepAliveAsync(long lease) =>

@@ -8,6 +8,9 @@ namespace Netcd.Simulation.Clients;
 /// <summary>One request of a client and what became of it.</summary>
 public sealed class Operation
 {
+    /// <summary>The incarnation of a member whose restarts the run cannot see.</summary>
+    public const int UnknownIncarnation = -1;
+
     /// <summary>Number in the order of invocation.</summary>
     public required int Number { get; init; }
 
@@ -54,8 +57,13 @@ public sealed class Operation
         _ => false,
     };
 
+    private string Outcome => Status != CallStatus.Answered ? $"{Status}"
+        : !Succeeded ? $"error {Answer.Error}"
+        : $"OK{(Answer.Revision > 0 ? $" at revision {Answer.Revision}" : "")}: {Answer.Body}";
+
     /// <inheritdoc/>
     public override string ToString() =>
-        $"#{Number} {Client} on {Member.Name}.{Member.Incarnation}: {Kind} {Request} -> {(Status == CallStatus.Answered ? $"{Answer.Error} at revision {Answer.Revision}: {Answer.Body}" : Status)}"
+        $"#{Number} {Client} on {Member.Name}{(Member.Incarnation == UnknownIncarnation ? "" : $".{Member.Incarnation}")}"
+        + $": {Kind} {Request} -> {Outcome}"
         + $" [{TimeSpan.FromTicks(Invoked).TotalSeconds:F6}, {(Returned == long.MaxValue ? "never" : TimeSpan.FromTicks(Returned).TotalSeconds.ToString("F6", System.Globalization.CultureInfo.InvariantCulture))}]";
 }

@@ -32,4 +32,10 @@ public enum OperationKind
 
     /// <summary>Defragmentation; not part of the recorded history.</summary>
     Defragment,
+
+    /// <summary>A call of the Lock service of a real member.</summary>
+    Lock,
+
+    /// <summary>A call of the Election service of a real member.</summary>
+    Campaign,
 }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
-using Netcd.Processes;
+using Netcd.Protocol.Election;
 using Netcd.Protocol.Errors;
+using Netcd.Protocol.Lock;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
@@ -9,7 +10,7 @@ using Netcd.Simulation.Clients;
 namespace Netcd.Simulation.Processes;
 
 /// <summary>The way from one client to real members over gRPC.</summary>
-internal sealed class ProcessConnection(ProcessTarget target) : IConnection
+internal sealed class ProcessConnection(RemoteTarget target) : IConnection
 {
     private static readonly Dictionary<string, EtcdError> Errors = Enum.GetValues<EtcdError>()
         .Where(static e => e != EtcdError.None).DistinctBy(static e => e.Message()).ToDictionary(static e => e.Message());
@@ -23,7 +24,7 @@ internal sealed class ProcessConnection(ProcessTarget target) : IConnection
 
         try
         {
-            return (CallStatus.Answered, await AskAsync(target[member], kind, request, timeout));
+            return (CallStatus.Answered, await AskAsync(target.Members[member], kind, request, timeout));
         }
         catch (RpcException e)
         {
@@ -37,9 +38,10 @@ internal sealed class ProcessConnection(ProcessTarget target) : IConnection
         }
     }
 
-    public IWatchSession Watch(int member, Action<WatchResponse> receive, TimeSpan readingPause) => new ProcessWatch(target[member], receive, readingPause);
+    public IWatchSession Watch(int member, Action<WatchResponse> receive, TimeSpan readingPause) =>
+        new ProcessWatch(target.Members[member], receive, readingPause);
 
-    private static async Task<Answer> AskAsync(ClusterMember member, OperationKind kind, IMessage request, TimeSpan timeout)
+    private static async Task<Answer> AskAsync(RemoteMember member, OperationKind kind, IMessage request, TimeSpan timeout)
     {
         switch (kind)
         {
@@ -70,16 +72,25 @@ internal sealed class ProcessConnection(ProcessTarget target) : IConnection
                 LeaseTimeToLiveResponse status = await member.CallAsync(
                     "Lease/LeaseTimeToLive", (LeaseTimeToLiveRequest)request, LeaseTimeToLiveResponse.Parser, timeout);
                 return Of(status.Header, status, static r => r.Header = null);
+            case OperationKind.Lock:
+                // The headers of these services are those of inner requests, which have no place in the history.
+                return new Answer(EtcdError.None, 0, await member.CallAsync(
+                    "/v3lockpb.Lock/Lock", (LockRequest)request, LockResponse.Parser, timeout));
+            case OperationKind.Campaign:
+                return new Answer(EtcdError.None, 0, await member.CallAsync(
+                    "/v3electionpb.Election/Campaign", (CampaignRequest)request, CampaignResponse.Parser, timeout));
             default:
                 await member.CallAsync("Maintenance/Defragment", (DefragmentRequest)request, DefragmentResponse.Parser, timeout);
                 return default;
         }
     }
 
-    private static async Task<Answer> KeepAliveAsync(ClusterMember member, LeaseKeepAliveRequest request, TimeSpan timeout)
+    private static async Task<Answer> KeepAliveAsync(RemoteMember member, LeaseKeepAliveRequest request, TimeSpan timeout)
     {
+        RpcCallOptions options = await member.OptionsAsync() with { Timeout = timeout };
         await using RpcClientStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream =
-            member.Channel.OpenStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>("/etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveResponse.Parser, new RpcCallOptions { Timeout = timeout });
+            member.Channel.OpenStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
+                "/etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveResponse.Parser, options);
         await stream.WriteAsync(request);
         return await stream.ReadAsync() is { } response
             ? Of(response.Header, response, static r => r.Header = null)

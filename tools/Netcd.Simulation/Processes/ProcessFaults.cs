@@ -7,54 +7,73 @@ namespace Netcd.Simulation.Processes;
 /// Carries out a plan on real processes. What happens to processes and what happens to the network are two lanes: one fault at a time in
 /// each, the next one begins when the one before has ended and its time has come.
 /// </summary>
-internal sealed class ProcessFaults(ProcessTarget target, IReadOnlyList<SmallDisk> disks, Random random)
+internal sealed class ProcessFaults(
+    ProcessTarget target, IReadOnlyList<Fault> plan, IReadOnlyList<SmallDisk> disks, Random random) : IRemoteFaults
 {
-    private bool _isOver;
+    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly HashSet<ClusterMember> _exited = [];
+    private ClusterMember? _struck;
 
     private ProcessCluster Cluster => target.Cluster;
 
-    /// <summary>Until the plan is carried out, or <see cref="Stop"/> was called and everything runs again.</summary>
-    public Task RunAsync(IReadOnlyList<Fault> plan) => Task.WhenAll(
+    public Task RunAsync() => Task.WhenAll(
         LaneAsync([.. plan.Where(static f => IsNetwork(f.Kind))]),
         LaneAsync([.. plan.Where(static f => !IsNetwork(f.Kind))]));
 
-    /// <summary>No further fault begins.</summary>
-    public void Stop() => _isOver = true;
+    public void Stop() => _stopped.TrySetResult();
+
+    public async Task NoticeExitsAsync()
+    {
+        // A member may exit shortly after its disk has space again, and a later fault then restarts it.
+        if (disks.Count > 0 && !_stopped.Task.IsCompleted)
+        {
+            return;
+        }
+
+        foreach (ClusterMember member in target.Present.Select(i => target[i]).ToArray())
+        {
+            if (member != _struck && !member.IsRunning && _exited.Add(member))
+            {
+                // The last lines of its log may still be in the pipe.
+                ServerLog log = member.Process.Log;
+                await Task.Delay(TimeSpan.FromMilliseconds(200));
+                string? cause = log.Lines.FirstOrDefault(static line =>
+                    line.Contains("\"level\":\"fatal\"", StringComparison.Ordinal)
+                    || line.StartsWith("panic: ", StringComparison.Ordinal));
+                target.Violations.Add(
+                    "member faulted", $"{member} has exited: {cause?.Split(",\"stacktrace\"")[0] ?? log.Tail()}");
+            }
+        }
+    }
 
     private static bool IsNetwork(FaultKind kind) => kind is FaultKind.Isolate or FaultKind.Mute or FaultKind.Deafen or FaultKind.SlowNetwork or FaultKind.Reset;
 
-    private async Task LaneAsync(IReadOnlyList<Fault> plan)
+    private async Task LaneAsync(IReadOnlyList<Fault> lane)
     {
         long start = target.Time.Now;
-        foreach (Fault fault in plan)
+        foreach (Fault fault in lane)
         {
             long wait = start + fault.At.Ticks - target.Time.Now;
-            await Task.Delay(TimeSpan.FromTicks(Math.Max(wait, 0)));
-            if (_isOver)
+            await Task.WhenAny(Task.Delay(TimeSpan.FromTicks(Math.Max(wait, 0))), _stopped.Task);
+            int? leader = await LeaderAsync();
+            await NoticeExitsAsync();
+            if (_stopped.Task.IsCompleted || _exited.Count > 0)
             {
                 return;
             }
 
-            ClusterMember member = target[await PickAsync(fault)];
-            target.Trace.Line("fault", $"{fault}: {member}");
-            await StrikeAsync(fault, member);
+            int[] present = [.. target.Present];
+            int number = (fault.Target < 0 ? leader : null) ?? present[Math.Max(fault.Target, 0) % present.Length];
+            ClusterMember member = target[number];
+            await target.StrikeAsync(
+                $"{fault.Kind} of {member.Name}{(number == leader ? " (the leader)" : "")}",
+                () => IsNetwork(fault.Kind) ? StrikeNetworkAsync(fault, member) : StrikeAsync(fault, member));
         }
-    }
-
-    private async Task<int> PickAsync(Fault fault)
-    {
-        int[] present = [.. target.Present];
-        if (fault.Target < 0 && await LeaderAsync() is { } leader)
-        {
-            return leader;
-        }
-
-        return present[Math.Max(fault.Target, 0) % present.Length];
     }
 
     private async Task<int?> LeaderAsync()
     {
-        foreach (int i in target.Present)
+        foreach (int i in target.Present.ToArray())
         {
             try
             {
@@ -64,7 +83,7 @@ internal sealed class ProcessFaults(ProcessTarget target, IReadOnlyList<SmallDis
                     return i;
                 }
             }
-            catch (Netcd.Rpc.RpcException)
+            catch (Exception e) when (e is Netcd.Rpc.RpcException or ObjectDisposedException)
             {
                 // One that does not answer is not the leader we look for.
             }
@@ -75,12 +94,12 @@ internal sealed class ProcessFaults(ProcessTarget target, IReadOnlyList<SmallDis
 
     private async Task StrikeAsync(Fault fault, ClusterMember member)
     {
+        _struck = member;
         switch (fault.Kind)
         {
             case FaultKind.Stop:
                 await member.Process.TerminateAsync();
-                await Task.Delay(fault.Duration);
-                await Task.Run(() => member.RestartAsync());
+                await RestartAsync(fault, member);
                 break;
             case FaultKind.Pause:
                 member.Process.Pause();
@@ -93,15 +112,26 @@ internal sealed class ProcessFaults(ProcessTarget target, IReadOnlyList<SmallDis
             case FaultKind.Replace:
                 await ReplaceAsync(member);
                 break;
-            case FaultKind.Isolate or FaultKind.Mute or FaultKind.Deafen or FaultKind.SlowNetwork or FaultKind.Reset:
-                await StrikeNetworkAsync(fault, member);
-                break;
             default:
                 await member.Process.KillAsync();
-                await Task.Delay(fault.Duration);
-                await Task.Run(() => member.RestartAsync());
+                await RestartAsync(fault, member);
                 break;
         }
+
+        _struck = null;
+    }
+
+    private async Task RestartAsync(Fault fault, ClusterMember member)
+    {
+        // Nothing happens while the only member is down, and a restart would wait in vain for members that have exited.
+        await Task.Delay(target.Count == 1 ? TimeSpan.Zero : fault.Duration);
+        if (_exited.Count > 0)
+        {
+            _exited.Add(member);
+            return;
+        }
+
+        await Task.Run(() => member.RestartAsync());
     }
 
     private async Task StrikeNetworkAsync(Fault fault, ClusterMember member)
@@ -152,10 +182,6 @@ internal sealed class ProcessFaults(ProcessTarget target, IReadOnlyList<SmallDis
         target.Leave(member);
         await Cluster.RemoveAsync(member);
         await Cluster.DiscardAsync(member);
-        int joined = target.Join(await Task.Run(() => Cluster.AddAsync(member.Kind)));
-        Joined?.Invoke(joined);
+        target.Join(await Task.Run(() => Cluster.AddAsync(member.Kind)));
     }
-
-    /// <summary>Told the number of a member that has joined.</summary>
-    public Action<int>? Joined { get; init; }
 }

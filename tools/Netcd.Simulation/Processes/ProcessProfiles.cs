@@ -16,6 +16,7 @@ public static class ProcessProfiles
         Of("replace", "members are removed with their data, others join", [3], [Replace, Kill]),
         Of("full-disk", "disks are full for a while; needs the right to mount", [1, 3], [FullDisk, Kill]),
         Of("everything", "all of it but full disks", [3], [Kill, Stop, Pause, Isolate, Mute, Deafen, SlowNetwork, FaultKind.Reset, Replace]),
+        .. WideProfiles.All,
     ];
 
     /// <summary>A profile by name.</summary>

@@ -1,4 +1,3 @@
-using Netcd.Processes;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
@@ -7,7 +6,7 @@ using Netcd.Simulation.Clients;
 namespace Netcd.Simulation.Processes;
 
 /// <summary>A watch stream to a real member.</summary>
-internal sealed class ProcessWatch(ClusterMember member, Action<WatchResponse> receive, TimeSpan readingPause) : IWatchSession
+internal sealed class ProcessWatch(RemoteMember member, Action<WatchResponse> receive, TimeSpan readingPause) : IWatchSession
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _close = new();
@@ -30,8 +29,9 @@ internal sealed class ProcessWatch(ClusterMember member, Action<WatchResponse> r
     {
         try
         {
-            await using RpcClientStream<WatchRequest, WatchResponse> stream =
-                member.Channel.OpenStream<WatchRequest, WatchResponse>("/etcdserverpb.Watch/Watch", WatchResponse.Parser, new RpcCallOptions { Cancellation = _close.Token });
+            RpcCallOptions options = await member.OptionsAsync() with { Cancellation = _close.Token };
+            await using RpcClientStream<WatchRequest, WatchResponse> stream = member.Channel
+                .OpenStream<WatchRequest, WatchResponse>("/etcdserverpb.Watch/Watch", WatchResponse.Parser, options);
             _stream = stream;
             foreach (WatchCreateRequest request in requests)
             {
@@ -40,6 +40,7 @@ internal sealed class ProcessWatch(ClusterMember member, Action<WatchResponse> r
 
             while (await stream.ReadAsync() is { } response && !_ended.Task.IsCompleted)
             {
+                member.Notice(response.CancelReason);
                 receive(response);
                 if (readingPause > TimeSpan.Zero)
                 {

@@ -11,12 +11,12 @@ namespace Netcd.Simulation.Processes;
 /// Writes down what one member says that happened, by watching all its keys from the first revision on: the history of the store,
 /// in which all members must agree.
 /// </summary>
-internal sealed class TruthRecorder(ProcessTarget target, int member)
+internal sealed class TruthRecorder(RemoteTarget target, int member)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly List<Event> _revision = [];
-    private long _next = 2;
+    private long _next = target.Truth.Start + 1;
 
     /// <summary>The newest revision this member has shown.</summary>
     public long Seen => _next - 1;
@@ -84,6 +84,6 @@ internal sealed class TruthRecorder(ProcessTarget target, int member)
             e.Kv.ToByteArray()))];
         _revision.Clear();
         _next = revision + 1;
-        target.Truth.Show(target[member].Name, revision, changes);
+        target.Truth.Show(target.Members[member].Name, revision, changes);
     }
 }

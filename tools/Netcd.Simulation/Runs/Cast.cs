@@ -15,14 +15,21 @@ internal sealed class Cast(Profile profile, Stage stage)
         Add(profile.KvClients, i => new KvWorkload(stage, Caller("kv", pinned: i % 2 == 0), Keys).RunAsync());
         Add(profile.RegisterClients, i => new RegisterWorkload(stage, Caller("reg", pinned: false), i).RunAsync());
         Add(profile.KubernetesClients, i => new KubernetesWorkload(stage, stage.NewClient("k8s", pinned: i % 2 == 0)).RunAsync());
-        Add(profile.LeaseClients, _ => new LeaseWorkload(stage, stage.NewClient("lease", pinned: false), clockError).RunAsync());
+        Add(profile.LeaseClients, _ => new LeaseWorkload(stage, LeaseOwner(), clockError).RunAsync());
         Add(profile.LockClients, _ => new LockWorkload(stage, stage.NewClient("lock", pinned: false)).RunAsync());
+        if (profile.Breadth is { } breadth)
+        {
+            Add(breadth.Clients, i => new MixedWorkload(stage, Caller("mixed", pinned: i % 2 == 1), breadth).RunAsync());
+            Add(stage is SimStage ? 0 : breadth.Candidates, _ =>
+                new CandidateWorkload(stage, stage.NewClient("candidate", pinned: false)).RunAsync());
+        }
+
         if (stage is SimStage simulated)
         {
             BeginInside(simulated);
         }
 
-        Add(profile.WatchClients, i => new WatchWorkload(stage, stage.NewClient("watch", pinned: i % 2 == 0), 3).RunAsync(), waitsForEnd: true);
+        Add(profile.WatchClients, Watch, waitsForEnd: true);
         if (stage is SimStage operated && profile.Voters is { } voters)
         {
             Add(1, _ => new MembershipWorkload(operated, operated.NewSimClient("operator"), voters)
@@ -36,6 +43,15 @@ internal sealed class Cast(Profile profile, Stage stage)
             Add(1, _ => new CompactionWorkload(stage, stage.NewClient("compact", pinned: false), profile.CompactionInterval).RunAsync());
         }
     }
+
+    private Task Watch(int number) => new WatchWorkload(stage, stage.NewClient("watch", pinned: number % 2 == 0), 3)
+    {
+        IsWide = profile.Breadth is not null,
+    }.RunAsync();
+
+    // An owner that waits long for a paused member loses its lease, and then cannot notice an early expiry.
+    private Client LeaseOwner() =>
+        profile.Breadth is null ? stage.NewClient("lease", pinned: false) : Caller("lease", pinned: false);
 
     private Client Caller(string kind, bool pinned)
     {

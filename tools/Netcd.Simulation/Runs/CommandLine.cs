@@ -1,3 +1,4 @@
+using Netcd.Simulation.Endpoints;
 using Netcd.Simulation.Processes;
 
 namespace Netcd.Simulation.Runs;
@@ -8,13 +9,17 @@ public static class CommandLine
     private const int UsageError = 2;
 
     /// <summary>Does what the arguments ask for.</summary>
+    /// <param name="args">The arguments.</param>
+    /// <param name="output">Receives the report.</param>
+    /// <param name="errors">Receives error messages. If it is null, they go to <paramref name="output"/>.</param>
     /// <returns>Exit code.</returns>
-    public static int Run(IReadOnlyList<string> args, TextWriter output)
+    public static int Run(IReadOnlyList<string> args, TextWriter output, TextWriter? errors = null)
     {
+        errors ??= output;
         if (CommandOptions.Parse(args, out string error) is not { } options)
         {
-            output.WriteLine(error);
-            output.WriteLine(CommandOptions.Usage);
+            errors.WriteLine(error);
+            errors.WriteLine(CommandOptions.Usage);
             return UsageError;
         }
 
@@ -30,7 +35,7 @@ public static class CommandLine
 
         if (options.RunsProcesses)
         {
-            return new ProcessRuns(options, output).Run() ? 0 : 1;
+            return RunRealMembers(options, output, errors);
         }
 
         if (options.TraceFile is not null)
@@ -40,6 +45,24 @@ public static class CommandLine
 
         output.WriteLine($"{ReplayLine.Commit}: seeds {options.Seeds.First}..{options.Seeds.Last} of {string.Join(", ", options.Profiles.Select(static p => p.Name))}");
         return new SeedRunner(options, output).Run() ? 0 : 1;
+    }
+
+    private static int RunRealMembers(CommandOptions options, TextWriter output, TextWriter errors)
+    {
+        var runs = new ProcessRuns(options, output);
+        EndpointOptions endpoints = options.Endpoints;
+        try
+        {
+            bool hasHeld = endpoints.IsUsed
+                ? runs.Run(string.Join(',', endpoints.Urls), run => new EndpointRun(endpoints, run).Run())
+                : runs.Run();
+            return hasHeld ? 0 : 1;
+        }
+        catch (SetupException e)
+        {
+            errors.WriteLine(e.Message);
+            return UsageError;
+        }
     }
 
     private static int Trace(CommandOptions options, TextWriter output)

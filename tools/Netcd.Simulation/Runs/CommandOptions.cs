@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
+using Netcd.Simulation.Endpoints;
 using Netcd.Simulation.Processes;
 
 namespace Netcd.Simulation.Runs;
@@ -10,7 +12,7 @@ public sealed record CommandOptions
     public const string Usage = """
         usage: Netcd.Simulation [--target simulation|processes] [OPTION...]
           --target processes        clusters of real processes instead of simulated ones; comes first
-          --server NAME             what the processes run: netcd (default), 3.4 or 3.5 (real etcd)
+          --server NAME             what the processes run: netcd (default), or a version of etcd such as 3.5 or 3.5.16
           --profile NAME[,NAME...]  families of runs; default: all
           --seeds FIRST..LAST       seeds of each profile; default: 1..100
           --fresh COUNT             that many seeds nobody has tried, instead of --seeds
@@ -23,9 +25,16 @@ public sealed record CommandOptions
           --trace FILE              event log of a single seed; - for the screen
           --twice                   run each seed twice and compare
           --until-failure           stop at the first seed that fails
+          --until-match REGEX       with real members, stop at the first failure whose report matches
           --no-shrink               do not look for a smaller failing run
           --list                    list the profiles
-        exit code: 0 when every promise held, 1 when not, 2 for a wrong command line
+        to check an empty cluster that is already running (by default with the profile wide, for 5 minutes):
+          --endpoints URL[,URL...]  client URLs of its members; comes first
+          --cacert FILE             CA that signed the members' certificates
+          --cert FILE --key FILE    client certificate and its key
+          --user NAME:PASSWORD      user with the root role
+          --fault-command COMMAND   shell command that causes a fault at $ENDPOINT (number $MEMBER) and ends it
+        exit code: 0 when every guarantee held, 1 when not, 2 when the check could not run
         """;
 
     public IReadOnlyList<Profile> Profiles { get; private set; } = Runs.Profiles.All;
@@ -53,13 +62,18 @@ public sealed record CommandOptions
     /// <summary>Whether members are real processes.</summary>
     public bool RunsProcesses { get; private set; }
 
-    /// <summary>What they run: netcd, 3.4 or 3.5.</summary>
+    /// <summary>The program that they run: netcd, or a version of etcd.</summary>
     public string Server { get; private set; } = "netcd";
 
     /// <summary>The profiles to choose from.</summary>
     public IReadOnlyList<Profile> Catalog => RunsProcesses ? ProcessProfiles.All : Runs.Profiles.All;
 
     public bool ListsProfiles { get; private set; }
+
+    /// <summary>Matches the report of the failure at which to stop.</summary>
+    public Regex? Wanted { get; private set; }
+
+    internal EndpointOptions Endpoints { get; } = new();
 
     /// <summary>Reads arguments.</summary>
     /// <param name="args">As the shell gave them.</param>
@@ -82,7 +96,23 @@ public sealed record CommandOptions
             }
         }
 
+        error = error.Length > 0 ? error : options.Conflict(args);
+
         return error.Length == 0 ? options : null;
+    }
+
+    private string Conflict(IReadOnlyList<string> args)
+    {
+        if (!Endpoints.IsUsed)
+        {
+            return Wanted is not null && !RunsProcesses ? "--until-match needs --target processes" : "";
+        }
+
+        return Endpoints.Urls.Count == 0 ? "the options for a running cluster need --endpoints"
+            : args[0] != "--endpoints" ? "--endpoints must come first"
+            : args.FirstOrDefault(static a => a is "--target" or "--server" or "--faults") is { } other
+                ? $"{other} does not apply to --endpoints"
+            : "";
     }
 
     private bool Set(string name, string value)
@@ -99,7 +129,15 @@ public sealed record CommandOptions
                 return value is "simulation" or "processes";
             case "--server":
                 Server = value;
-                return value is "netcd" or "3.4" or "3.5";
+                return value == "netcd" || Version.TryParse(value, out _);
+            case "--endpoints":
+                // A failed run leaves its keys behind, so no other run can follow it.
+                RunsProcesses = StopsAtFailure = true;
+                Profiles = [WideProfiles.Wide];
+                TimeLimit = TimeSpan.FromMinutes(5);
+                return Set("--fresh", "1000000") && Endpoints.TrySet(name, value);
+            case "--until-match":
+                return TrySetWanted(value);
             case "--seeds" or "--seed":
                 bool isRange = SeedRange.TryParse(value, out SeedRange seeds);
                 Seeds = seeds;
@@ -133,7 +171,21 @@ public sealed record CommandOptions
                 TakesRareBranches &= name != "--no-rare-branches";
                 Shrinks &= name != "--no-shrink";
                 StopsAtFailure |= name == "--until-failure";
-                return name is "--twice" or "--list" or "--no-shrink" or "--no-rare-branches" or "--until-failure";
+                return name is "--twice" or "--list" or "--no-shrink" or "--no-rare-branches" or "--until-failure"
+                    || Endpoints.TrySet(name, value);
+        }
+    }
+
+    private bool TrySetWanted(string pattern)
+    {
+        try
+        {
+            Wanted = new Regex(pattern, RegexOptions.Singleline);
+            return true;
+        }
+        catch (ArgumentException)
+        {
+            return false;
         }
     }
 

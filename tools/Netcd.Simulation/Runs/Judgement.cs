@@ -19,6 +19,7 @@ internal static class Judgement
             watches.Run(watch);
         }
 
+        WinCheck.Run(truth, stage.Wins, violations);
         RegisterCheck.Run(stage, violations);
     }
 }

@@ -25,6 +25,9 @@ public sealed record Profile(string Name, string Description, IReadOnlyList<int>
     /// <summary>The bytes that each member's heap may use.</summary>
     public long Memory { get; init; } = long.MaxValue;
 
+    /// <summary>The wider generators, or null for none.</summary>
+    public Breadth? Breadth { get; init; }
+
     /// <summary>Streams of watchers.</summary>
     public int WatchClients { get; init; } = 1;
 

@@ -124,7 +124,7 @@ public sealed class SimulationRun
             _options,
             _cluster.Settings,
             _plan,
-            _cluster.Violations.All,
+            [.. _cluster.Violations.All.Select(violation => Evidence.Explain(violation, _stage.Record))],
             TimeSpan.FromTicks(schedule.Now),
             schedule.Steps,
             _stage.Record.Count(static o => o.Succeeded),

@@ -24,7 +24,10 @@ internal static class LeaseCheck
         {
             if (!lease.IsRevoked && ended.TryGetValue(lease.Key, out TruthRevision? end) && end.AppliedAt < lease.LivesUntil)
             {
-                violations.Add("lease lives", $"{lease.Key} ended at {TimeSpan.FromTicks(end.AppliedAt).TotalSeconds:F3}s (revision {end.Revision}), but was renewed until {TimeSpan.FromTicks(lease.LivesUntil).TotalSeconds:F3}s");
+                violations.Add(
+                    "lease lives",
+                    $"{lease.Key} ended at {TimeSpan.FromTicks(end.AppliedAt).TotalSeconds:F3}s "
+                    + $"(revision {end.Revision}), but {lease.Promise}");
             }
         }
     }

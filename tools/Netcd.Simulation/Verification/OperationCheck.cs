@@ -10,7 +10,7 @@ namespace Netcd.Simulation.Verification;
 /// </summary>
 internal sealed class OperationCheck(Truth truth, IReadOnlyList<Operation> record, Violations violations)
 {
-    private readonly ReplayedStore _store = new();
+    private readonly ReplayedStore _store = new(truth.Start);
 
     public void Run()
     {
@@ -32,7 +32,7 @@ internal sealed class OperationCheck(Truth truth, IReadOnlyList<Operation> recor
             }
 
             long revision = PlaceOf(operation);
-            if (revision < Truth.FirstRevision || revision > truth.Newest)
+            if (revision < truth.Start || revision > truth.Newest)
             {
                 violations.Add("acknowledged write lost", $"{operation} names revision {revision}; the history ends at {truth.Newest}");
             }
@@ -51,9 +51,9 @@ internal sealed class OperationCheck(Truth truth, IReadOnlyList<Operation> recor
 
     private void Replay(Dictionary<long, Operation> writes, Dictionary<long, List<Operation>> reads)
     {
-        for (long revision = Truth.FirstRevision; revision <= truth.Newest; revision++)
+        for (long revision = truth.Start; revision <= truth.Newest; revision++)
         {
-            if (revision > Truth.FirstRevision)
+            if (revision > truth.Start)
             {
                 if (writes.TryGetValue(revision, out Operation? write))
                 {
@@ -72,7 +72,7 @@ internal sealed class OperationCheck(Truth truth, IReadOnlyList<Operation> recor
     }
 
     /// <summary>Whether the answer says that something was changed. A transaction tells by its parts.</summary>
-    private static bool IsWrite(Operation operation) => operation.Kind switch
+    public static bool IsWrite(Operation operation) => operation.Kind switch
     {
         OperationKind.Put => true,
         OperationKind.Delete => ((DeleteRangeResponse)operation.Answer.Body!).Deleted > 0,
@@ -129,9 +129,11 @@ internal sealed class OperationCheck(Truth truth, IReadOnlyList<Operation> recor
     /// <summary>Versions and create revisions follow from the pairs before.</summary>
     private void CheckVersions(TruthRevision next)
     {
+        var changed = new Dictionary<string, KeyValue?>();
         foreach (TruthChange change in next.Changes)
         {
-            KeyValue? before = _store.Find(change.Key);
+            KeyValue? before = changed.GetValueOrDefault(change.Key, _store.Find(change.Key));
+            changed[change.Key] = change.IsDelete ? null : change.Pair;
             bool isRight = change.IsDelete
                 ? before is not null
                 : change.Pair.Version == (before?.Version ?? 0) + 1

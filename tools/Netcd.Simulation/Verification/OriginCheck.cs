@@ -92,7 +92,8 @@ internal sealed class OriginCheck(Truth truth, IReadOnlyList<Operation> record, 
             !d.Operation.CertainlyFailed
             && d.Operation.Invoked <= revision.AppliedAt
             && (!d.Operation.Succeeded || d.Operation.Answer.Revision == revision.Revision)
-            && (d.End.Length == 0 ? change.Key == d.Key : string.CompareOrdinal(change.Key, d.Key) >= 0 && string.CompareOrdinal(change.Key, d.End) < 0));
+            && (d.End.Length == 0 ? change.Key == d.Key : string.CompareOrdinal(change.Key, d.Key) >= 0
+                && (d.End == "\0" || string.CompareOrdinal(change.Key, d.End) < 0)));
         if (!wasAskedFor)
         {
             violations.Add("origin", $"revision {revision.Revision}: nobody asked for {change}");

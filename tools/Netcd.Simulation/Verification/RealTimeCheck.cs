@@ -13,7 +13,9 @@ internal sealed class RealTimeCheck(IReadOnlyList<Operation> record, Violations 
     public void Run()
     {
         Check(record.Where(o => !o.IsSerializable), "linearizable");
-        foreach (IGrouping<(string, int), Operation> member in record.Where(o => o.IsSerializable).GroupBy(o => o.Member))
+        foreach (IGrouping<(string, int), Operation> member in record
+            .Where(static o => o.IsSerializable && o.Member.Incarnation != Operation.UnknownIncarnation)
+            .GroupBy(static o => o.Member))
         {
             Check(member, "monotone serializable reads");
         }
@@ -42,33 +44,59 @@ internal sealed class RealTimeCheck(IReadOnlyList<Operation> record, Violations 
         }
     }
 
-    /// <summary>"Compacted" needs a compaction that somebody asked for, "future revision" a revision that was not there for sure.</summary>
+    /// <summary>Checks the outcome of reads at a given revision, alone or inside a transaction.</summary>
     private void CheckErrors()
     {
-        foreach (Operation operation in record.Where(o => o.Status == CallStatus.Answered && o.Request is RangeRequest { Revision: > 0 }))
+        foreach (Operation operation in record.Where(static o => o.Status == CallStatus.Answered))
         {
-            long wanted = ((RangeRequest)operation.Request).Revision;
-            if (operation.Answer.Error == EtcdError.Compacted
-                && !record.Any(o => o.Request is CompactionRequest c && c.Revision > wanted && o.Invoked < operation.Returned))
+            long[] wanted = [.. RevisionsRead(operation.Request, operation.Answer.Body as TxnResponse)];
+            if (wanted.Length > 0)
             {
-                violations.Add("compaction", $"{operation}: nobody asked for such a compaction");
-            }
-
-            Operation? known = operation.Answer.Error == EtcdError.FutureRevision && !operation.IsSerializable
-                ? record.FirstOrDefault(o => o.Succeeded && o.Answer.Revision >= wanted && o.Returned < operation.Invoked)
-                : null;
-            if (known is not null)
-            {
-                violations.Add("linearizable", $"{operation}: {known} had shown that revision");
-            }
-
-            Operation? compacted = operation.Succeeded && !operation.IsSerializable
-                ? record.FirstOrDefault(o => o is { Succeeded: true, Request: CompactionRequest c } && c.Revision > wanted && o.Returned < operation.Invoked)
-                : null;
-            if (compacted is not null)
-            {
-                violations.Add("compaction", $"{operation} reads what {compacted} removed");
+                CheckErrors(operation, wanted.Min(), wanted.Max());
             }
         }
     }
+
+    private void CheckErrors(Operation operation, long oldest, long newest)
+    {
+        if (operation.Answer.Error == EtcdError.Compacted && !record.Any(o =>
+            o.Request is CompactionRequest c && c.Revision > oldest && o.Invoked < operation.Returned))
+        {
+            violations.Add("compaction", $"{operation}: nobody asked for such a compaction");
+        }
+
+        if (operation.Succeeded && newest > operation.Answer.Revision)
+        {
+            violations.Add("linearizable read", $"{operation} reads the future revision {newest}");
+        }
+
+        if (operation.IsSerializable)
+        {
+            return;
+        }
+
+        IEnumerable<Operation> earlier = record.Where(o => o.Succeeded && o.Returned < operation.Invoked);
+        if (operation.Answer.Error == EtcdError.FutureRevision
+            && earlier.FirstOrDefault(o => o.Answer.Revision >= newest) is { } known)
+        {
+            violations.Add("linearizable", $"{operation}: {known} had shown that revision");
+        }
+
+        if (operation.Succeeded
+            && earlier.FirstOrDefault(o => o.Request is CompactionRequest c && c.Revision > oldest) is { } compacted)
+        {
+            violations.Add("compaction", $"{operation} reads what {compacted} removed");
+        }
+    }
+
+    /// <summary>Returns the revisions that a request names. A response limits them to the branches that ran.</summary>
+    private static IEnumerable<long> RevisionsRead(object? request, TxnResponse? response) => request switch
+    {
+        RangeRequest { Revision: > 0 } range => [range.Revision],
+        TxnRequest txn => (response is null ? txn.Success.Concat(txn.Failure)
+                : response.Succeeded ? txn.Success : txn.Failure)
+            .SelectMany((part, i) => RevisionsRead(
+                (object?)part.RequestRange ?? part.RequestTxn, response?.Responses.ElementAtOrDefault(i)?.ResponseTxn)),
+        _ => [],
+    };
 }

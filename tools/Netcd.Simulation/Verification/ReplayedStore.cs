@@ -9,14 +9,14 @@ namespace Netcd.Simulation.Verification;
 /// etcd's key-value semantics written down as plainly as possible, at one revision that moves forward. Answers what requests must
 /// have given there.
 /// </summary>
-internal sealed class ReplayedStore
+internal sealed class ReplayedStore(long start = Truth.FirstRevision)
 {
     private readonly SortedDictionary<string, KeyValue> _pairs = new(StringComparer.Ordinal);
     private readonly List<(string Key, KeyValue? Pair)> _written = [];
     private readonly Dictionary<string, KeyValue?> _before = [];
     private readonly SortedDictionary<string, List<(long Revision, KeyValue? Pair)>> _history = new(StringComparer.Ordinal);
 
-    public long Revision { get; private set; } = Truth.FirstRevision;
+    public long Revision { get; private set; } = start;
 
     /// <summary>What the request that ran last wrote, in order; null for a delete.</summary>
     public IReadOnlyList<(string Key, KeyValue? Pair)> Written => _written;

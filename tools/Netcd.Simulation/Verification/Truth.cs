@@ -15,14 +15,17 @@ public sealed class Truth(World.ITimeline time, Violations violations)
     /// <summary>The revision before the first write.</summary>
     public const long FirstRevision = 1;
 
-    /// <summary>Revisions 2 and up, without a gap.</summary>
+    /// <summary>The revision at which the run found the store empty.</summary>
+    public long Start { get; init; } = FirstRevision;
+
+    /// <summary>The revisions after <see cref="Start"/>, without a gap.</summary>
     public IReadOnlyList<TruthRevision> Revisions => _revisions;
 
     /// <summary>The newest revision any member has shown.</summary>
-    public long Newest => FirstRevision + _revisions.Count;
+    public long Newest => Start + _revisions.Count;
 
-    /// <summary>The changes of a revision above <see cref="FirstRevision"/> and up to <see cref="Newest"/>.</summary>
-    public TruthRevision At(long revision) => _revisions[(int)(revision - FirstRevision - 1)];
+    /// <summary>The changes of a revision above <see cref="Start"/> and up to <see cref="Newest"/>.</summary>
+    public TruthRevision At(long revision) => _revisions[(int)(revision - Start - 1)];
 
     /// <summary>Whether a key exists at the newest revision.</summary>
     public bool Holds(string key) => _keys.Contains(key);

@@ -3,10 +3,10 @@ using Netcd.Simulation.World;
 
 namespace Netcd.Simulation.Verification;
 
-/// <summary>The promises that did not hold in one run. Keeps the first <see cref="Bound"/>.</summary>
+/// <summary>The promises that did not hold in one run. Keeps the first few of each kind.</summary>
 public sealed class Violations(ITimeline time, Trace trace)
 {
-    private const int Bound = 20;
+    private const int Bound = 10;
 
     private readonly List<Violation> _all = [];
 
@@ -22,7 +22,7 @@ public sealed class Violations(ITimeline time, Trace trace)
     /// <summary>Notes one.</summary>
     public void Add(string promise, string details)
     {
-        if (_all.Count < Bound)
+        if (_all.Count(violation => violation.Promise == promise) < Bound)
         {
             var violation = new Violation(promise, details, TimeSpan.FromTicks(time.Now));
             _all.Add(violation);

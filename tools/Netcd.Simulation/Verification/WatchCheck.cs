@@ -25,9 +25,15 @@ internal sealed class WatchCheck
         var latest = new Dictionary<string, KeyValue>();
         foreach (TruthRevision revision in truth.Revisions)
         {
+            // The previous pair is the one before the whole revision, and a key that is created has none.
             foreach (TruthChange change in revision.Changes)
             {
-                _events.Add((revision.Revision, change, latest.GetValueOrDefault(change.Key)));
+                bool isCreated = !change.IsDelete && change.Pair.CreateRevision == revision.Revision;
+                _events.Add((revision.Revision, change, isCreated ? null : latest.GetValueOrDefault(change.Key)));
+            }
+
+            foreach (TruthChange change in revision.Changes)
+            {
                 if (change.IsDelete)
                 {
                     latest.Remove(change.Key);

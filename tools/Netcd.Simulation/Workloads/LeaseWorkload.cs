@@ -74,8 +74,7 @@ internal sealed class LeaseWorkload(Stage stage, Client client, double clockErro
         {
             stage.Target.Violations.Add(
                 "lease denied",
-                $"{client.Name} got {answer} for lease {record.Id}, which lives until "
-                + $"{TimeSpan.FromTicks(record.LivesUntil).TotalSeconds:F3}s");
+                $"{client.Name} got {answer} for lease {record.Id}, but {record.Promise}");
         }
     }
 

@@ -1,6 +1,7 @@
 using Netcd.Simulation.Checkers;
 using Netcd.Simulation.Checkers.Kv;
 using Netcd.Simulation.Clients;
+using Netcd.Simulation.Verification;
 
 namespace Netcd.Simulation.Workloads;
 
@@ -26,6 +27,12 @@ public class Stage(ITarget target, Random random)
 
     /// <summary>Calls on the registers of the v3 key space, for the search.</summary>
     public List<Operation<KvRequest, KvAnswer>> Registers { get; } = [];
+
+    /// <summary>The successful calls of the Lock and Election services.</summary>
+    public List<(Operation Call, LockWin Win)> Wins { get; } = [];
+
+    /// <summary>The highest revision that the wider generators may have compacted.</summary>
+    public long Compacted { get; set; }
 
     /// <summary>Share of the ordinary pace, at most 1.</summary>
     public double Pace { get; init; } = 1;
@@ -68,6 +75,18 @@ public class Stage(ITarget target, Random random)
 
     /// <summary>A lease id that no other operation of the run grants.</summary>
     public long NewLease() => 1000 + ++_lastValue;
+
+    /// <summary>Draws a compacted, old, current or future revision. Half are next to an end of the history.</summary>
+    public long AnyRevision(Random choices)
+    {
+        long newest = target.Truth.Newest;
+        return Math.Max(1, choices.Next(4) switch
+        {
+            0 => Compacted + choices.Next(-1, 2),
+            1 => newest + choices.Next(-1, 2),
+            _ => choices.NextInt64(Math.Min(Compacted, newest) - 5, newest + 10),
+        });
+    }
 
     /// <summary>Begins a client's work.</summary>
     /// <param name="work">What it does.</param>

@@ -1,5 +1,6 @@
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Clients;
+using Netcd.Simulation.Verification;
 
 namespace Netcd.Simulation.Workloads;
 
@@ -14,7 +15,13 @@ internal sealed class WatchWorkload(Stage stage, Client client, int watchers)
     private readonly Dictionary<long, WatchRecord> _open = [];
     private readonly List<WatchRecord> _current = [];
 
+    /// <summary>Whether it watches the keys of <see cref="MixedWorkload"/>, on short streams from any revision.</summary>
+    public bool IsWide { get; init; }
+
     private Random Random => client.Random;
+
+    /// <summary>The checkers do not know the events before this revision in a cluster that was used before.</summary>
+    private long Oldest => stage.Target.Truth.Start is > Truth.FirstRevision and long start ? start + 1 : 1;
 
     /// <summary>Until the run is over and every watcher has seen its end.</summary>
     public async Task RunAsync()
@@ -54,7 +61,7 @@ internal sealed class WatchWorkload(Stage stage, Client client, int watchers)
         }
 
         session.Open([.. _open.Values.Select(r => r.Request)]);
-        int looks = Random.Next(5, 60);
+        int looks = IsWide && Random.Next(8) > 0 ? Random.Next(1, 6) : Random.Next(5, 60);
         while (looks-- > 0 && !session.Ended.IsCompleted && !IsFinished)
         {
             await client.PauseAsync(Look);
@@ -135,9 +142,10 @@ internal sealed class WatchWorkload(Stage stage, Client client, int watchers)
             }
 
             // Sometimes it goes back, or to a future revision.
-            if (wasCreated && stage.FinalRevision == 0 && Random.Next(4) == 0)
+            if (wasCreated && stage.FinalRevision == 0 && Random.Next(IsWide ? 2 : 4) == 0)
             {
-                next.StartRevision = Math.Max(1, next.StartRevision + Random.Next(-100, 30));
+                long other = IsWide ? stage.AnyRevision(Random) : next.StartRevision + Random.Next(-100, 30);
+                next.StartRevision = Math.Max(Oldest, other);
             }
 
             _current[i] = Record(next);
@@ -153,20 +161,21 @@ internal sealed class WatchWorkload(Stage stage, Client client, int watchers)
 
     private WatchCreateRequest NewRequest(int i)
     {
+        char prefix = IsWide ? MixedWorkload.Prefix : 'k';
         (string key, string end) = Random.Next(5) switch
         {
             0 => ("\0", "\0"),
-            1 => ("k03", ""),
+            1 => ($"{prefix}03", ""),
             2 => ("lease/", "lease0"),
-            3 => ("k02", "k06"),
-            _ => ("k", "l"),
+            3 => ($"{prefix}02", $"{prefix}06"),
+            _ => ($"{prefix}", $"{(char)(prefix + 1)}"),
         };
         var request = new WatchCreateRequest
         {
             WatchId = i + 1,
             Key = Client.Bytes(key),
             RangeEnd = Client.Bytes(end),
-            StartRevision = Random.Next(2),
+            StartRevision = Random.Next(2) * Oldest,
             PrevKv = Random.Next(2) == 0,
             ProgressNotify = Random.Next(2) == 0,
             Fragment = Random.Next(3) == 0,

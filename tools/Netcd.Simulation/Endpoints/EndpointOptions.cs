@@ -1,0 +1,115 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Netcd.Protocol.Rpc;
+using Netcd.Rpc.Client;
+using Netcd.Simulation.Processes;
+
+namespace Netcd.Simulation.Endpoints;
+
+/// <summary>The options for checking a cluster that is already running.</summary>
+internal sealed class EndpointOptions
+{
+    private readonly Dictionary<string, string> _values = [];
+
+    /// <summary>The client URLs, as they were given.</summary>
+    public IReadOnlyList<string> Urls => _values.GetValueOrDefault("--endpoints", "")
+        .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    /// <summary>The shell command that causes one fault and ends it.</summary>
+    public string? FaultCommand => _values.GetValueOrDefault("--fault-command");
+
+    /// <summary>Whether any of these options was given.</summary>
+    public bool IsUsed => _values.Count > 0;
+
+    private bool HasTlsFiles => _values.Keys.Any(static name => name is "--cacert" or "--cert" or "--key");
+
+    /// <returns>False if the option is not one of these, or if its value is empty.</returns>
+    public bool TrySet(string name, string value)
+    {
+        bool isKnown = name is "--endpoints" or "--cacert" or "--cert" or "--key" or "--user" or "--fault-command";
+        if (isKnown)
+        {
+            _values[name] = value;
+        }
+
+        return isKnown && value.Length > 0;
+    }
+
+    /// <summary>Returns a member for each URL. The caller must dispose their channels.</summary>
+    /// <exception cref="SetupException">An option is invalid.</exception>
+    public RemoteMember[] Connect()
+    {
+        AuthenticateRequest? login = _values.GetValueOrDefault("--user")?.Split(':', 2) switch
+        {
+            null => null,
+            [string name, string password] => new() { Name = name, Password = password },
+            _ => throw new SetupException("--user must have the form NAME:PASSWORD."),
+        };
+        return [.. Urls.Select(url => new RemoteMember(url, Open(url), login))];
+    }
+
+    private RpcChannel Open(string text)
+    {
+        string full = text.Contains("://", StringComparison.Ordinal) ? text : $"http{(HasTlsFiles ? "s" : "")}://{text}";
+        if (!Uri.TryCreate(full, UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https"))
+        {
+            throw new SetupException($"{text} is not an endpoint. Use the form https://HOST:PORT or http://HOST:PORT.");
+        }
+
+        if (url.Scheme == "http" && HasTlsFiles)
+        {
+            throw new SetupException($"{text} does not use TLS. Use https, or leave out --cacert, --cert and --key.");
+        }
+
+        EndPoint address = IPAddress.TryParse(url.IdnHost, out IPAddress? ip)
+            ? new IPEndPoint(ip, url.Port)
+            : new DnsEndPoint(url.IdnHost, url.Port);
+        return new RpcChannel(address, new RpcChannelOptions
+        {
+            ConnectTimeout = TimeSpan.FromSeconds(5),
+
+            // A watch would otherwise wait forever on a connection that a fault has silently dropped.
+            KeepAliveInterval = TimeSpan.FromSeconds(10),
+            Tls = url.Scheme == "https" ? ReadTls() : null,
+        });
+    }
+
+    private SslClientAuthenticationOptions ReadTls()
+    {
+        if (_values.ContainsKey("--cert") != _values.ContainsKey("--key"))
+        {
+            throw new SetupException("--cert and --key must be given together.");
+        }
+
+        try
+        {
+            var tls = new SslClientAuthenticationOptions();
+            if (_values.TryGetValue("--cacert", out string? ca))
+            {
+                tls.CertificateChainPolicy = new X509ChainPolicy
+                {
+                    TrustMode = X509ChainTrustMode.CustomRootTrust,
+                    RevocationMode = X509RevocationMode.NoCheck,
+                };
+                tls.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(ca);
+            }
+
+            if (_values.TryGetValue("--cert", out string? certificate))
+            {
+                var chain = new X509Certificate2Collection();
+                chain.ImportFromPemFile(certificate);
+                tls.ClientCertificateContext = SslStreamCertificateContext.Create(
+                    X509Certificate2.CreateFromPemFile(certificate, _values["--key"]), chain, offline: true);
+            }
+
+            return tls;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException
+            or ArgumentException)
+        {
+            throw new SetupException($"Cannot read the PEM files of --cacert, --cert and --key: {e.Message}");
+        }
+    }
+}
