@@ -9,6 +9,8 @@ internal static class Tools
         File.CreateSymbolicLink(Path.Join(folder, "etcd"), Path.GetFullPath(NetcdServer.Path));
         File.CreateSymbolicLink(Path.Join(folder, "etcdctl"), NetcdServer.Tools.Etcdctl);
         File.CreateSymbolicLink(Path.Join(folder, "etcdutl"), NetcdServer.Tools.Etcdutl!);
+        File.CreateSymbolicLink(
+            Path.Join(folder, "Netcd.Simulation"), RepositoryPaths.Executable("tools/Netcd.Simulation"));
     }
 
     /// <summary>Puts links to servers of real etcd beside them: <c>etcd-3.4</c>, <c>etcd-3.5</c>.</summary>

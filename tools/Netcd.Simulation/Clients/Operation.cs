@@ -63,7 +63,8 @@ public sealed class Operation
 
     /// <inheritdoc/>
     public override string ToString() =>
-        $"#{Number} {Client} on {Member.Name}{(Member.Incarnation == UnknownIncarnation ? "" : $".{Member.Incarnation}")}"
+        $"#{Number} {Client} on {Member.Name}"
+        + (Member.Incarnation == UnknownIncarnation ? "" : $".{Member.Incarnation}")
         + $": {Kind} {Request} -> {Outcome}"
         + $" [{TimeSpan.FromTicks(Invoked).TotalSeconds:F6}, {(Returned == long.MaxValue ? "never" : TimeSpan.FromTicks(Returned).TotalSeconds.ToString("F6", System.Globalization.CultureInfo.InvariantCulture))}]";
 }

@@ -52,7 +52,8 @@ internal sealed class EndpointOptions
 
     private RpcChannel Open(string text)
     {
-        string full = text.Contains("://", StringComparison.Ordinal) ? text : $"http{(HasTlsFiles ? "s" : "")}://{text}";
+        string scheme = HasTlsFiles ? "https" : "http";
+        string full = text.Contains("://", StringComparison.Ordinal) ? text : $"{scheme}://{text}";
         if (!Uri.TryCreate(full, UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https"))
         {
             throw new SetupException($"{text} is not an endpoint. Use the form https://HOST:PORT or http://HOST:PORT.");

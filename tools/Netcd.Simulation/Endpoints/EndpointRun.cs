@@ -23,7 +23,7 @@ internal sealed class EndpointRun(EndpointOptions endpoints, RunOptions options)
 
     private readonly RealTimeline _time = new();
 
-    /// <exception cref="SetupException">The cluster is not empty or not reachable, or the fault command failed.</exception>
+    /// <exception cref="SetupException">The cluster is unsuitable, or the fault command failed.</exception>
     public RemoteResult Run()
     {
         RemoteMember[] members = endpoints.Connect();

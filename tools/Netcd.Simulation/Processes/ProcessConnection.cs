@@ -41,7 +41,8 @@ internal sealed class ProcessConnection(RemoteTarget target) : IConnection
     public IWatchSession Watch(int member, Action<WatchResponse> receive, TimeSpan readingPause) =>
         new ProcessWatch(target.Members[member], receive, readingPause);
 
-    private static async Task<Answer> AskAsync(RemoteMember member, OperationKind kind, IMessage request, TimeSpan timeout)
+    private static async Task<Answer> AskAsync(
+        RemoteMember member, OperationKind kind, IMessage request, TimeSpan timeout)
     {
         switch (kind)
         {
@@ -85,7 +86,8 @@ internal sealed class ProcessConnection(RemoteTarget target) : IConnection
         }
     }
 
-    private static async Task<Answer> KeepAliveAsync(RemoteMember member, LeaseKeepAliveRequest request, TimeSpan timeout)
+    private static async Task<Answer> KeepAliveAsync(
+        RemoteMember member, LeaseKeepAliveRequest request, TimeSpan timeout)
     {
         RpcCallOptions options = await member.OptionsAsync() with { Timeout = timeout };
         await using RpcClientStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream =

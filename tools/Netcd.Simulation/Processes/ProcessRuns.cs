@@ -46,7 +46,12 @@ internal sealed class ProcessRuns(CommandOptions options, TextWriter output)
             foreach (Profile profile in options.Profiles.TakeWhile(_ => _runs == 0 || !IsDone))
             {
                 TimeSpan began = _clock.Elapsed;
-                var run = new RunOptions(profile, seed) { Faults = options.Faults, Length = options.Length, Trace = trace };
+                var run = new RunOptions(profile, seed)
+                {
+                    Faults = options.Faults,
+                    Length = options.Length,
+                    Trace = trace,
+                };
                 Report(run, play(run), began);
             }
         }
@@ -61,22 +66,21 @@ internal sealed class ProcessRuns(CommandOptions options, TextWriter output)
         _runs++;
         _failed += hasHeld ? 0 : 1;
         output.WriteLine(
-            $"{(hasHeld ? "held  " : "FAILED")} {run.Profile.Name,-12} seed {run.Seed,4}: {result.Faults.Count} faults, "
-            + $"{result.Operations} operations, {(_clock.Elapsed - began).TotalSeconds:F0} s");
+            $"{(hasHeld ? "held  " : "FAILED")} {run.Profile.Name,-12} seed {run.Seed,4}: "
+            + $"{result.Faults.Count} faults, {result.Operations} operations, "
+            + $"{(_clock.Elapsed - began).TotalSeconds:F0} s");
+
+        string faults = string.Concat(result.Faults.Select(static fault => $"    fault: {fault}\n"));
+        Violation? match = result.Violations.FirstOrDefault(v => options.Wanted?.IsMatch($"{v}\n{faults}") ?? false);
 
         // Later violations of a guarantee usually follow from the first.
-        Violation? match = result.Violations.FirstOrDefault(v => options.Wanted?.IsMatch(v.ToString()) ?? false);
         foreach (Violation violation in match is null ? result.Violations.DistinctBy(static v => v.Promise) : [match])
         {
             string text = violation.ToString();
             output.WriteLine($"  {(text.Length > MaxText ? text[..MaxText] : text)}");
         }
 
-        foreach (string fault in hasHeld ? [] : result.Faults)
-        {
-            output.WriteLine($"    fault: {fault}");
-        }
-
+        output.Write(hasHeld ? "" : faults);
         if (match is not null)
         {
             _hasMatched = true;

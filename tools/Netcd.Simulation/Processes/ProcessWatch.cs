@@ -6,7 +6,8 @@ using Netcd.Simulation.Clients;
 namespace Netcd.Simulation.Processes;
 
 /// <summary>A watch stream to a real member.</summary>
-internal sealed class ProcessWatch(RemoteMember member, Action<WatchResponse> receive, TimeSpan readingPause) : IWatchSession
+internal sealed class ProcessWatch(RemoteMember member, Action<WatchResponse> receive, TimeSpan readingPause)
+    : IWatchSession
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _close = new();

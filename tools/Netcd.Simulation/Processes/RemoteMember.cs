@@ -5,7 +5,7 @@ using Netcd.Rpc.Client;
 
 namespace Netcd.Simulation.Processes;
 
-/// <summary>The client port of a real member. With a login, it gets a new token whenever the member rejects one.</summary>
+/// <summary>The client port of a real member. It logs in again when the member rejects its token.</summary>
 internal sealed class RemoteMember(string name, RpcChannel channel, AuthenticateRequest? login = null)
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
@@ -26,7 +26,8 @@ internal sealed class RemoteMember(string name, RpcChannel channel, Authenticate
         RpcCallOptions options = await OptionsAsync() with { Timeout = timeout ?? DefaultTimeout };
         try
         {
-            return await channel.UnaryAsync(method[0] == '/' ? method : $"/etcdserverpb.{method}", request, parser, options);
+            string path = method[0] == '/' ? method : $"/etcdserverpb.{method}";
+            return await channel.UnaryAsync(path, request, parser, options);
         }
         catch (RpcException e)
         {

@@ -8,7 +8,7 @@ using Netcd.Simulation.Workloads;
 
 namespace Netcd.Simulation.Processes;
 
-/// <summary>Lets clients work on real members during faults, waits until the cluster settles, and checks the history.</summary>
+/// <summary>Lets clients work on real members during faults, and then checks the history.</summary>
 internal sealed class RemoteRun(RemoteTarget target, Stage stage)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -17,13 +17,17 @@ internal sealed class RemoteRun(RemoteTarget target, Stage stage)
     private readonly List<TruthRecorder> _recorders = [];
     private bool _isOver;
 
-    /// <summary>Runs for the given time, or until the first violation that is visible without the whole history.</summary>
+    /// <summary>Members that have diverged or exited will never settle on one history.</summary>
+    private bool CannotSettle =>
+        target.Violations.All.Any(static v => v.Promise is "equal state" or "revision gap" or "member faulted");
+
+    /// <summary>Runs for the given time, unless members diverge or exit before.</summary>
     public async Task<RemoteResult> RunAsync(Profile profile, TimeSpan length, IRemoteFaults faults)
     {
         try
         {
             await WorkAsync(profile, length, faults);
-            if (!target.Violations.Any)
+            if (!CannotSettle)
             {
                 await SettleAsync(faults);
                 Judgement.Run(stage);
@@ -32,7 +36,7 @@ internal sealed class RemoteRun(RemoteTarget target, Stage stage)
         catch (Exception e) when (e is TimeoutException or IOException or InvalidDataException or RpcException)
         {
             await faults.NoticeExitsAsync();
-            if (!target.Violations.Any)
+            if (!CannotSettle)
             {
                 target.Violations.Add("liveness", $"{e.Message}\n{target.Logs()}");
             }
@@ -55,7 +59,7 @@ internal sealed class RemoteRun(RemoteTarget target, Stage stage)
             await Task.Delay(Look);
             RecordNewMembers();
             await faults.NoticeExitsAsync();
-            end = target.Violations.Any ? 0 : end;
+            end = CannotSettle ? 0 : end;
         }
 
         faults.Stop();
@@ -87,13 +91,13 @@ internal sealed class RemoteRun(RemoteTarget target, Stage stage)
                 (await client.RangeAsync(new() { Key = Client.Bytes("\0"), RangeEnd = Client.Bytes("\0") })).Succeeded);
 
             // A later expiry would show watchers a deletion after the end of the recorded history.
-            await UntilAsync("the expiry of all leases", async () => (await target.Members[member]
-                .CallAsync("Lease/LeaseLeases", new LeaseLeasesRequest(), LeaseLeasesResponse.Parser)).Leases.Count == 0);
+            await UntilAsync("the expiry of all leases", async () => await target.Members[member].CallAsync(
+                "Lease/LeaseLeases", new LeaseLeasesRequest(), LeaseLeasesResponse.Parser) is { Leases.Count: 0 });
         }
 
         long revision = 0;
         await UntilAsync("equal revisions", async () => (revision = await CompareHashesAsync()) > 0);
-        await WaitAsync("the history of all members", () => _recorders.TrueForAll(r => r.Seen >= revision || r.HasEnded));
+        await WaitAsync("the members' history", () => _recorders.TrueForAll(r => r.Seen >= revision || r.HasEnded));
         await WaitAsync("the deletion of leased keys", () => !LeaseCheck.Alive(target.Truth, stage.Leases).Any());
         stage.FinalRevision = revision;
         await WaitAsync("watchers at the end of the history", () => stage.Running == 0);
@@ -102,9 +106,8 @@ internal sealed class RemoteRun(RemoteTarget target, Stage stage)
 
         Task UntilAsync(string what, Func<Task<bool>> probe) => Poll.UntilAsync(what, Patience, async () =>
         {
-            int known = target.Violations.All.Count;
             await faults.NoticeExitsAsync();
-            return target.Violations.All.Count > known ? throw new IOException("a member has exited") : await probe();
+            return CannotSettle ? throw new InvalidDataException("the cluster cannot settle") : await probe();
         });
     }
 
@@ -128,7 +131,8 @@ internal sealed class RemoteRun(RemoteTarget target, Stage stage)
             IEnumerable<string> each = members.Zip(hashes, static (member, hash) => $"{member.Name} {hash.Hash}");
             target.Violations.Add(
                 "equal state",
-                $"after the compaction at revision {hashes[0].CompactRevision}, the hashes are {string.Join(", ", each)}");
+                $"after the compaction at revision {hashes[0].CompactRevision}, the hashes are "
+                + string.Join(", ", each));
         }
 
         return revision;

@@ -82,8 +82,18 @@ internal sealed class TruthRecorder(RemoteTarget target, int member)
             e.Type == Event.Types.EventType.Put && e.Kv.Version == 1,
             e.Kv.Key.Memory,
             e.Kv.ToByteArray()))];
+        if (!IsCompactedCopy(revision))
+        {
+            target.Truth.Show(target.Members[member].Name, revision, changes);
+        }
+
         _revision.Clear();
         _next = revision + 1;
-        target.Truth.Show(target.Members[member].Name, revision, changes);
     }
+
+    /// <summary>Returns whether the events are those of a known revision after a compaction at that revision.</summary>
+    private bool IsCompactedCopy(long revision) =>
+        revision <= target.Truth.Newest && target.Truth.At(revision) is var known
+        && known.Changes.Except(known.TransientPuts).Select(static change => change.Pair)
+            .SequenceEqual(_revision.Select(static seen => seen.Kv));
 }

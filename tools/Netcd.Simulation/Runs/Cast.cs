@@ -19,7 +19,8 @@ internal sealed class Cast(Profile profile, Stage stage)
         Add(profile.LockClients, _ => new LockWorkload(stage, stage.NewClient("lock", pinned: false)).RunAsync());
         if (profile.Breadth is { } breadth)
         {
-            Add(breadth.Clients, i => new MixedWorkload(stage, Caller("mixed", pinned: i % 2 == 1), breadth).RunAsync());
+            Add(breadth.Clients, i =>
+                new MixedWorkload(stage, Caller("mixed", pinned: i % 2 == 1), breadth).RunAsync());
             Add(stage is SimStage ? 0 : breadth.Candidates, _ =>
                 new CandidateWorkload(stage, stage.NewClient("candidate", pinned: false)).RunAsync());
         }

@@ -1,3 +1,4 @@
+using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Verification;
 using Netcd.Simulation.Workloads;
 
@@ -12,8 +13,13 @@ internal static class Judgement
         Violations violations = stage.Target.Violations;
         new OperationCheck(truth, stage.Record, violations).Run();
         LeaseCheck.RunLowerBound(truth, stage.Leases, violations);
-        long maxCompaction = stage.Record.Max(static o => o.Request is Protocol.Rpc.CompactionRequest c ? c.Revision : 0);
-        var watches = new WatchCheck(truth, maxCompaction, violations);
+        HashSet<long> compactions =
+            [.. stage.Record.Select(static o => (o.Request as CompactionRequest)?.Revision ?? 0)];
+        var watches = new WatchCheck(truth, compactions.Max(), violations)
+        {
+            Removable = truth.Revisions.Where(r => compactions.Contains(r.Revision))
+                .SelectMany(static r => r.TransientPuts).ToHashSet(),
+        };
         foreach (WatchRecord watch in stage.Watches)
         {
             watches.Run(watch);

@@ -16,7 +16,7 @@ internal static class WideProfiles
         RegisterClients = 1,
     };
 
-    /// <summary>With a single client, crashes also meet a store that nothing has written to since a compaction.</summary>
+    /// <summary>With a single client, a crash can also follow a compaction with no write in between.</summary>
     public static readonly Profile Restarts = Of(
         "restarts", "one client writes and compacts while the only member crashes often", [1], [Kill]) with
     {

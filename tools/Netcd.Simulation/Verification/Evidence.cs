@@ -47,7 +47,8 @@ internal static partial class Evidence
     private static bool Puts(object? request, string value) => request switch
     {
         PutRequest put => put.Value.ToStringUtf8() == value,
-        TxnRequest txn => txn.Success.Concat(txn.Failure).Any(p => Puts(p.RequestPut, value) || Puts(p.RequestTxn, value)),
+        TxnRequest txn =>
+            txn.Success.Concat(txn.Failure).Any(p => Puts(p.RequestPut, value) || Puts(p.RequestTxn, value)),
         _ => false,
     };
 

@@ -46,6 +46,9 @@ internal sealed class WatchCheck
         }
     }
 
+    /// <summary>The events that a compaction may have removed although their revision can still be watched.</summary>
+    public HashSet<TruthChange> Removable { get; init; } = [];
+
     public void Run(WatchRecord watch)
     {
         if (watch.Start == 0)
@@ -114,7 +117,7 @@ internal sealed class WatchCheck
     /// <returns>Position behind the event.</returns>
     private int CheckEvent(WatchRecord watch, Event seen, int next, long bookmark)
     {
-        int expected = NextMatch(watch, next);
+        int expected = NextMatch(watch, next, seen);
         if (expected == _events.Count)
         {
             Add(watch, "watch unique", $"saw {Describe(seen)}, but nothing more happened in its range");
@@ -149,10 +152,12 @@ internal sealed class WatchCheck
         return expected + 1;
     }
 
-    private int NextMatch(WatchRecord watch, int from)
+    private int NextMatch(WatchRecord watch, int from, Event? seen = null)
     {
         WatchRange range = WatchRange.Normalize(watch.Request);
-        while (from < _events.Count && !Matches(watch.Request, range, _events[from].Change))
+        while (from < _events.Count && _events[from].Change is var change
+            && (!Matches(watch.Request, range, change)
+                || (Removable.Contains(change) && !change.Pair.Equals(seen?.Kv))))
         {
             from++;
         }

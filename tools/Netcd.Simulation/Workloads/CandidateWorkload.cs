@@ -64,7 +64,8 @@ internal sealed class CandidateWorkload(Stage stage, Client client)
         Operation read = await client.RangeAsync(new RangeRequest { Key = key });
         if (read.Succeeded)
         {
-            stage.Wins.Add((call, new LockWin(client.Name, key.ToStringUtf8(), created, earliest, read.Answer.Revision)));
+            var win = new LockWin(client.Name, key.ToStringUtf8(), created, earliest, read.Answer.Revision);
+            stage.Wins.Add((call, win));
         }
 
         await client.PauseAsync(2 * Step);

@@ -99,7 +99,8 @@ internal sealed class MixedWorkload(Stage stage, Client client, Breadth breadth)
 
     private Compare Comparison()
     {
-        var compare = new Compare { Key = Key(), RangeEnd = End(), Result = (Compare.Types.CompareResult)Random.Next(4) };
+        var compare = new Compare { Key = Key(), RangeEnd = End() };
+        compare.Result = (Compare.Types.CompareResult)Random.Next(4);
         if (Chance(2))
         {
             compare.Target = Compare.Types.CompareTarget.Version;

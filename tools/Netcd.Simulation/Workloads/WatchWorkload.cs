@@ -15,7 +15,7 @@ internal sealed class WatchWorkload(Stage stage, Client client, int watchers)
     private readonly Dictionary<long, WatchRecord> _open = [];
     private readonly List<WatchRecord> _current = [];
 
-    /// <summary>Whether it watches the keys of <see cref="MixedWorkload"/>, on short streams from any revision.</summary>
+    /// <summary>Whether it watches the keys of <see cref="MixedWorkload"/>, briefly and from any revision.</summary>
     public bool IsWide { get; init; }
 
     private Random Random => client.Random;
