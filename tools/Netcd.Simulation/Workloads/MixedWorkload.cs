@@ -30,11 +30,11 @@ internal sealed class MixedWorkload(Stage stage, Client client, Breadth breadth)
         }
     }
 
-    private Task<Operation> NextAsync() => Random.Next(10) switch
+    private Task<Operation> NextAsync() => Random.Next(16) switch
     {
         < 2 => client.RangeAsync(Range(mayNameRevision: true)),
-        < 4 => client.PutAsync(Put(Key())),
-        < 6 => client.DeleteAsync(Delete()),
+        < 6 => client.PutAsync(Put(Key())),
+        < 8 => client.DeleteAsync(Delete()),
         _ => client.TxnAsync(Txn(depth: 0, [.. Enumerable.Range(0, Keys)])),
     };
 
@@ -54,7 +54,7 @@ internal sealed class MixedWorkload(Stage stage, Client client, Breadth breadth)
     private TxnRequest Txn(int depth, List<int> unwritten)
     {
         var txn = new TxnRequest();
-        for (int i = Random.Next(3); i > 0; i--)
+        for (int i = Chance(2) ? 0 : Random.Next(1, 3); i > 0; i--)
         {
             txn.Compare.Add(Comparison());
         }
@@ -64,7 +64,7 @@ internal sealed class MixedWorkload(Stage stage, Client client, Breadth breadth)
             txn.Success.Add(Part(depth, unwritten));
         }
 
-        for (int i = Random.Next(3); i > 0; i--)
+        for (int i = txn.Compare.Count == 0 ? 0 : Random.Next(3); i > 0; i--)
         {
             txn.Failure.Add(Part(depth, unwritten));
         }
@@ -122,7 +122,7 @@ internal sealed class MixedWorkload(Stage stage, Client client, Breadth breadth)
         return KeyAt(key);
     }
 
-    private ByteString End() => Random.Next(4) switch { 0 => NoEnd, 1 => Key(), _ => ByteString.Empty };
+    private ByteString End() => Random.Next(3) switch { 0 => NoEnd, 1 => Key(), _ => ByteString.Empty };
 
     private ByteString Key() => KeyAt(Random.Next(Keys));
 
