@@ -10,6 +10,8 @@
 #   planted    plants known bugs in a copy of the sources and checks that the simulator finds each (needs Python 3)
 #   threads    pauses real threads at seeded points, and checks that planted races are caught (needs Python 3)
 #   processes  kills, pauses and partitions real servers under load, and fills their disks (needs root)
+#   calibrate  checks that the same tests find published bugs in etcd, and nothing in netcd; BUGS="22376 18667"
+#              only looks for those bugs
 #   workloads  runs fresh generated workloads beside etcd (needs what scripts/test-extended.sh needs)
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
 #   locks      lets the services, the .NET client and etcd's Go client contend for a lock, with 30 fresh seeds
@@ -81,6 +83,16 @@ soak_threads() {
 
 soak_processes() {
   simulate --target processes --fresh 2
+}
+
+soak_calibrate() {
+  local bugs
+  read -ra bugs <<<"${BUGS:-}"
+  export NETCD_REAL_ETCD=${NETCD_REAL_ETCD:-$test_tools/etcd}
+  locked scripts/real-etcd.sh "$NETCD_REAL_ETCD" && locked dotnet build tools/Netcd.Simulation -v quiet &&
+    scripts/calibrate.sh "${bugs[@]}" || return
+  ((${#bugs[@]} > 0)) || simulate --target processes --fresh 10000 --minutes "${MINUTES:-5}" \
+    --profile overlaps,revisions,watches,restarts,renewals,queues,wide
 }
 
 soak_workloads() {
@@ -166,6 +178,10 @@ size_of() {
       awk '/^(held|FAILED) .* operations, / { faults += $5; operations += $7 }
         /^[0-9]+ runs, / { printf "%s; %d faults, %d operations\n", $0, faults, operations }'
       ;;
+    calibrate)
+      awk '/^found / { found++; runs = "" } /^[0-9]+ runs, / { runs = "; netcd: " $0 }
+        END { if (found) print found " bugs found in etcd" runs }'
+      ;;
     workloads) sed -nE 's/^Workloads: ([0-9]+)/\1 workloads/p' ;;
     clusters | locks | failover | drills | tenants)
       awk '/^(Passed|Failed|Skipped)! / { failed += $4; passed += $6; skipped += $8 }
@@ -178,8 +194,8 @@ size_of() {
 
 stages=("$@")
 (($# > 0)) ||
-  stages=(seeds planted threads processes workloads clusters locks failover drills upgrade chart space undo replay
-    tenants)
+  stages=(seeds planted threads processes calibrate workloads clusters locks failover drills upgrade chart space undo
+    replay tenants)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2

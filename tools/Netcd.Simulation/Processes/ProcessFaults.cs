@@ -51,10 +51,13 @@ internal sealed class ProcessFaults(
     private async Task LaneAsync(IReadOnlyList<Fault> lane)
     {
         long start = target.Time.Now;
+        TimeSpan previous = TimeSpan.Zero;
         foreach (Fault fault in lane)
         {
-            long wait = start + fault.At.Ticks - target.Time.Now;
-            await Task.WhenAny(Task.Delay(TimeSpan.FromTicks(Math.Max(wait, 0))), _stopped.Task);
+            // Faults that are behind schedule still leave the clients some time in between.
+            long wait = Math.Max(start + fault.At.Ticks - target.Time.Now, (fault.At - previous).Ticks / 2);
+            previous = fault.At;
+            await Task.WhenAny(Task.Delay(TimeSpan.FromTicks(wait)), _stopped.Task);
             int? leader = await LeaderAsync();
             await NoticeExitsAsync();
             if (_stopped.Task.IsCompleted || _exited.Count > 0)

@@ -71,7 +71,8 @@ internal static partial class Evidence
         "failed means failed" => "A rejected write has no effect.",
         "origin" or "exactly once" => "Every change was requested, and happens once.",
         "compaction" => "A read at an old revision fails if, and only if, that revision has been compacted.",
-        "watch bookmark" => "A progress notification follows all events up to its revision.",
+        "watch bookmark" =>
+            "A progress notification follows all events up to its revision, and never moves a watch backward.",
         "watch reliable" or "watch ordered" or "watch unique" or "watch atomic" or "watch content" =>
             "A watch delivers whole revisions in order, without gaps or duplicates.",
         "lease lives" or "lease denied" => "A lease lives for its TTL after the last confirmed renewal was sent.",

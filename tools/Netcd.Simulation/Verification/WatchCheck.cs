@@ -97,7 +97,8 @@ internal sealed class WatchCheck
     {
         if (revision < watch.Start - 1 || revision > _newest)
         {
-            Add(watch, "watch bookmark", $"bookmark {revision} outside of {watch.Start - 1} to {_newest}");
+            string place = revision > _newest ? $"after the last revision, {_newest}" : "before its start";
+            Add(watch, "watch bookmark", $"bookmark {revision} is {place}");
         }
 
         if (revision < bookmark)
