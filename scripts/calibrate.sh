@@ -26,15 +26,16 @@ for issue in "$@"; do
   fi
 done
 
+report=$(mktemp) || exit
+trap 'rm -f "$report"' EXIT
 status=0
 for bug in "${bugs[@]}"; do
   read -r issue version profile pattern <<<"$bug"
   [[ $# == 0 || " $* " == *" $issue "* ]] || continue
-  report=$(dotnet run --no-build --project tools/Netcd.Simulation -- --target processes --server "$version" \
-    --profile "$profile" --fresh 10000 --minutes 10 --until-match "$pattern")
-  echo "$report"
-  if [[ $report =~ matched\ after\ ([0-9]+)\ s ]]; then
-    echo "found $issue in etcd $version after ${BASH_REMATCH[1]} s"
+  dotnet run --no-build --project tools/Netcd.Simulation -- --target processes --server "$version" \
+    --profile "$profile" --fresh 10000 --minutes 10 --until-match "$pattern" | tee "$report"
+  if seconds=$(sed -nE 's/^matched after ([0-9]+) s$/\1/p' "$report" | grep .); then
+    echo "found $issue in etcd $version after $seconds s"
   else
     echo "MISSED $issue in etcd $version"
     status=1

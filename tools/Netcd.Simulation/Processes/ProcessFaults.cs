@@ -34,14 +34,16 @@ internal sealed class ProcessFaults(
         {
             if (member != _struck && !member.IsRunning && _exited.Add(member))
             {
-                // The last lines of its log may still be in the pipe.
+                // Waiting for the exit status also drains the pipe of its log.
                 ServerLog log = member.Process.Log;
-                await Task.Delay(TimeSpan.FromMilliseconds(200));
+                int status = await member.Process.ExitAsync();
                 string? cause = log.Lines.FirstOrDefault(static line =>
                     line.Contains("\"level\":\"fatal\"", StringComparison.Ordinal)
                     || line.StartsWith("panic: ", StringComparison.Ordinal));
                 target.Violations.Add(
-                    "member faulted", $"{member} has exited: {cause?.Split(",\"stacktrace\"")[0] ?? log.Tail()}");
+                    "member faulted",
+                    $"{member} has exited with status {status}: "
+                    + $"{cause?.Split(",\"stacktrace\"")[0] ?? log.Tail()}");
             }
         }
     }
@@ -107,7 +109,11 @@ internal sealed class ProcessFaults(
             case FaultKind.Pause:
                 member.Process.Pause();
                 await Task.Delay(fault.Duration * 2);
-                member.Process.Resume();
+                if (member.IsRunning)
+                {
+                    member.Process.Resume();
+                }
+
                 break;
             case FaultKind.FullDisk:
                 await FillAsync(fault, member);

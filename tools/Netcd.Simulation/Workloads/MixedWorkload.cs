@@ -48,7 +48,11 @@ internal sealed class MixedWorkload(Stage stage, Client client, Breadth breadth)
 
         // A compaction without a response may have happened, too.
         stage.Compacted = compaction.CertainlyFailed ? stage.Compacted : Math.Max(stage.Compacted, revision);
-        return compaction;
+
+        // A compaction must not change the state at its revision.
+        return compaction.Succeeded
+            ? await client.RangeAsync(new RangeRequest { Key = KeyAt(0), RangeEnd = NoEnd, Revision = revision })
+            : compaction;
     }
 
     private TxnRequest Txn(int depth, List<int> unwritten)
