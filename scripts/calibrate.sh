@@ -9,12 +9,12 @@ cd "$(dirname "$0")/.." || exit
 # Each row has the issue, the etcd version, the profile, and a pattern that recognizes the bug in a failure's report.
 # The generators never see the pattern.
 readonly bugs=(
-  '22376 3.5.30 overlaps ^\[member faulted\].*failed to find revision pair.*revision-main:(\d+),.*Compact \{ revision: \1\b'
+  '22376 3.5.30 overlaps ^\[member faulted\].*find revision pair,revision-main:(\d+),.*Compact \{ revision: \1\b'
   '18667 3.5.30 revisions ^\[equal state\].*: Txn [^\n]* -> error (Compacted|FutureRevision)'
   '19597 3.5.30 queues ^\[one leader\].* and deleted at revision'
   '20221 3.5.16 watches ^\[watch bookmark\][^\n]*: bookmark \d+ is before its start'
   '19179 3.5.16 restarts ^\[watch \w+\][^\n]* from (\d+) [^\n]*revision \1\b[^\n]*: delete .*Compact \{ revision: \1\b'
-  '18089 3.4.23 watches ^\[watch reliable\][^\n]* from (\d+) [^\n]*next is revision \1: delete .*Compact \{ revision: \1\b'
+  '18089 3.4.23 watches ^\[watch reliable\][^\n]* from (\d+) [^\n]*revision \1: delete .*Compact \{ revision: \1\b'
   '15220 3.4.23 watches ^\[watch bookmark\][^\n]*: revision \d+ after bookmark'
   '15247 3.4.23 renewals ^\[lease lives\].*Pause of \w+ \(the leader\)'
 )

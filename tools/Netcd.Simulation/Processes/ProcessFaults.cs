@@ -48,7 +48,8 @@ internal sealed class ProcessFaults(
         }
     }
 
-    private static bool IsNetwork(FaultKind kind) => kind is FaultKind.Isolate or FaultKind.Mute or FaultKind.Deafen or FaultKind.SlowNetwork or FaultKind.Reset;
+    private static bool IsNetwork(FaultKind kind) =>
+        kind is FaultKind.Isolate or FaultKind.Mute or FaultKind.Deafen or FaultKind.SlowNetwork or FaultKind.Reset;
 
     private async Task LaneAsync(IReadOnlyList<Fault> lane)
     {
