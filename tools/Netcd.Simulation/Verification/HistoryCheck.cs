@@ -5,7 +5,6 @@ using Netcd.Backup.Format;
 using Netcd.Backup.Restoring;
 using Netcd.Offline;
 using Netcd.Simulation.Cluster;
-using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Simulation.Verification;
