@@ -11,12 +11,12 @@ namespace Netcd.Simulation.Processes;
 /// Writes down what one member says that happened, by watching all its keys from the first revision on: the history of the store,
 /// in which all members must agree.
 /// </summary>
-internal sealed class TruthRecorder(ProcessTarget target, int member)
+internal sealed class TruthRecorder(RemoteTarget target, int member)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly List<Event> _revision = [];
-    private long _next = 2;
+    private long _next = target.Truth.Start + 1;
 
     /// <summary>The newest revision this member has shown.</summary>
     public long Seen => _next - 1;
@@ -82,8 +82,18 @@ internal sealed class TruthRecorder(ProcessTarget target, int member)
             e.Type == Event.Types.EventType.Put && e.Kv.Version == 1,
             e.Kv.Key.Memory,
             e.Kv.ToByteArray()))];
+        if (!IsCompactedCopy(revision))
+        {
+            target.Truth.Show(target.Members[member].Name, revision, changes);
+        }
+
         _revision.Clear();
         _next = revision + 1;
-        target.Truth.Show(target[member].Name, revision, changes);
     }
+
+    /// <summary>Returns whether the events are those of a known revision after a compaction at that revision.</summary>
+    private bool IsCompactedCopy(long revision) =>
+        revision <= target.Truth.Newest && target.Truth.At(revision) is var known
+        && known.Changes.Except(known.TransientPuts).Select(static change => change.Pair)
+            .SequenceEqual(_revision.Select(static seen => seen.Kv));
 }

@@ -226,6 +226,8 @@ public static class Profiles
         {
             HasMishaps = true,
         },
+        WideProfiles.Restarts with { FaultRate = 0.5 },
+        WideProfiles.Wide,
         new("histories", "restores and expiry after replacements, gaps, restores, rollbacks and splits", One, [])
         {
             HasBackupHistories = true,

@@ -25,9 +25,15 @@ internal sealed class WatchCheck
         var latest = new Dictionary<string, KeyValue>();
         foreach (TruthRevision revision in truth.Revisions)
         {
+            // The previous pair is the one before the whole revision, and a key that is created has none.
             foreach (TruthChange change in revision.Changes)
             {
-                _events.Add((revision.Revision, change, latest.GetValueOrDefault(change.Key)));
+                bool isCreated = !change.IsDelete && change.Pair.CreateRevision == revision.Revision;
+                _events.Add((revision.Revision, change, isCreated ? null : latest.GetValueOrDefault(change.Key)));
+            }
+
+            foreach (TruthChange change in revision.Changes)
+            {
                 if (change.IsDelete)
                 {
                     latest.Remove(change.Key);
@@ -39,6 +45,9 @@ internal sealed class WatchCheck
             }
         }
     }
+
+    /// <summary>The events that a compaction may have removed although their revision can still be watched.</summary>
+    public HashSet<TruthChange> Removable { get; init; } = [];
 
     public void Run(WatchRecord watch)
     {
@@ -88,7 +97,8 @@ internal sealed class WatchCheck
     {
         if (revision < watch.Start - 1 || revision > _newest)
         {
-            Add(watch, "watch bookmark", $"bookmark {revision} outside of {watch.Start - 1} to {_newest}");
+            string place = revision > _newest ? $"after the last revision, {_newest}" : "before its start";
+            Add(watch, "watch bookmark", $"bookmark {revision} is {place}");
         }
 
         if (revision < bookmark)
@@ -108,7 +118,7 @@ internal sealed class WatchCheck
     /// <returns>Position behind the event.</returns>
     private int CheckEvent(WatchRecord watch, Event seen, int next, long bookmark)
     {
-        int expected = NextMatch(watch, next);
+        int expected = NextMatch(watch, next, seen);
         if (expected == _events.Count)
         {
             Add(watch, "watch unique", $"saw {Describe(seen)}, but nothing more happened in its range");
@@ -143,10 +153,12 @@ internal sealed class WatchCheck
         return expected + 1;
     }
 
-    private int NextMatch(WatchRecord watch, int from)
+    private int NextMatch(WatchRecord watch, int from, Event? seen = null)
     {
         WatchRange range = WatchRange.Normalize(watch.Request);
-        while (from < _events.Count && !Matches(watch.Request, range, _events[from].Change))
+        while (from < _events.Count && _events[from].Change is var change
+            && (!Matches(watch.Request, range, change)
+                || (Removable.Contains(change) && !change.Pair.Equals(seen?.Kv))))
         {
             from++;
         }
