@@ -74,9 +74,16 @@ public sealed class SlicedRangeTests
     [Fact]
     public void Sort_yields_to_another_client_but_not_to_its_own_flow()
     {
-        var page = new RangeRequest(All) { Limit = 1000 };
+        var page = new RangeRequest(All) { Limit = 1000, Serializable = true };
+        Task<RangeResponse?[]>? pages = null;
 
-        _cluster.Do(() => Task.WhenAll(ReadAsync(ByValue, "a"), ReadAsync(page, "a"), ReadAsync(page, "b")));
+        // The pages arrive once the sort has begun. Otherwise, the schedule would decide which request comes first.
+        var caller = new Caller(int.MaxValue)
+        {
+            OnTurn = () => pages ??= Task.WhenAll(ReadAsync(page, "b"), ReadAsync(page, "a")),
+        };
+        _cluster.Do(() => ReadAsync(ByValue, "a", caller));
+        _cluster.Do(() => pages!);
 
         Assert.Equal(["b 1000 None", "a 0 None", "a 1000 None"], _finished);
     }
@@ -84,7 +91,7 @@ public sealed class SlicedRangeTests
     [Fact]
     public void Sort_stops_and_releases_its_memory_when_its_caller_leaves()
     {
-        _cluster.Do(() => ReadAsync(ByValue, "a", turns: 1));
+        _cluster.Do(() => ReadAsync(ByValue, "a", new Caller(turns: 1)));
 
         Assert.Equal(["a 0 RequestCanceled"], _finished);
         Assert.Equal(0, Member.Scheduler.Responses.Used);
@@ -116,9 +123,9 @@ public sealed class SlicedRangeTests
         RequestPut = new() { Key = ByteString.CopyFromUtf8($"{key}"), Value = ByteString.CopyFromUtf8($"{value}") },
     };
 
-    private async Task<RangeResponse?> ReadAsync(RangeRequest request, string client, int turns = int.MaxValue)
+    private async Task<RangeResponse?> ReadAsync(RangeRequest request, string client, Caller? caller = null)
     {
-        var origin = new RequestOrigin(new Caller(turns), client);
+        var origin = new RequestOrigin(caller ?? new Caller(int.MaxValue), client);
         ApplyResult result = await Member.Kv.RangeAsync(default, new(request.ToByteArray()), null, origin);
         _finished.Add($"{client} {request.Limit} {result.Error}");
         using var rest = result.Response as RangeRest;
@@ -136,9 +143,15 @@ public sealed class SlicedRangeTests
 
     private sealed class Caller(int turns) : ICallInspector
     {
+        public Action? OnTurn { get; init; }
+
         public Flow FlowOf(object call) => new((string)call, "", "");
 
-        public bool IsGone(object call) => turns-- <= 0;
+        public bool IsGone(object call)
+        {
+            OnTurn?.Invoke();
+            return turns-- <= 0;
+        }
 
         public Task? WaitForReader(object call) => null;
     }
