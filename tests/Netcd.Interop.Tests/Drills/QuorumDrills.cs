@@ -76,9 +76,17 @@ internal static class QuorumDrills
             await StartAsync("abc");
             await cluster.RunAsync(
                 $"etcdctl put /only-on-c saved && etcdctl --endpoints={cluster.ClientUrl('c')} put /synced x");
+            long lostTerm = await TermAsync('c');
             await cluster.KillAsync("abc");
             await cluster.RunAsync("for m in a b; do rm -r out/$m/data && mv $m.image out/$m/data; done");
             await StartAsync("ab");
+
+            // With a later term, c would win an election, and the others would stop because it contradicts their logs.
+            while (await TermAsync('a') < lostTerm)
+            {
+                await cluster.KillAsync("ab");
+                await StartAsync("ab");
+            }
         });
         for (int i = 0; i < 20; i++)
         {
@@ -101,6 +109,10 @@ internal static class QuorumDrills
         await cluster.RunAsync($"{doctor.Command("snapshot save")} && grep -q /only-on-c divergent-*.db");
         await cluster.KillAsync("c");
         await person.ReplaceAsync('c', doctor.Command("member replace"));
+
+        async Task<long> TermAsync(char member) => long.Parse(await cluster.RunAsync(
+            $"etcdctl --endpoints={cluster.ClientUrl(member)} endpoint status -w fields"
+            + " | awk '$1 ~ /RaftTerm/ { term = $3 } END { print term }'"));
 
         async Task StartAsync(string members)
         {
