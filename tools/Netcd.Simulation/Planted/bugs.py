@@ -192,7 +192,7 @@ BUGS = [
     ("release-storage-not-durable", "a lowered storage version is reported before it is durable", "releases", [
         (CORE + "Maintenance/StorageVersion.cs", "        await _backend.ForceCommitAsync();", "        if (!$BUG)\n        {\n            await _backend.ForceCommitAsync();\n        }")]),
     ("release-storage-replayed", "the storage version changes while the log is replayed", "releases", [
-        (CORE + "Apply/ApplyLoop.cs", "_index >= _backend.ConsistentIndex)", "($BUG || _index >= _backend.ConsistentIndex))")]),
+        (CORE + "Apply/ApplyLoop.cs", "IsStale && _index >= _backend.ConsistentIndex)", "IsStale && ($BUG || _index >= _backend.ConsistentIndex))")]),
     ("release-of-newest-member", "the cluster version follows the newest member instead of the oldest", "releases", [
         (CORE + "Membership/ClusterVersionRules.cs", "version < lowest.Value ? version : lowest;", "version < lowest.Value != $BUG ? version : lowest;")]),
     ("release-of-those-who-answer", "the cluster version is raised without the members that are down", "releases", [
