@@ -4,7 +4,6 @@ using Netcd.Core.Peers;
 using Netcd.Core.Tests.Releases;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
-using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Core.Tests.Clusters;
 
