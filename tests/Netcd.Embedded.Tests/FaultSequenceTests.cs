@@ -147,6 +147,10 @@ public sealed class FaultSequenceTests
             await client.PutAsync($"{ttl}", "v", new PutOptions { LeaseId = (await client.Leases.GrantAsync(ttl)).ID });
         }
 
+        // A TTL begins when the leader applies the grant, which can be after a follower has responded.
+        await using EtcdClient atLeader = etcd.Leader!.CreateClient(Patient);
+        await atLeader.GetAsync("11");
+
         foreach ((int milliseconds, int left) in ((int, int)[])[(9_900, 2), (100, 1), (5_000, 0)])
         {
             clock.Advance(TimeSpan.FromMilliseconds(milliseconds));

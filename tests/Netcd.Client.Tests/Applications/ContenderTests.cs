@@ -86,6 +86,9 @@ public sealed class ContenderTests : IAsyncLifetime
         HeldLock held = await _etcd.Locks.AcquireAsync("job", ttl: 36_000);
         await using IEtcdSession session = await _etcd.OpenSessionAsync(5 * Hour);
         Task waiting = await QueueAsync(session);
+
+        // A waiter reads the queue again after half of its TTL. If that timer began later, the lease would end first.
+        await Soon.TrueAsync(() => _clock.HasTimer(2.5 * Hour));
         await _cluster.Members[0].StopAsync();
 
         _clock.Advance(2.5 * Hour);

@@ -27,6 +27,15 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
         return timer;
     }
 
+    /// <summary>Returns whether a timer is due after exactly this time.</summary>
+    public bool HasTimer(TimeSpan dueIn)
+    {
+        lock (_lock)
+        {
+            return _timers.Exists(timer => timer.Due == GetTimestamp() + dueIn.Ticks);
+        }
+    }
+
     public void Advance(TimeSpan by)
     {
         long end = GetTimestamp() + by.Ticks;
