@@ -309,7 +309,7 @@ public sealed class VerdictTests
     public void Reports_reveal_the_writer_the_cause_of_an_overload_and_different_rules()
     {
         var writer = new ClientCost { User = "writer", Prefix = "/w/", WrittenBytes = 1e6, WaitSeconds = 9 };
-        var scanner = new ClientCost { User = "scanner", Prefix = "/s/", Weight = 100 };
+        var scanner = new ClientCost { User = "scanner", Prefix = "/s/", Weight = 5_000 };
         MemberReport[] reports = [new() { Clients = { writer }, QuotaHash = 1 }, new() { Clients = { scanner } }];
         MemberSample grown = Member(0, true);
         (grown.Status!.DbSizeInUse, grown.Status.DbSizeQuota) = (5_000_000, 100_000_000);

@@ -59,8 +59,10 @@ internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> D
         {
             // Neither a learner nor a member that a majority has named casts doubt on another member.
             ulong[] rivals = IsNamed(Self) ? [] : [.. differing.Where(id => voters.Contains(id) && !IsNamed(id))];
-            return With(Differences, rivals.Select(id => Describe(id, isOutvoted: false, [id])))
-                with { HasDisputed = HasDisputed || rivals.Length > 0 };
+            return With(Differences, rivals.Select(id => Describe(id, isOutvoted: false, [id]))) with
+            {
+                HasDisputed = HasDisputed || rivals.Length > 0,
+            };
         }
 
         return With(

@@ -46,10 +46,8 @@ internal static class DivergenceRisks
         ]).OfType<string>()) is [_, ..] summary ? summary : null;
     }
 
-    private static IEnumerable<AgreementReport> Reports(ClusterSample sample) =>
-        sample.Members.Select(static member => member.Integrity?.Agreement).OfType<AgreementReport>();
-
-    private static RiskAnswer OfMember(ClusterSample sample, MemberSample member)
+    /// <summary>Returns the finding for a member whose keys differ from those of the majority.</summary>
+    public static RiskAnswer OfMember(ClusterSample sample, MemberSample member)
     {
         string facts = Period(sample, member.Id) + Refusers([member])
             + "It may have the only copy of some writes, so save its data first. ";
@@ -67,6 +65,9 @@ internal static class DivergenceRisks
             Save(member),
             member.Member.Name);
     }
+
+    private static IEnumerable<AgreementReport> Reports(ClusterSample sample) =>
+        sample.Members.Select(static member => member.Integrity?.Agreement).OfType<AgreementReport>();
 
     private static RiskAnswer OfDispute(ClusterSample sample) => new(
         Severity.Critical,

@@ -50,7 +50,7 @@ internal static class RiskList
             string name = member?.Name ?? "A removed member";
             RiskAnswer risk = alarm switch
             {
-                AlarmType.Corrupt when member is { Member.IsLearner: true } => IntegrityRisks.OfLearner(sample, member),
+                AlarmType.Corrupt when member is { Member.IsLearner: true } => DivergenceRisks.OfMember(sample, member),
                 AlarmType.Corrupt => new(
                     Severity.Critical,
                     $"{name} has data that differs from the other members'",

@@ -122,7 +122,10 @@ public sealed class DamageTests
     {
         TestCluster cluster = Filled(1, o => o with
         {
-            ScrubInterval = TimeSpan.Zero, WalSegmentBytes = 4000, SnapshotCount = snapshotCount, MaxWals = 0,
+            ScrubInterval = TimeSpan.Zero,
+            WalSegmentBytes = 4000,
+            SnapshotCount = snapshotCount,
+            MaxWals = 0,
         });
         TestMember member = cluster.Members[0];
         string directory = "/data/member/" + kind;
