@@ -104,7 +104,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         ILookup<bool, Chain> chains = catalog.Chains.ToLookup(chain => before.Any(b => b.Timeline == chain.Timeline));
 
         // A chain that ends before the histories part is contained in the new one, so it may expire.
-        if (before.Where(c => c.LastRevision > shared).Select(Content).Except(chains[true].Select(Content)).Any())
+        if (before.Where(c => EndOf(c) > shared).Select(Content).Except(chains[true].Select(Content)).Any())
         {
             old.Violations.Add("lost history is kept", "the cluster that started over has deleted earlier backups");
         }
@@ -125,6 +125,11 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
                 old.Violations.Add("histories stay apart", $"revision {revision} {wrong}");
             }
         }
+
+        // The last segment can reach beyond the next copy, but then it also belongs to that copy's chain.
+        long EndOf(Chain chain) =>
+            Array.Find(before, next => next.Timeline == chain.Timeline && next.Copy.Time > chain.Copy.Time)
+                ?.Copy.Revision ?? chain.LastRevision;
 
         static (FullCopy, int) Content(Chain chain) => (chain.Copy, chain.Segments.Count);
     }
