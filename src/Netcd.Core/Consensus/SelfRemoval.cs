@@ -1,3 +1,4 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Telemetry.Logging;
 
@@ -10,13 +11,13 @@ namespace Netcd.Core.Consensus;
 /// connection. Until the voter knows that the removal is committed, it cannot be elected without this member's vote.
 /// </para>
 /// </summary>
-internal sealed class SelfRemoval(RaftLoop raft, ClusterMembership membership, TimeProvider clock, ILog log) : IDisposable
+internal sealed class SelfRemoval(
+    RaftLoop raft, ClusterMembership membership, MemberTasks tasks, TimeProvider clock, ILog log)
 {
     /// <summary>Time for the others to learn that the removal is committed.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ITimer? _timer;
 
     /// <summary>Completes when the member must stop permanently.</summary>
     public Task Ended => _ended.Task;
@@ -40,7 +41,7 @@ internal sealed class SelfRemoval(RaftLoop raft, ClusterMembership membership, T
         }
 
         log.Info("the local member was removed by a configuration change; it will stop shortly");
-        _timer ??= clock.CreateTimer(_ => End(), null, Delay, Timeout.InfiniteTimeSpan);
+        tasks.Own(clock.CreateTimer(_ => End(), null, Delay, Timeout.InfiniteTimeSpan));
     }
 
     /// <summary>Called when another member reports that this member was removed.</summary>
@@ -64,9 +65,6 @@ internal sealed class SelfRemoval(RaftLoop raft, ClusterMembership membership, T
             End();
         }
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _timer?.Dispose();
 
     private void End()
     {

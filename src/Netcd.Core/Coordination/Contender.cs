@@ -74,7 +74,7 @@ internal sealed class Contender(
         {
             if (!await TryWithdrawAsync())
             {
-                _ = KeepWithdrawingAsync();
+                client.Tasks.Run("lock withdrawal", KeepWithdrawingAsync);
             }
 
             throw;
@@ -190,12 +190,12 @@ internal sealed class Contender(
     }
 
     /// <summary>A member that is cut off withdraws the key when it is back, because the lease may live on.</summary>
-    private async Task KeepWithdrawingAsync()
+    private async Task KeepWithdrawingAsync(CancellationToken stopping)
     {
         int attempts = 0;
         do
         {
-            await Task.Delay(RetryPause * ++attempts, clock, CancellationToken.None);
+            await Task.Delay(RetryPause * ++attempts, clock, stopping);
         }
         while (!await TryWithdrawAsync() && attempts < MaxWithdrawals);
     }

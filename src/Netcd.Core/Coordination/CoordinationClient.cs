@@ -2,6 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Netcd.Core.Api;
 using Netcd.Core.Auth;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
@@ -24,6 +25,9 @@ internal sealed class CoordinationClient(
 
     /// <summary>Whether the caller has stopped waiting for the response.</summary>
     public bool IsAbandoned => origin.IsGone;
+
+    /// <summary>The owner of work that outlives the call.</summary>
+    public MemberTasks Tasks => watches.Tasks;
 
     /// <summary>Returns a client whose requests are not dropped or refused with the call.</summary>
     public CoordinationClient WithoutCall() => new(kv, leases, watches, credentials, default);

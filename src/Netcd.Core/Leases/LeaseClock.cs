@@ -34,7 +34,6 @@ public sealed class LeaseClock : IDisposable
     private readonly Queue<Queue<long>> _waiting = new();
     private readonly HashSet<long> _known = [];
     private int _inFlight;
-    private bool _isCheckpointing;
     private bool _isDisposed;
 
     /// <summary>Starts ticking.</summary>
@@ -71,7 +70,6 @@ public sealed class LeaseClock : IDisposable
 
     private void Tick()
     {
-        bool checkpoint;
         lock (_lock)
         {
             if (_isDisposed)
@@ -80,16 +78,11 @@ public sealed class LeaseClock : IDisposable
             }
 
             Collect();
-            checkpoint = !_isCheckpointing;
-            _isCheckpointing = true;
         }
 
         _expiryLog.Tick();
         Launch();
-        if (checkpoint)
-        {
-            Tasks.Run("lease checkpoint", _ => CheckpointAsync());
-        }
+        Tasks.RunAlone("lease checkpoint", _ => CheckpointAsync());
     }
 
     private void Collect()
@@ -211,11 +204,6 @@ public sealed class LeaseClock : IDisposable
         catch (Exception e)
         {
             _log.Warn("failed to checkpoint leases", [("error", e)]);
-        }
-
-        lock (_lock)
-        {
-            _isCheckpointing = false;
         }
     }
 }

@@ -10,7 +10,7 @@ namespace Netcd.Core.LocalMember;
 /// Notices that the WAL or the database was deleted, moved or replaced while it is open. Writes to such a file still
 /// succeed, but no restart would find them. Thread-safe.
 /// </summary>
-internal sealed class DataDirectoryMonitor : IDisposable
+internal sealed class DataDirectoryMonitor
 {
     private const int ChecksPerReport = 60;
     private const int ChecksPerListing = 5;
@@ -19,9 +19,7 @@ internal sealed class DataDirectoryMonitor : IDisposable
 
     private readonly MemberEnvironment _environment;
     private readonly Action<string> _onLoss;
-    private readonly ITimer _timer;
     private volatile string? _loss;
-    private int _isChecking;
     private int _checks;
     private int _checksSinceLoss;
 
@@ -29,7 +27,6 @@ internal sealed class DataDirectoryMonitor : IDisposable
     public DataDirectoryMonitor(MemberEnvironment environment, Action<string> onLoss)
     {
         (_environment, _onLoss) = (environment, onLoss);
-        _timer = environment.Clock.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         environment.Metrics.GaugeFrom(
             "netcd_data_directory_lost",
             "1 if the WAL or the database was deleted or replaced under the running member, otherwise 0.",
@@ -43,7 +40,7 @@ internal sealed class DataDirectoryMonitor : IDisposable
     public required Action CheckOlderFiles { get; init; }
 
     /// <summary>Starts the periodic checks.</summary>
-    public void Start() => _timer.Change(Interval, Interval);
+    public void Start() => _environment.Tasks.Monitor("data directory monitor", Interval, _environment.Clock, Check);
 
     /// <summary>Checks the files now, and returns a sentence about the loss or null.</summary>
     public string? FindLoss()
@@ -56,17 +53,8 @@ internal sealed class DataDirectoryMonitor : IDisposable
         return path is null ? _loss : _loss = $"{path} was deleted or replaced while the member was running";
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _timer.Dispose();
-
     private void Check()
     {
-        // A file system that hangs must not collect one blocked thread each second.
-        if (Interlocked.Exchange(ref _isChecking, 1) != 0)
-        {
-            return;
-        }
-
         if (_loss is not null && AreFilesBack())
         {
             _loss = null;
@@ -84,8 +72,6 @@ internal sealed class DataDirectoryMonitor : IDisposable
         {
             CheckOlderFiles();
         }
-
-        Volatile.Write(ref _isChecking, 0);
     }
 
     /// <summary>

@@ -49,7 +49,7 @@ public sealed partial class EtcdMember
         Connections = new PeerConnections(Membership, peers, world.Clock);
         _peerSynchronizer =
             new PeerSynchronizer(Membership, peers, isolatedUntil: options.ForceNewCluster ? files.CommitIndex : 0);
-        Scheduler = new RequestScheduler(world, options.FairScheduling, options.PasswordParallelism, metrics, Fault);
+        Scheduler = new RequestScheduler(world, options.FairScheduling, options.PasswordParallelism, metrics, Tasks);
         Scheduler.Writes.Voters = () => Membership.View.Voters().Length;
         _pending = new PendingRequests(world) { Durations = shared.Durations, Window = Scheduler.Writes };
         AppliedIndex = new AppliedIndex(files.AppliedIndex);
@@ -57,8 +57,7 @@ public sealed partial class EtcdMember
         Backend.Pace = Scheduler.Maintenance;
         Backend.BeforeCommit = _walLoop.EnsureAppliedIsDurable;
         Raft = NewRaftLoop(shared.Timing, shared.RaftMetrics, shared.Divergent);
-        _selfRemoval = new SelfRemoval(Raft, Membership, world.Clock, log);
-        Tasks.Own(_selfRemoval);
+        _selfRemoval = new SelfRemoval(Raft, Membership, Tasks, world.Clock, log);
         _headStart = new ElectionHeadStart(options, Raft, Connections, world.Clock, log);
         Transfer = new LeaderTransfer(Raft, Membership, Connections, world.Clock, shared.Timing, log);
     }
@@ -190,7 +189,7 @@ public sealed partial class EtcdMember
         AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, Tasks, world, log);
         new RuleMonitor(_environment, _rules, Releases, Connections, Raft, Proposer).Start();
         Tasks.Own(new LeaseClock(Lessor, Leases, world.ForPolling(world.ExpiryClock), metrics, log) { Tasks = Tasks });
-        Tasks.Own(new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store));
+        new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store).Start();
         V2ExpiryTimer.Start(V2, Raft, Proposer, Tasks, world.ForPolling(world.ExpiryClock));
         new CorruptionMonitor(Raft, Tasks, world.Clock, log).Start(options, _corruption);
         var duties = new LeaderDuties(Raft, Lessor, compactors, versions, shared.Timing);

@@ -36,7 +36,6 @@ public sealed partial class EtcdMember
     {
         // Whatever is at the path of a lost directory belongs to something else, such as a restore.
         bool ownsDirectory = _directory.FindLoss() is null;
-        _directory.Dispose();
         Tasks.Cancel();
         _watchHub.Dispose();
         Raft.Stop();
@@ -77,7 +76,7 @@ public sealed partial class EtcdMember
         {
             Raft.Withdraw();
             _pending.Stop();
-            Tasks.Cancel();
+            Tasks.Withdraw();
             _environment.Peers.Stop();
         }
     }
@@ -85,7 +84,6 @@ public sealed partial class EtcdMember
     private void StopDatabase(bool commits)
     {
         _applyLoop.Stop();
-        _outgoing.Stop();
         if (commits && !Faulted.IsCompleted)
         {
             Backend.Stop(_environment.Options.RepairsDatabase ? Store.LastCheckpoint() : null);

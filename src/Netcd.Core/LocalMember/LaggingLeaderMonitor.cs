@@ -13,23 +13,20 @@ namespace Netcd.Core.LocalMember;
 /// followers still commit, but it refuses lease renewals. The monitor then pauses all leases and transfers leadership.
 /// </summary>
 /// <remarks>Durations are counted in timer ticks, so that a suspended process does not look like a hung disk.</remarks>
-internal sealed class LaggingLeaderMonitor : IDisposable
+internal sealed class LaggingLeaderMonitor(
+    MemberEnvironment environment, RaftLoop raft, AppliedIndex appliedIndex, LeaseApi leases, MvccStore store)
 {
     // A leader that is slow but advances may only be working off a burst, so it keeps leadership for longer.
     private const int SlowLeaderFactor = 5;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    private readonly RaftLoop _raft;
-    private readonly AppliedIndex _applied;
-    private readonly MvccStore _store;
-    private readonly LeaseApi _leases;
-    private readonly Lessor? _lessor;
-    private readonly ILog _log;
-    private readonly ITimer _timer;
+    // A test that advances its own lease clock expects every step to count, however busy the machine is.
+    private readonly Lessor? _lessor = environment.World.ExpiryClock == environment.Clock ? leases.Lessor : null;
 
     // The time that clients get to retry their renewals, and that the leader gets to recover.
-    private readonly int _graceTicks;
+    private readonly int _graceTicks =
+        ApplyLag.LimitTicks + (int)Math.Ceiling(environment.Options.ElectionTimeout / Interval);
 
     // The Raft loop owns the remaining fields.
     private volatile ApplyLag? _lag;
@@ -38,32 +35,20 @@ internal sealed class LaggingLeaderMonitor : IDisposable
     private int _ticksUntilTransfer;
     private int _transfers;
 
-    /// <summary>Starts watching.</summary>
-    public LaggingLeaderMonitor(
-        MemberEnvironment environment, RaftLoop raft, AppliedIndex applied, LeaseApi leases, MvccStore store)
-    {
-        (_raft, _applied, _leases, _store, _log) = (raft, applied, leases, store, environment.Log);
-
-        // A test that advances its own lease clock expects every step to count, however busy the machine is.
-        _lessor = environment.World.ExpiryClock == environment.Clock ? leases.Lessor : null;
-        _graceTicks = ApplyLag.LimitTicks + (int)Math.Ceiling(environment.Options.ElectionTimeout / Interval);
-        _timer = environment.World.ForPolling(environment.Clock).CreateTimer(_ => OnTimer(), null, Interval, Interval);
-    }
-
-    /// <summary>Stops watching.</summary>
-    public void Dispose() => _timer.Dispose();
+    public void Start() =>
+        environment.Tasks.Every("apply lag check", Interval, environment.World.ForPolling(environment.Clock), OnTimer);
 
     private void OnTimer()
     {
-        if (_raft.View.IsLeader || _lag is not null)
+        if (raft.View.IsLeader || _lag is not null)
         {
-            _raft.Run(Tick);
+            raft.Run(Tick);
         }
     }
 
     private void Tick(RawNode node)
     {
-        if (!_raft.View.IsLeader)
+        if (!raft.View.IsLeader)
         {
             _lag = null;
             _pausedTicks = _ticksUntilResume = _ticksUntilTransfer = 0;
@@ -71,18 +56,18 @@ internal sealed class LaggingLeaderMonitor : IDisposable
             return;
         }
 
-        ulong applied = _applied.Value;
+        ulong applied = appliedIndex.Value;
         ApplyLag lag = _lag ??= new ApplyLag();
-        lag.Observe(applied, _raft.CommitIndex, _store.LiveKeys, _leases.HasWaitingRenewal);
+        lag.Observe(applied, raft.CommitIndex, store.LiveKeys, leases.HasWaitingRenewal);
         bool isLagging = lag.IsLagging;
         _ticksUntilResume = isLagging ? _graceTicks : Math.Max(0, _ticksUntilResume - 1);
         _pausedTicks = _ticksUntilResume > 0 ? _pausedTicks + 1 : 0;
         _lessor?.SetPaused(_pausedTicks > 0);
         if (_pausedTicks == 1)
         {
-            _log.Warn(
+            environment.Log.Warn(
                 "the leader is slow to apply committed entries, so leases do not expire until it has caught up",
-                [("applied-index", applied), ("commit-index", _raft.CommitIndex)]);
+                [("applied-index", applied), ("commit-index", raft.CommitIndex)]);
         }
 
         _ticksUntilTransfer = Math.Max(0, _ticksUntilTransfer - 1);
@@ -100,8 +85,8 @@ internal sealed class LaggingLeaderMonitor : IDisposable
         foreach (ProgressStatus peer in node.Status().Progress)
         {
             // A follower that is just as slow to apply would be no better as the leader.
-            bool isAhead = peer.Match >= awaited && !(_raft.AppliedIndexOf(peer.Id) < awaited);
-            if (!peer.IsLearner && isAhead && _raft.Connections.IsConnected(peer.Id))
+            bool isAhead = peer.Match >= awaited && !(raft.AppliedIndexOf(peer.Id) < awaited);
+            if (!peer.IsLearner && isAhead && raft.Connections.IsConnected(peer.Id))
             {
                 candidates.Add(peer.Id);
             }
@@ -115,7 +100,7 @@ internal sealed class LaggingLeaderMonitor : IDisposable
         // A transfer blocks proposals while it lasts, so one that fails is retried later and with another member.
         ulong target = candidates[_transfers++ % candidates.Count];
         _ticksUntilTransfer = 2 * _graceTicks;
-        _log.Warn(
+        environment.Log.Warn(
             "transferring leadership because this member cannot apply committed entries in time; check its disk",
             [("transferee-member-id", MemberIds.ToText(target))]);
         node.TransferLeader(target);

@@ -11,8 +11,8 @@ internal static class LearnerPromoter
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     public static void Start(MemberEnvironment environment, ClusterApi cluster) => environment.Tasks.Every(
-        Interval, environment.Clock, () => environment.Tasks.RunAlone(
-            "learner promoter", stopping => PromoteAllAsync(cluster, environment.Log).WaitOrCancelAsync(stopping)));
+        "learner promoter", Interval, environment.Clock,
+        stopping => PromoteAllAsync(cluster, environment.Log).WaitOrCancelAsync(stopping));
 
     // A promotion waits for the Raft loop, which never responds after a stop, so the caller must not wait for it then.
     private static async Task PromoteAllAsync(ClusterApi cluster, ILog log)

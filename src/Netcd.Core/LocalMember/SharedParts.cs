@@ -15,7 +15,7 @@ internal sealed class SharedParts
     {
         var (options, world, files, _, _, metrics, log) = environment;
         Tokens = options.AuthTokens ?? new SimpleTokens(world, options.SimpleTokenTtl);
-        Passwords = new PasswordHashing(world, options.BcryptCost, options.PasswordParallelism);
+        Passwords = new(world, options.BcryptCost, options.PasswordParallelism) { Tasks = environment.Tasks };
         Durations = new RequestDurations(metrics, files.Membership.Release, world.Clock);
         Ids = new RequestIdGenerator(files.MemberId, world.Clock.GetUtcNow());
         RaftMetrics = new RaftMetrics(metrics);

@@ -12,7 +12,7 @@ internal static class V2ExpiryTimer
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     public static void Start(V2Api v2, RaftLoop raft, Proposer proposer, MemberTasks tasks, TimeProvider clock) =>
-        tasks.Every(Interval, clock, () =>
+        tasks.Every("v2 expiry check", Interval, clock, () =>
         {
             if (v2.Store.HasExpiring && raft.View.IsLeader && v2.MayWrite)
             {

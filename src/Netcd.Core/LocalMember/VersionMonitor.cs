@@ -16,6 +16,8 @@ internal sealed class VersionMonitor(
     MemberEnvironment environment, RaftLoop raft, MemberAnnouncer announcer, DowngradeRequests downgrades,
     TimeSpan timeLimit)
 {
+    private const string TaskName = "cluster version monitor";
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
 
     private readonly ClusterMembership _membership = environment.Files.Membership;
@@ -28,22 +30,23 @@ internal sealed class VersionMonitor(
 
     public void Start()
     {
-        environment.Tasks.Every(Interval, environment.Clock, Look);
+        environment.Tasks.Every(TaskName, Interval, environment.Clock, CheckAsync);
         if (environment.Options.DowngradeCheckInterval is { Ticks: > 0 } interval)
         {
-            environment.Tasks.Every(
-                interval, environment.Clock, () => environment.Tasks.RunAlone("downgrade monitor", EndDowngradeAsync));
+            environment.Tasks.Every("downgrade monitor", interval, environment.Clock, EndDowngradeAsync);
         }
     }
 
     /// <summary>Looks now, if this member leads. Thread-safe.</summary>
-    public void Look() => environment.Tasks.RunAlone("cluster version monitor", async stopping =>
+    public void Look() => environment.Tasks.RunAlone(TaskName, CheckAsync);
+
+    private async Task CheckAsync(CancellationToken stopping)
     {
         if (raft.View.IsLeader && Choose(await AskAllAsync(stopping)) is { } version && raft.View.IsLeader)
         {
             await announcer.ProposeClusterVersionAsync(version);
         }
-    });
+    }
 
     private EtcdVersion? Choose(PeerVersions?[] versions)
     {

@@ -13,17 +13,20 @@ internal sealed class CorruptionMonitor(RaftLoop raft, MemberTasks tasks, TimePr
         if (options.CorruptCheckInterval > TimeSpan.Zero)
         {
             log.Info("enabled corruption checking", [("interval", options.CorruptCheckInterval)]);
-            tasks.Every(options.CorruptCheckInterval, clock, () => Begin(checker.CheckNowAsync));
+            Schedule(options.CorruptCheckInterval, checker.CheckNowAsync);
         }
 
         if (options.CompactHashCheck)
         {
             log.Info("enabled compaction hash checking", [("interval", options.CompactHashCheckInterval)]);
-            tasks.Every(options.CompactHashCheckInterval, clock, () => Begin(checker.CheckCompactionsAsync));
+            Schedule(options.CompactHashCheckInterval, checker.CheckCompactionsAsync);
         }
     }
 
-    private void Begin(Func<CancellationToken, Task> check) => tasks.RunAlone("corruption check", async stopping =>
+    private void Schedule(TimeSpan interval, Func<CancellationToken, Task> check) =>
+        tasks.Every("corruption check", interval, clock, stopping => RunAsync(check, stopping));
+
+    private async Task RunAsync(Func<CancellationToken, Task> check, CancellationToken stopping)
     {
         try
         {
@@ -33,5 +36,5 @@ internal sealed class CorruptionMonitor(RaftLoop raft, MemberTasks tasks, TimePr
         {
             log.Warn("skipped the corruption check because the database is damaged", [("error", e.Message)]);
         }
-    });
+    }
 }

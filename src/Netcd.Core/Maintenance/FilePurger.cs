@@ -19,7 +19,7 @@ internal sealed class FilePurger(
         Tell(files.SnapshotPath, "snap.db", options.MaxSnapshots);
         Tell(files.SnapshotPath, "snap", options.MaxSnapshots);
         Tell(files.WalPath, "wal", options.MaxWals);
-        tasks.Every(options.PurgeInterval, world.Clock, Begin);
+        tasks.Every("purge timer", options.PurgeInterval, world.Clock, Begin);
         snapshots.Saved += OnSnapshotSaved;
     }
 

@@ -27,8 +27,6 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
     private static readonly TimeSpan KeptAfterwards = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentQueue<Message> _requests = new();
-    private readonly HashSet<ITimer> _releases = [];
-    private readonly Lock _gate = new();
     private int _inFlight;
     private bool _isOpening;
     private BackendImage? _image;
@@ -63,27 +61,15 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
             return;
         }
 
-        ITimer? timer = null;
-        lock (_gate)
+        Tasks.Run("log retention after a snapshot", async stopping =>
         {
-            timer = clock.CreateTimer(_ => Release(timer!), null, KeptAfterwards, Timeout.InfiniteTimeSpan);
-            _releases.Add(timer);
-        }
+            await clock.DelayAsync(KeptAfterwards, stopping);
+            Interlocked.Decrement(ref _inFlight);
+        });
     }
 
-    /// <summary>Ends the timers.</summary>
-    public void Stop()
-    {
-        lock (_gate)
-        {
-            foreach (ITimer timer in _releases)
-            {
-                timer.Dispose();
-            }
-
-            _releases.Clear();
-        }
-    }
+    /// <summary>Ends the timers of a sender that is used without a member.</summary>
+    public void Stop() => Tasks.Cancel();
 
     /// <summary>Continues with what was requested. Apply loop, between entries.</summary>
     /// <param name="index">Last applied index.</param>
@@ -134,15 +120,5 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
             ("bytes", image.Size + _tree.Length)]);
         image.Transfer.HoldsLog = true;
         peers.SendSnapshot(new OutgoingSnapshot(message, image) { KeyIndex = image.Read.Stamp == 0 ? null : store.TryOpenCheckpoint() });
-    }
-
-    private void Release(ITimer timer)
-    {
-        Interlocked.Decrement(ref _inFlight);
-        lock (_gate)
-        {
-            timer.Dispose();
-            _releases.Remove(timer);
-        }
     }
 }

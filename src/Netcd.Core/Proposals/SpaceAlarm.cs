@@ -11,7 +11,6 @@ namespace Netcd.Core.Proposals;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore alarms)
 {
-    private int _raising;
     private bool _wasRaised;
 
     /// <summary>The owner of the background tasks.</summary>
@@ -20,10 +19,9 @@ public sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore ala
     /// <summary>Proposes the alarm unless one is active or on its way.</summary>
     public void Raise()
     {
-        if (!alarms.IsActive(AlarmType.Nospace) && Interlocked.Exchange(ref _raising, 1) == 0)
+        if (!alarms.IsActive(AlarmType.Nospace))
         {
-            Volatile.Write(ref _wasRaised, true);
-            Tasks.Run("NOSPACE alarm", _ => RaiseAsync());
+            Tasks.RunAlone("NOSPACE alarm", _ => RaiseAsync());
         }
     }
 
@@ -39,7 +37,7 @@ public sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore ala
 
     private async Task RaiseAsync()
     {
+        Volatile.Write(ref _wasRaised, true);
         await ProposeAsync(AlarmRequest.Types.AlarmAction.Activate, memberId);
-        Volatile.Write(ref _raising, 0);
     }
 }

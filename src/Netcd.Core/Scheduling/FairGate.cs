@@ -159,25 +159,14 @@ internal abstract class FairGate
             Volatile.Write(ref _waiting, _queue.Count);
         }
 
-        _ = TimeOutAsync(expired);
+        // The requests must not continue on the caller's loop.
+        _context.Tasks.RunWorker("queue timeout", () => expired.ForEach(TimeOut));
     }
 
-    private async Task TimeOutAsync(List<Ticket> expired)
+    private void TimeOut(Ticket waiter)
     {
-        // The requests must not continue on the caller's loop.
-        await Task.Yield();
-        try
-        {
-            foreach (Ticket waiter in expired)
-            {
-                _context.OnWaited(waiter);
-                waiter.Resume(EtcdError.Timeout);
-            }
-        }
-        catch (Exception e)
-        {
-            _context.OnFault(e);
-        }
+        _context.OnWaited(waiter);
+        waiter.Resume(EtcdError.Timeout);
     }
 
     private void Count(long bytes)
@@ -198,30 +187,22 @@ internal abstract class FairGate
             _workers++;
         }
 
-        _ = WorkAsync();
+        _context.Tasks.RunWorker("queue worker", Work);
     }
 
-    private async Task WorkAsync()
+    private void Work()
     {
-        await Task.Yield();
-        try
+        for (bool isFirst = true; TryTake(isFirst) is { } waiter; isFirst = false)
         {
-            for (bool isFirst = true; TryTake(isFirst) is { } waiter; isFirst = false)
+            _context.OnWaited(waiter);
+            if (waiter.Origin.IsGone)
             {
-                _context.OnWaited(waiter);
-                if (waiter.Origin.IsGone)
-                {
-                    waiter.Resume(EtcdError.RequestCanceled);
-                }
-                else
-                {
-                    Run(waiter);
-                }
+                waiter.Resume(EtcdError.RequestCanceled);
             }
-        }
-        catch (Exception e)
-        {
-            _context.OnFault(e);
+            else
+            {
+                Run(waiter);
+            }
         }
     }
 

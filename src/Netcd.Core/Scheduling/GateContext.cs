@@ -1,3 +1,4 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Scheduling;
@@ -10,7 +11,7 @@ namespace Netcd.Core.Scheduling;
 /// <param name="Refusals">Counts the refused requests.</param>
 /// <param name="Totals">Receives the cost of each flow.</param>
 /// <param name="Maintenance">Slows maintenance down when requests wait.</param>
-/// <param name="OnFault">Called if a worker fails. The member must then stop.</param>
+/// <param name="Tasks">Runs the workers.</param>
 internal sealed record GateContext(
     TimeProvider Clock,
     bool IsFair,
@@ -19,7 +20,7 @@ internal sealed record GateContext(
     Counter Refusals,
     FlowTotals Totals,
     MaintenancePace Maintenance,
-    Action<Exception> OnFault)
+    MemberTasks Tasks)
 {
     /// <summary>Returns the flow under which a request is queued.</summary>
     public Flow QueueOf(in Flow flow) => IsFair ? flow : new Flow("", "", "");

@@ -1,3 +1,4 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Core.World;
 using Netcd.Primitives;
 using Netcd.Telemetry.Metrics;
@@ -27,9 +28,8 @@ internal sealed class RequestScheduler
     /// <param name="isFair">False to keep only the bounds on memory.</param>
     /// <param name="passwordThreads">The number of passwords that are checked at the same time.</param>
     /// <param name="metrics">The registry for the metrics.</param>
-    /// <param name="onFault">Called if a queue fails. The member must then stop.</param>
-    public RequestScheduler(
-        IWorld world, bool isFair, int passwordThreads, MetricRegistry metrics, Action<Exception> onFault)
+    /// <param name="tasks">Runs the workers of the queues.</param>
+    public RequestScheduler(IWorld world, bool isFair, int passwordThreads, MetricRegistry metrics, MemberTasks tasks)
     {
         (World, IsFair) = (world, isFair);
         int processors = Math.Min(world.ProcessorCount, MaxProcessors);
@@ -88,7 +88,7 @@ internal sealed class RequestScheduler
         Func<long> Share(MemoryShare share) => () => world.BytesOf(share);
 
         GateContext ContextOf(string queue) =>
-            new(world.Clock, isFair, waiting, waits.With(queue), refusals.With(queue), Totals, Maintenance, onFault);
+            new(world.Clock, isFair, waiting, waits.With(queue), refusals.With(queue), Totals, Maintenance, tasks);
     }
 
     public IWorld World { get; }

@@ -13,7 +13,7 @@ using AlarmType = Netcd.Protocol.Rpc.AlarmType;
 namespace Netcd.Server.Events;
 
 /// <summary>Writes the changes that one member observes to an <see cref="EventJournal"/>. Thread-safe.</summary>
-internal sealed class EventRecorder : IDisposable
+internal sealed class EventRecorder
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -31,7 +31,6 @@ internal sealed class EventRecorder : IDisposable
     private readonly EtcdMember _member;
     private readonly EventJournal _journal;
     private readonly MetricRegistry _metrics;
-    private readonly ITimer _timer;
     private readonly double[] _storage = new double[StorageEvents.Length];
     private readonly Dictionary<ulong, bool> _isConnected = [];
     private ImmutableArray<AlarmRecord> _alarms;
@@ -50,7 +49,7 @@ internal sealed class EventRecorder : IDisposable
         member.Raft.ViewChanged += OnRaftChanged;
         member.Membership.Changed += OnMembersChanged;
         member.Alarms.Raised += CheckAlarms;
-        _timer = clock.CreateTimer(_ => Poll(), null, Interval, Interval);
+        member.Tasks.Monitor("event recorder", Interval, clock, Poll);
     }
 
     /// <summary>Until the member has caught up, it applies entries whose time it does not know.</summary>
@@ -84,9 +83,6 @@ internal sealed class EventRecorder : IDisposable
             }
         }
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _timer.Dispose();
 
     private static string NameOf(Member? member) =>
         member is { Name.Length: > 0 } ? member.Name : member?.PeerUrls.FirstOrDefault() ?? "";

@@ -1,4 +1,5 @@
 using Netcd.Core.Api;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Scheduling;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Sharing;
@@ -7,7 +8,7 @@ using Netcd.Server.Grpc;
 namespace Netcd.Server.Sharing;
 
 /// <summary>Turns the scheduler's totals into rates for each user, address and prefix. Thread-safe.</summary>
-internal sealed class LoadMeter : IDisposable
+internal sealed class LoadMeter
 {
     private const int Windows = 3;
     private const int MaxRows = 500;
@@ -17,17 +18,16 @@ internal sealed class LoadMeter : IDisposable
     private readonly FlowTotals _current;
     private readonly WatchApi _watches;
     private readonly TimeProvider _clock;
-    private readonly ITimer _timer;
     private readonly long _started;
     private readonly FlowTotals _written = new();
     private readonly Lock _lock = new();
     private readonly List<(long Began, FlowTotals Totals)> _windows;
 
-    public LoadMeter(FlowTotals current, WatchApi watches, TimeProvider clock)
+    public LoadMeter(FlowTotals current, WatchApi watches, MemberTasks tasks, TimeProvider clock)
     {
         (_current, _watches, _clock, _started) = (current, watches, clock, clock.GetTimestamp());
         _windows = [(_started, new())];
-        _timer = clock.CreateTimer(_ => BeginWindow(), null, Window, Window);
+        tasks.Monitor("load meter", Window, clock, BeginWindow);
     }
 
     /// <summary>Raised every five seconds.</summary>
@@ -51,8 +51,6 @@ internal sealed class LoadMeter : IDisposable
 
     /// <summary>Returns the clients that have written the most since the member started.</summary>
     public ClientCost[] Writers() => RatesOf(_written, _started, MaxWriters);
-
-    public void Dispose() => _timer.Dispose();
 
     private ClientCost[] RatesOf(FlowTotals totals, long since, int limit)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Quotas;
 using Netcd.Primitives.Checksums;
 using Netcd.Telemetry.Logging;
@@ -10,7 +11,7 @@ namespace Netcd.Server.Sharing;
 /// Keeps the rules of <c>--quota-file</c> in force. It compares contents instead of modification times, because
 /// Kubernetes replaces the files of a ConfigMap by switching a symbolic link.
 /// </summary>
-internal sealed class QuotaFile : IDisposable
+internal sealed class QuotaFile
 {
     private const int MaxBytes = 1 << 20;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -19,12 +20,12 @@ internal sealed class QuotaFile : IDisposable
     private readonly string _path;
     private readonly Action<QuotaRule[]> _apply;
     private readonly ILog _log;
-    private readonly ITimer? _timer;
     private string? _seen;
     private string? _loaded;
 
     /// <summary>Loads the file and starts to follow it. An empty path means that there are no rules.</summary>
-    public QuotaFile(string path, Action<QuotaRule[]> apply, TimeProvider clock, MetricRegistry metrics, ILog log)
+    public QuotaFile(
+        string path, Action<QuotaRule[]> apply, MemberTasks tasks, TimeProvider clock, MetricRegistry metrics, ILog log)
     {
         (_path, _apply, _log) = (path, apply, log);
         metrics.GaugeFrom(
@@ -33,8 +34,8 @@ internal sealed class QuotaFile : IDisposable
             () => Error.Length > 0 ? 1 : 0);
         if (path.Length > 0)
         {
-            _timer = clock.CreateTimer(_ => Poll(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             Poll();
+            tasks.Monitor("quota file", Interval, clock, Poll);
         }
     }
 
@@ -46,8 +47,6 @@ internal sealed class QuotaFile : IDisposable
 
     /// <exception cref="IOException">The file is missing or invalid.</exception>
     public static QuotaRule[] Read(string path) => path.Length == 0 ? [] : Parse(path, TextOf(path));
-
-    public void Dispose() => _timer?.Dispose();
 
     private static string TextOf(string path)
     {
@@ -107,8 +106,6 @@ internal sealed class QuotaFile : IDisposable
 
             Error = e.Message;
         }
-
-        _timer!.Change(Interval, Timeout.InfiniteTimeSpan);
     }
 
     private void Load(string text)

@@ -21,7 +21,6 @@ internal sealed class QuotaMonitor
     private readonly EtcdMember _member;
     private readonly ILog _log;
     private readonly Lock _lock = new();
-    private Task _measuring = Task.CompletedTask;
     private string[] _logged = [];
 
     public QuotaMonitor(EtcdMember member, MetricRegistry metrics, ILog log)
@@ -58,9 +57,9 @@ internal sealed class QuotaMonitor
             }
 
             LogWarnings();
-            if (_measuring.IsCompleted && Accounts.Count > 0 && !_member.IsRepairing)
+            if (Accounts.Count > 0 && !_member.IsRepairing)
             {
-                _measuring = MeasureAsync().Observe(_log, "quota measurement");
+                _member.Tasks.RunAlone("quota measurement", _ => MeasureAsync());
             }
         }
     }
@@ -115,9 +114,9 @@ internal sealed class QuotaMonitor
         {
             await QuotaUsage.RefreshAsync(Accounts, _member.Scheduler.Work, TimeSpan.Zero);
         }
-        catch (Exception e) when (e is InvalidDatabaseException or ObjectDisposedException)
+        catch (InvalidDatabaseException)
         {
-            // The member reports damage by itself, and a member that has stopped needs no measurement.
+            // The member reports damage by itself.
             return;
         }
     }

@@ -1,9 +1,10 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Rpc.Connections;
 
 namespace Netcd.Server.Sharing;
 
 /// <summary>Notes when this member reached which revision, because revisions have no times. Thread-safe.</summary>
-internal sealed class RevisionTimes : IDisposable
+internal sealed class RevisionTimes(Func<long> currentRevision, MemberTasks tasks, TimeProvider clock)
 {
     /// <summary>When there are more notes, the older ones are thinned out.</summary>
     private const int MaxNotes = 65_536;
@@ -12,24 +13,14 @@ internal sealed class RevisionTimes : IDisposable
     private static readonly Comparer<Note> ByRevision =
         Comparer<Note>.Create(static (a, b) => a.Revision.CompareTo(b.Revision));
 
-    private readonly Func<long> _revision;
-    private readonly TimeProvider _clock;
-    private readonly ITimer _timer;
     private readonly Lock _gate = new();
     private readonly List<Note> _notes = [];
-
-    public RevisionTimes(Func<long> revision, TimeProvider clock)
-    {
-        (_revision, _clock) = (revision, clock);
-        _timer = TimerThread.ForPolling(clock)
-            .CreateTimer(_ => Update(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-    }
 
     /// <summary>Starts the notes. Call it once the member has caught up, because it replays old entries.</summary>
     public void Begin()
     {
         Update();
-        _timer.Change(Interval, Interval);
+        tasks.Monitor("revision times", Interval, TimerThread.ForPolling(clock), Update);
     }
 
     /// <summary>Returns about when a revision was made, or null if that was before the notes began.</summary>
@@ -45,7 +36,7 @@ internal sealed class RevisionTimes : IDisposable
             Update();
             int index = _notes.BinarySearch(new(revision, 0), ByRevision);
             index = index < 0 ? ~index : index;
-            return index == 0 || index == _notes.Count ? null : _clock.GetUtcNow() - AgeOf(_notes[index]);
+            return index == 0 || index == _notes.Count ? null : clock.GetUtcNow() - AgeOf(_notes[index]);
         }
     }
 
@@ -61,14 +52,11 @@ internal sealed class RevisionTimes : IDisposable
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _timer.Dispose();
-
-    private TimeSpan AgeOf(Note note) => _clock.GetElapsedTime(note.At);
+    private TimeSpan AgeOf(Note note) => clock.GetElapsedTime(note.At);
 
     private void Update()
     {
-        long revision = _revision();
+        long revision = currentRevision();
         lock (_gate)
         {
             if (_notes.Count > 0 && _notes[^1].Revision >= revision)
@@ -76,7 +64,7 @@ internal sealed class RevisionTimes : IDisposable
                 return;
             }
 
-            _notes.Add(new(revision, _clock.GetTimestamp()));
+            _notes.Add(new(revision, clock.GetTimestamp()));
             if (_notes.Count > MaxNotes)
             {
                 // The newer half stays exact, because recent mistakes are the ones that get undone.

@@ -22,7 +22,7 @@ namespace Netcd.Server.Sharing;
 /// Serves <c>netcd.Sharing</c>. A member forwards a call to the peer ports of the others, so that one reachable
 /// endpoint is enough to see and limit the clients of the whole cluster.
 /// </summary>
-internal sealed class SharingService : IDisposable
+internal sealed class SharingService
 {
     private readonly EtcdMember _member;
     private readonly CallerAuthenticator _callers;
@@ -39,11 +39,11 @@ internal sealed class SharingService : IDisposable
         _local = new LocalReports(member, metrics, audit, log)
         {
             Throttles = new Throttles(member.Auth, callers, clock),
-            Meter = new LoadMeter(member.Scheduler.Totals, member.Watches, clock),
-            QuotaFile = new QuotaFile(options.Limits.QuotaFile, SetRules, clock, metrics, log),
+            Meter = new LoadMeter(member.Scheduler.Totals, member.Watches, member.Tasks, clock),
+            QuotaFile = new QuotaFile(options.Limits.QuotaFile, SetRules, member.Tasks, clock, metrics, log),
             Quotas = quotas,
             Events = new EventRecorder(member, events, metrics, clock),
-            Times = new RevisionTimes(() => member.Header.Revision, clock),
+            Times = new RevisionTimes(() => member.Header.Revision, member.Tasks, clock),
         };
         Members = new OperatorCalls(member.Members, _local, peers, options);
         PeerEndpoint = new OperatorEndpoint(member.Members, _local);
@@ -80,14 +80,6 @@ internal sealed class SharingService : IDisposable
         table.Unary(SharingCalls.Load, LoadRequest.Parser, LoadAsync);
         table.Unary(SharingCalls.Throttle, ThrottleRequest.Parser, ThrottleAsync);
         table.Unary(SharingCalls.Inspect, InspectRequest.Parser, InspectAsync);
-    }
-
-    public void Dispose()
-    {
-        _local.QuotaFile.Dispose();
-        _local.Events.Dispose();
-        Times.Dispose();
-        Meter.Dispose();
     }
 
     private static void Require(EtcdError error)

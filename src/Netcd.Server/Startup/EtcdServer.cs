@@ -41,7 +41,7 @@ public sealed class EtcdServer : IAsyncDisposable
     private readonly StatefulSetKeeper? _statefulSet;
     private readonly SettingWarnings _warnings;
     private readonly PeerUrlMonitor _address;
-    private readonly IDisposable[] _monitors;
+    private readonly MemberGuard _guard;
     private TaskCompletionSource? _stopped;
 
     // The last step of OpenAsync: connects the opened member to the listeners.
@@ -65,19 +65,9 @@ public sealed class EtcdServer : IAsyncDisposable
             listeners.Status.Begin(member.Members, member.Maintenance);
         }
 
-        var guard = new MemberGuard(member.Members, options.Raft.ElectionTimeout, TimeProvider.System);
-        _api = new ServerApi(member, options, listeners, guard, peers, outputs.Audit, events, metrics, log);
-        _monitors =
-        [
-            guard,
-            new QuorumMonitor(member.Members, options.Cluster.InitialCluster, TimeProvider.System, log)
-            {
-                Address = _address,
-                CertificateFile = options.Tls.Peer.CertFile,
-            },
-            .. options.Classic.IsUsed ? [new ActiveSizeMonitor(member.Members, member.V2, options.Classic.Size, TimeProvider.System, log)] : (IDisposable[])[],
-            .. options.Classic.GraphiteHost is { Length: > 0 } host ? [new GraphiteSender(host, options.Name, peers.Statistics.Timers!, TimeProvider.System, log)] : (IDisposable[])[],
-        ];
+        _guard = new MemberGuard(member.Members, options.Raft.ElectionTimeout, TimeProvider.System);
+        _api = new ServerApi(member, options, listeners, _guard, peers, outputs.Audit, events, metrics, log);
+        StartMonitors(TimeProvider.System);
         peers.Open(listeners.PeerHttp, member, hasAdmin: options.Classic.IsUsed, outputs.Audit, _api.OperatorRoute);
     }
 
@@ -265,6 +255,24 @@ public sealed class EtcdServer : IAsyncDisposable
         }
     }
 
+    private void StartMonitors(TimeProvider clock)
+    {
+        new QuorumMonitor(Member.Members, _options.Cluster.InitialCluster, clock, _log)
+        {
+            Address = _address,
+            CertificateFile = _options.Tls.Peer.CertFile,
+        }.Start(Member.Tasks);
+        if (_options.Classic.IsUsed)
+        {
+            new ActiveSizeMonitor(Member.Members, Member.V2, _options.Classic.Size, clock, _log).Start(Member.Tasks);
+        }
+
+        if (_options.Classic.GraphiteHost is { Length: > 0 } host)
+        {
+            new GraphiteSender(host, _options.Name, _peers.Statistics.Timers!, clock, _log).Start(Member.Tasks);
+        }
+    }
+
     private async Task EndAsync(TimeSpan drain, Func<Task> leaveAsync)
     {
         // Leadership moves first, so that clients which reconnect elsewhere find a leader there.
@@ -272,7 +280,7 @@ public sealed class EtcdServer : IAsyncDisposable
         bool wasLeader = Member.Raft.View.IsLeader;
         _listeners.ClientHttp.Close();
         _listeners.ConsoleHttp.Close();
-        Array.ForEach(_monitors, static monitor => monitor.Dispose());
+        _guard.Dispose();
         Member.V2.Store.Watches.Close();
         await _listeners.Clients.StopAsync(drain);
         await (_statefulSet?.StopAsync() ?? Task.CompletedTask);

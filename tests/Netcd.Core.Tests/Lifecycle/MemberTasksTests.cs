@@ -45,7 +45,7 @@ public sealed class MemberTasksTests
     {
         var clock = new ManualTimeProvider();
         int ticks = 0;
-        _tasks.Every(TimeSpan.FromSeconds(1), clock, () =>
+        _tasks.Every("timer", TimeSpan.FromSeconds(1), clock, () =>
         {
             ticks++;
             _tasks.RunAlone("check", static _ => new TaskCompletionSource().Task);
@@ -58,6 +58,60 @@ public sealed class MemberTasksTests
 
         Assert.Equal(2, ticks);
         Assert.Equal(["check"], _tasks.Running);
+    }
+
+    [Fact]
+    public void A_failed_tick_is_logged_and_the_next_one_runs()
+    {
+        var clock = new ManualTimeProvider();
+        int ticks = 0;
+        _tasks.Every("timer", TimeSpan.FromSeconds(1), clock, () => throw new IOException($"tick{++ticks}"));
+
+        clock.Advance(TimeSpan.FromSeconds(1));
+        clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.True(_log.Has("task=timer error=tick2"));
+    }
+
+    [Fact]
+    public void A_monitor_that_hangs_is_not_started_again_and_is_waited_for()
+    {
+        var clock = new ManualTimeProvider();
+        _tasks.Monitor("hung", TimeSpan.FromSeconds(1), clock, static _ => new TaskCompletionSource().Task);
+
+        clock.Advance(TimeSpan.FromSeconds(1));
+        clock.Advance(TimeSpan.FromSeconds(1));
+        _tasks.Cancel();
+
+        Assert.Equal(["hung"], _tasks.Running);
+        Assert.False(_tasks.WhenIdle().IsCompleted);
+    }
+
+    [Fact]
+    public void Only_monitors_continue_between_a_withdrawal_and_the_stop()
+    {
+        var clock = new ManualTimeProvider();
+        var ticks = new List<string>();
+        _tasks.Every("duty", TimeSpan.FromSeconds(1), clock, () => ticks.Add("duty"));
+        _tasks.Monitor("monitor", TimeSpan.FromSeconds(1), clock, () => ticks.Add("monitor"));
+
+        _tasks.Withdraw();
+        clock.Advance(TimeSpan.FromSeconds(1));
+        _tasks.Cancel();
+        clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(["monitor"], ticks);
+    }
+
+    [Fact]
+    public async Task A_worker_starts_during_a_stop_and_its_failure_is_a_fault()
+    {
+        _tasks.Cancel();
+
+        _tasks.RunWorker("worker", static () => throw new IOException("failed"));
+
+        await _tasks.WhenIdle();
+        Assert.Equal("failed", Assert.Single(_faults).Message);
     }
 
     [Fact]

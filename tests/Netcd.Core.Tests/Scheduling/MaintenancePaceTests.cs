@@ -1,3 +1,4 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Scheduling;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
@@ -11,7 +12,8 @@ public sealed class MaintenancePaceTests
     private readonly StepWorld _world = new() { AvailableMemory = 64 << 20 };
     private readonly RequestScheduler _scheduler;
 
-    public MaintenancePaceTests() => _scheduler = new(_world, isFair: true, 1, new MetricRegistry(), e => throw e);
+    public MaintenancePaceTests() =>
+        _scheduler = new(_world, isFair: true, 1, new MetricRegistry(), MemberTasks.Detached);
 
     private MaintenancePace Pace => _scheduler.Maintenance;
 

@@ -1,3 +1,4 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Scheduling;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
@@ -76,7 +77,7 @@ public sealed class RequestSchedulerTests
     public void Hashes_and_conversions_use_at_most_16_processors(int visible, int used)
     {
         var scheduler =
-            new RequestScheduler(new StepWorld { ProcessorCount = visible }, true, 1, new(), e => throw e);
+            new RequestScheduler(new StepWorld { ProcessorCount = visible }, true, 1, new(), MemberTasks.Detached);
 
         Assert.Equal(used, scheduler.Hashes.Capacity);
         Assert.Equal(used * Create().Conversions.Capacity, scheduler.Conversions.Capacity);
@@ -120,7 +121,7 @@ public sealed class RequestSchedulerTests
     public void Memory_plan_fits_into_the_heap_and_follows_its_limit()
     {
         var world = new StepWorld { AvailableMemory = Heap };
-        ResourcePool pool = new RequestScheduler(world, true, 1, new MetricRegistry(), e => throw e).Uploads;
+        ResourcePool pool = new RequestScheduler(world, true, 1, new MetricRegistry(), MemberTasks.Detached).Uploads;
         long before = pool.Capacity;
 
         world.AvailableMemory *= 4;
@@ -163,7 +164,7 @@ public sealed class RequestSchedulerTests
     }
 
     private static RequestScheduler Create(bool isFair = true, long heap = Heap) =>
-        new(new StepWorld { AvailableMemory = heap }, isFair, 1, new MetricRegistry(), e => throw e);
+        new(new StepWorld { AvailableMemory = heap }, isFair, 1, new MetricRegistry(), MemberTasks.Detached);
 
     private sealed class GoneCalls : ICallInspector
     {

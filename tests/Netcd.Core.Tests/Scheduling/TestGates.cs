@@ -1,4 +1,5 @@
 using Netcd.Core.Scheduling;
+using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Tests.Scheduling;
@@ -13,6 +14,6 @@ internal static class TestGates
         Counter unused = metrics.Counter("unused", "Unused.");
         return new GateContext(
             clock, isFair, new(() => maxWaitingBytes), metrics.Histogram("waits", "Waits.", [1]), unused, new(),
-            new(clock, isFair, unused), e => failures.Add(Task.FromException(e)));
+            new(clock, isFair, unused), new(NullLog.Instance, e => failures.Add(Task.FromException(e))));
     }
 }

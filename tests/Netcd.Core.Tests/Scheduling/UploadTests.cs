@@ -1,3 +1,4 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Metrics;
@@ -14,7 +15,8 @@ public sealed class UploadTests
     private readonly RequestScheduler _scheduler;
     private readonly List<(string Client, bool MayHaveRun)> _aborted = [];
 
-    public UploadTests() => _scheduler = new RequestScheduler(_world, true, 1, new MetricRegistry(), e => throw e);
+    public UploadTests() =>
+        _scheduler = new RequestScheduler(_world, true, 1, new MetricRegistry(), MemberTasks.Detached);
 
     [Fact]
     public async Task Slow_upload_loses_its_turn_and_is_charged_only_for_what_has_arrived()

@@ -1,3 +1,4 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Server.Sharing;
 using Netcd.TestSupport;
 
@@ -12,7 +13,7 @@ public sealed class RevisionTimesTests
     {
         var clock = new ManualTimeProvider();
         long revision = first;
-        using var times = new RevisionTimes(() => revision, clock);
+        var times = new RevisionTimes(() => revision, MemberTasks.Detached, clock);
         times.Begin();
 
         foreach (long next in (long[])[10, 20])

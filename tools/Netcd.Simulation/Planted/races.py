@@ -87,8 +87,8 @@ RACES: list[Bug] = [
             (CORE + "Scheduling/FairGate.cs", "_workers--;", "_workers -= $BUG ? 0 : 1;"),
             (
                 CORE + "Scheduling/FairGate.cs",
-                "Run(waiter);\n                }\n            }",
-                "Run(waiter);\n                }\n            }\n lock (_lock)\n { _workers -= $BUG ? 1 : 0; }",
+                "Run(waiter);\n            }\n        }",
+                "Run(waiter);\n            }\n        }\n lock (_lock)\n { _workers -= $BUG ? 1 : 0; }",
             ),
         ],
     ),

@@ -1,5 +1,7 @@
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Scheduling;
 using Netcd.Stress.Pauses;
+using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Stress.Scenarios;
@@ -74,7 +76,7 @@ internal static class GateScenario
                 metrics.Counter("refusals", "Refusals."),
                 new FlowTotals(),
                 new MaintenancePace(TimeProvider.System, isOn: true, metrics.Counter("pauses", "Pauses.")),
-                round.Fail);
+                new MemberTasks(NullLog.Instance, round.Fail));
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.World;
 
 namespace Netcd.Core.Auth.Passwords;
@@ -34,6 +35,9 @@ public sealed class PasswordHashing : IDisposable
         _cost = cost;
         _parallelism = parallelism;
     }
+
+    /// <summary>The owner of the background tasks.</summary>
+    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
 
     /// <summary>Hashes a password on this thread, which takes long.</summary>
     /// <returns>False when the password is longer than <see cref="Bcrypt.MaxPasswordBytes"/>.</returns>
@@ -97,7 +101,7 @@ public sealed class PasswordHashing : IDisposable
         catch (OutOfMemoryException)
         {
             // The process cannot start a thread. Other passwords may already rely on this one.
-            _ = RunAllOnPoolAsync();
+            Tasks.RunWorker("password", RunAll);
         }
 
         return done.Task;
@@ -122,13 +126,6 @@ public sealed class PasswordHashing : IDisposable
         {
             next();
         }
-    }
-
-    // This task cannot fail, because each password passes its error to its caller.
-    private async Task RunAllOnPoolAsync()
-    {
-        await Task.Yield();
-        RunAll();
     }
 
     private Action? TryTake()

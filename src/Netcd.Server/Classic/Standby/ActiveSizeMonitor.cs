@@ -1,4 +1,5 @@
 using Netcd.Core.Api;
+using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.V2;
 using Netcd.Protocol.Errors;
@@ -8,92 +9,52 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Classic.Standby;
 
 /// <summary>
-/// On the leader: puts the configuration that the flags name into the cluster when it has none, removes a member at random when there
-/// are too many, and those that were silent for too long. Without a configuration in the tree it does nothing.
+/// Keeps the cluster at its active size while this member leads. It removes a random member if there are too many, and
+/// any member that was silent for too long. If the cluster has no size configuration, it stores the one from the flags,
+/// and without either it does nothing.
 /// </summary>
-internal sealed class ActiveSizeMonitor : IDisposable
+internal sealed class ActiveSizeMonitor(ClusterApi cluster, V2Api v2, SizeConfig? wanted, TimeProvider clock, ILog log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly ClusterApi _cluster;
-    private readonly V2Api _v2;
-    private readonly SizeConfig? _wanted;
-    private readonly TimeProvider _clock;
-    private readonly ILog _log;
     private readonly Dictionary<ulong, DateTimeOffset> _lastSeen = [];
-    private readonly CancellationTokenSource _stop = new();
-    private readonly Task _running;
 
-    /// <summary>Begins to look.</summary>
-    /// <param name="cluster">The members.</param>
-    /// <param name="v2">Holds the configuration.</param>
-    /// <param name="wanted">What the flags ask for; null for nothing.</param>
-    /// <param name="clock">Time.</param>
-    /// <param name="log">Log of removals.</param>
-    public ActiveSizeMonitor(ClusterApi cluster, V2Api v2, SizeConfig? wanted, TimeProvider clock, ILog log)
-    {
-        (_cluster, _v2, _wanted, _clock, _log) = (cluster, v2, wanted, clock, log);
-        _running = RunAsync().Observe(log, "active size monitor");
-    }
+    // A change that waits for the cluster must not delay a stop.
+    public void Start(MemberTasks tasks) =>
+        tasks.Every("active size monitor", Interval, clock, stopping => CheckAsync().WaitAsync(stopping));
 
-    /// <summary>Stops looking.</summary>
-    public void Dispose()
+    private async Task CheckAsync()
     {
-        _stop.Cancel();
-        _running.Wait();
-        _stop.Dispose();
-    }
-
-    private async Task RunAsync()
-    {
-        using var timer = new PeriodicTimer(Interval, _clock);
-        try
+        if (!cluster.Raft.IsLeader)
         {
-            while (await timer.WaitForNextTickAsync(_stop.Token))
-            {
-                if (_cluster.Raft.IsLeader)
-                {
-                    // A change that waits for the cluster must not hold up the end.
-                    await LookAsync().WaitAsync(_stop.Token);
-                }
-                else
-                {
-                    // Only a leader hears from all; who becomes one begins anew.
-                    _lastSeen.Clear();
-                }
-            }
+            // Only a leader hears from all members, so a new leader restarts their delays.
+            _lastSeen.Clear();
+            return;
         }
-        catch (OperationCanceledException)
-        {
-            // The server stops.
-        }
-    }
 
-    private async Task LookAsync()
-    {
-        V2Store store = _v2.Store;
+        V2Store store = v2.Store;
         if (store.View.ValueOf(SizeConfig.Key) is null)
         {
-            if (_wanted is not null)
+            if (wanted is not null)
             {
-                await _v2.ProposeAsync(new V2Request { Method = V2Request.Put, Path = SizeConfig.Key, Value = _wanted.ToJson(), PrevExist = false });
+                await v2.ProposeAsync(new V2Request { Method = V2Request.Put, Path = SizeConfig.Key, Value = wanted.ToJson(), PrevExist = false });
             }
 
             return;
         }
 
         SizeConfig config = SizeAdminEndpoint.ConfigOf(store);
-        Member[] others = [.. _cluster.Membership.Voters().Select(id => _cluster.Membership.Find(id)).OfType<Member>().Where(m => m.Id != _cluster.MemberId)];
+        Member[] others = [.. cluster.Membership.Voters().Select(id => cluster.Membership.Find(id)).OfType<Member>().Where(m => m.Id != cluster.MemberId)];
         if (others.Length + 1 > config.ActiveSize)
         {
             await RemoveAsync(others[Random.Shared.Next(others.Length)], "the cluster has more members than its active size");
             return;
         }
 
-        DateTimeOffset now = _clock.GetUtcNow();
+        DateTimeOffset now = clock.GetUtcNow();
         foreach (Member other in others)
         {
-            if (_cluster.IsConnected(other.Id) || !_lastSeen.TryGetValue(other.Id, out DateTimeOffset seen))
+            if (cluster.IsConnected(other.Id) || !_lastSeen.TryGetValue(other.Id, out DateTimeOffset seen))
             {
                 _lastSeen[other.Id] = now;
             }
@@ -107,7 +68,7 @@ internal sealed class ActiveSizeMonitor : IDisposable
 
     private async Task RemoveAsync(Member other, string reason)
     {
-        (EtcdError error, _) = await _cluster.RemoveAsync(other.Id);
-        _log.Warn(error == EtcdError.None ? "removed a member" : "failed to remove a member", [("name", other.Name), ("peer-urls", other.PeerUrls), ("reason", reason), ("error", error == EtcdError.None ? "" : error.Message())]);
+        (EtcdError error, _) = await cluster.RemoveAsync(other.Id);
+        log.Warn(error == EtcdError.None ? "removed a member" : "failed to remove a member", [("name", other.Name), ("peer-urls", other.PeerUrls), ("reason", reason), ("error", error == EtcdError.None ? "" : error.Message())]);
     }
 }

@@ -2,46 +2,22 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Netcd.Core.Lifecycle;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Classic.Timers;
 
-/// <summary>Sends all figures to a Carbon server every two seconds, over a connection of its own each time. What it cannot send is lost.</summary>
-internal sealed class GraphiteSender : IDisposable
+/// <summary>Sends all metrics to a Carbon server every two seconds, on a new connection. It does not retry.</summary>
+/// <exception cref="InvalidDataException">The host is not HOST:PORT, or cannot be resolved.</exception>
+internal sealed class GraphiteSender(string host, string memberName, ClassicTimers timers, TimeProvider clock, ILog log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    private readonly ClassicTimers _timers;
-    private readonly DnsEndPoint _target;
-    private readonly string _prefix;
-    private readonly TimeProvider _clock;
-    private readonly ILog _log;
-    private readonly CancellationTokenSource _stop = new();
-    private readonly Task _running;
+    private readonly DnsEndPoint _target = Resolve(host);
+    private readonly string _prefix = $"etcd.{memberName}.";
 
-    /// <summary>Begins to send.</summary>
-    /// <param name="host">HOST:PORT of the server.</param>
-    /// <param name="name">Name of this member, part of all names sent.</param>
-    /// <param name="timers">What is sent.</param>
-    /// <param name="clock">Time.</param>
-    /// <param name="log">Log of failures.</param>
-    /// <exception cref="InvalidDataException">The address is none, or its host cannot be resolved.</exception>
-    public GraphiteSender(string host, string name, ClassicTimers timers, TimeProvider clock, ILog log)
-    {
-        (_timers, _clock, _log) = (timers, clock, log);
-        _target = Resolve(host);
-        _prefix = $"etcd.{name}.";
-        _running = RunAsync().Observe(log, "graphite sender");
-    }
-
-    /// <summary>Stops sending.</summary>
-    public void Dispose()
-    {
-        _stop.Cancel();
-        _running.Wait();
-        _stop.Dispose();
-    }
+    public void Start(MemberTasks tasks) => tasks.Monitor("graphite sender", Interval, clock, SendAsync);
 
     private static DnsEndPoint Resolve(string host)
     {
@@ -64,25 +40,9 @@ internal sealed class GraphiteSender : IDisposable
         }
     }
 
-    private async Task RunAsync()
+    private async Task SendAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Interval, _clock);
-        try
-        {
-            while (await timer.WaitForNextTickAsync(_stop.Token))
-            {
-                await SendAsync();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The server stops.
-        }
-    }
-
-    private async Task SendAsync()
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         limit.CancelAfter(Interval);
         try
         {
@@ -92,23 +52,23 @@ internal sealed class GraphiteSender : IDisposable
                 rest = rest[await socket.SendAsync(rest, limit.Token)..];
             }
         }
-        catch (Exception e) when (e is SocketException || (e is OperationCanceledException && !_stop.IsCancellationRequested))
+        catch (Exception e) when (e is SocketException || (e is OperationCanceledException && !stopping.IsCancellationRequested))
         {
-            _log.Warn("failed to send metrics to graphite", [("address", $"{_target.Host}:{_target.Port}"), ("error", e.Message)]);
+            log.Warn("failed to send metrics to graphite", [("address", $"{_target.Host}:{_target.Port}"), ("error", e.Message)]);
         }
     }
 
     private string Lines()
     {
         var text = new StringBuilder();
-        long now = _clock.GetUtcNow().ToUnixTimeSeconds();
+        long now = clock.GetUtcNow().ToUnixTimeSeconds();
         void Line(string name, FormattableString value) => text.Append(_prefix).Append(name).Append(' ').Append(FormattableString.Invariant(value)).Append(' ').Append(now).Append('\n');
         foreach ((string name, long value) in ClassicTimers.Gauges())
         {
             Line(name + ".value", $"{value}");
         }
 
-        foreach ((string name, TimerMetric timer) in _timers.Timers)
+        foreach ((string name, TimerMetric timer) in timers.Timers)
         {
             TimerFigures f = timer.Figures();
             Line(name + ".count", $"{f.Count}");

@@ -7,33 +7,18 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Server.Startup.Parts;
 
 /// <summary>Periodically logs which members are unreachable while the cluster has no leader.</summary>
-internal sealed class QuorumMonitor : IDisposable
+internal sealed class QuorumMonitor(ClusterApi cluster, string initialCluster, TimeProvider clock, ILog log)
 {
     private const int LooksBetweenLines = 6;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    private readonly ClusterApi _cluster;
-    private readonly ILog _log;
-    private readonly TimeProvider _clock;
-    private readonly Dictionary<string, string> _founders;
-    private readonly ITimer _timer;
-    private int _looks;
-
-    /// <summary>Starts monitoring.</summary>
-    /// <param name="cluster">This member's view of the cluster.</param>
-    /// <param name="initialCluster">Supplies names for members that have not published theirs yet.</param>
-    /// <param name="clock">Source of the timer.</param>
-    /// <param name="log">The log.</param>
-    public QuorumMonitor(ClusterApi cluster, string initialCluster, TimeProvider clock, ILog log)
-    {
-        _cluster = cluster;
-        _log = log;
-        _clock = clock;
-        _founders = InitialCluster.TryParse(initialCluster, out InitialCluster? founders, out _)
-            ? founders!.Entries.DistinctBy(static f => f.Url).ToDictionary(static f => f.Url, static f => f.Name, StringComparer.Ordinal)
+    // These are the names of members that have not published theirs yet.
+    private readonly Dictionary<string, string> _founders =
+        InitialCluster.TryParse(initialCluster, out InitialCluster? founders, out _)
+            ? founders!.Entries.DistinctBy(static f => f.Url).ToDictionary(static f => f.Url, static f => f.Name)
             : [];
-        _timer = clock.CreateTimer(static state => ((QuorumMonitor)state!).Look(), this, Interval, Interval);
-    }
+
+    private int _looks;
 
     /// <summary>Knows whether this member is at its recorded address.</summary>
     public required PeerUrlMonitor Address { get; init; }
@@ -41,14 +26,12 @@ internal sealed class QuorumMonitor : IDisposable
     /// <summary>The file with this member's peer certificate, or an empty string.</summary>
     public required string CertificateFile { get; init; }
 
-    /// <summary>Stops monitoring.</summary>
-    public void Dispose() => _timer.Dispose();
+    public void Start(MemberTasks tasks) => tasks.Every("quorum monitor", Interval, clock, Look);
 
     private void Look()
     {
         // Early in the replay of the WAL, the member list is too incomplete for any advice.
-        if (_cluster.HasLeader || _cluster.Rules.Status == MemberStatus.DirectoryLost
-            || _cluster.Membership.Find(_cluster.MemberId) is null)
+        if (cluster.HasLeader || cluster.Membership.Find(cluster.MemberId) is null)
         {
             _looks = 0;
             return;
@@ -60,13 +43,13 @@ internal sealed class QuorumMonitor : IDisposable
             return;
         }
 
-        IEnumerable<ulong> lost = _cluster.Membership.Members.Select(static member => member.Id)
-            .Where(id => id != _cluster.MemberId && !_cluster.IsConnected(id));
-        int voters = _cluster.Membership.Voters().Count();
+        IEnumerable<ulong> lost = cluster.Membership.Members.Select(static member => member.Id)
+            .Where(id => id != cluster.MemberId && !cluster.IsConnected(id));
+        int voters = cluster.Membership.Voters().Count();
 
         // If the fault is here, the others are probably running, and a takeover would split the cluster.
         string? advice = AddressAdvice() ?? DateAdvice();
-        _log.Warn(
+        log.Warn(
             "no leader: too few members are reachable; start the missing members or check the network between them", [
             ("missing", missing),
             ("members", voters),
@@ -84,7 +67,7 @@ internal sealed class QuorumMonitor : IDisposable
     {
         try
         {
-            DateTime now = _clock.GetUtcNow().LocalDateTime;
+            DateTime now = clock.GetUtcNow().LocalDateTime;
             using var own = CertificateFile.Length > 0 ? PemFile.Read(CertificateFile).Certificates()[0] : null;
             return own is null || (now >= own.NotBefore && now <= own.NotAfter) ? null
                 : $"the peer certificate is valid from {own.NotBefore:yyyy-MM-dd} to {own.NotAfter:yyyy-MM-dd}, but "
@@ -98,9 +81,9 @@ internal sealed class QuorumMonitor : IDisposable
     }
 
     private IEnumerable<string> Missing() =>
-        from id in _cluster.Membership.Voters()
-        where id != _cluster.MemberId && !_cluster.IsConnected(id)
-        let member = _cluster.Membership.Find(id)
+        from id in cluster.Membership.Voters()
+        where id != cluster.MemberId && !cluster.IsConnected(id)
+        let member = cluster.Membership.Find(id)
         select member is null ? MemberIds.ToText(id) : $"{NameOf(member)} ({string.Join(',', member.PeerUrls)})";
 
     private string NameOf(Member member) =>

@@ -36,8 +36,8 @@ internal sealed class RunningOriginalCheck(EtcdOptions options, EtcdMember membe
 
         Member? self = stored.Find(member.MemberId) ?? member.Membership.View.Find(member.MemberId);
         IEnumerable<string> urls = self?.PeerUrls ?? options.Urls.AdvertisePeer.Select(static url => url.Text);
-        Task asked = Task.WhenAll(urls.Where(url => !IsBoundHere(url)).Select(CheckAsync))
-            .Observe(log, "check for a running original");
+        Task asked = Task.WhenAll(urls.Where(url => !IsBoundHere(url)).Select(CheckAsync));
+        member.Tasks.Run("check for a running original", _ => asked);
         bool hasMoved = self is { ClientUrls.IsEmpty: false }
             && !MemberUrls.SameSet(self.ClientUrls, [.. options.Urls.AdvertiseClient.Select(static url => url.Text)]);
         await asked.WaitAsync(hasMoved ? WaitWithOtherSettings : WaitWithSameSettings, cancellation)
@@ -89,7 +89,8 @@ internal sealed class RunningOriginalCheck(EtcdOptions options, EtcdMember membe
         request.Headers.Add(PeerHeaders.ServerVersion, member.Membership.Release.ToString());
         request.Headers.Add(PeerHeaders.MinClusterVersion, EtcdVersion.MinCluster.ToString());
         request.Headers.Add(PeerHeaders.Instance, http.InstanceId);
-        using var limit = new CancellationTokenSource(Timeout);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(member.Stopping);
+        limit.CancelAfter(Timeout);
         using HttpResponseMessage response = await http.SendAsync(request, limit.Token);
         return response.StatusCode == HttpStatusCode.NotFound
             && PeerResponse.Header(response, PeerHeaders.ClusterId) == MemberIds.ToText(member.ClusterId);

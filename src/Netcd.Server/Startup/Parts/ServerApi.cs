@@ -148,7 +148,6 @@ internal sealed class ServerApi : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _gateway.Dispose();
-        _sharing.Dispose();
         if (_console is not null)
         {
             await _console.DisposeAsync();
