@@ -72,15 +72,12 @@ public static class CertificateTrust
         try
         {
             ParsedCertificate[] presented =
-            [
-                ParsedCertificate.Parse(certificate.RawDataMemory),
-                .. others.Select(static each => KnownIssuers.Parse(each.RawDataMemory)),
-            ];
+                [.. others.Prepend(certificate).Select(static each => KnownCertificates.Parse(each.RawDataMemory))];
             ParsedCertificate? huge = Array.Find(presented, static each => each.Key.RsaBits > MaxPresentedRsaBits);
             Require(huge is null, $"{huge} has an RSA key larger than {MaxPresentedRsaBits} bits");
 
             IEnumerable<string> usages = policy.ApplicationPolicy.Cast<Oid>().Select(static usage => usage.Value ?? "");
-            KnownIssuers.Add(ChainVerifier.Verify(
+            KnownCertificates.Add(ChainVerifier.Verify(
                 presented,
                 [.. anchors.Select(static anchor => anchor.Parsed).OfType<ParsedCertificate>()],
                 [.. usages.DefaultIfEmpty(ChainVerifier.ServerUsage)],

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Netcd.Network.Tls;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
@@ -138,6 +139,32 @@ public sealed class EtcdCertificateTests : IDisposable
         File.WriteAllText(own, PemEncoding.WriteString("CERTIFICATE", Draft.Ca("root", TestKey.P256[3]).Encode()));
 
         Assert.NotEqual("", await server.RefusalAsync(member));
+    }
+
+    [LinuxFact]
+    public void A_certificate_that_was_accepted_is_still_checked_for_its_date_usage_and_CA()
+    {
+        _files.Leaf.Set(Draft.ExtendedUsage, Sequence(Id("1.3.6.1.5.5.7.3.2")));
+        TlsEndpointOptions member = _files.Write();
+        var trusted = new TrustedCertificates(member.TrustedCaFile, NullLog.Instance);
+        using X509Certificate2 leaf = X509CertificateLoader.LoadCertificateFromFile(member.CertFile);
+        using X509Certificate2 otherCa =
+            X509CertificateLoader.LoadCertificate(Draft.Ca("root", TestKey.P256[3]).Encode());
+        X509ChainPolicy later = trusted.PolicyForClients(), replaced = trusted.PolicyForClients();
+        later.VerificationTime = leaf.NotAfter.AddDays(1);
+        replaced.CustomTrustStore[0] = otherCa;
+        Assert.Null(Refusal(trusted.PolicyForClients()));
+
+        Assert.Contains("CN=member was valid until", Refusal(later));
+        Assert.Contains("does not allow serverAuth", Refusal(trusted.PolicyForServers()));
+        Assert.Contains("the signature is not valid", Refusal(replaced));
+        Assert.Null(Refusal(trusted.PolicyForClients()));
+
+        string? Refusal(X509ChainPolicy policy)
+        {
+            using var chain = new X509Chain { ChainPolicy = policy };
+            return CertificateTrust.Refuse(leaf, chain, SslPolicyErrors.None);
+        }
     }
 
     [LinuxFact]

@@ -5,10 +5,10 @@ using Netcd.Rpc.Certificates.Verification;
 namespace Netcd.Rpc.Certificates;
 
 /// <summary>
-/// Keeps the intermediate CAs of accepted chains, so that their keys are imported and their signatures are checked only
-/// once. It keeps no verdict: an entry is used only if it is presented again, and all rules then apply. Thread-safe.
+/// Keeps the certificates of accepted chains, so that they are parsed and their signatures are checked only once. It
+/// keeps no verdict: an entry is used only if it is presented again, and all rules then apply. Thread-safe.
 /// </summary>
-internal static class KnownIssuers
+internal static class KnownCertificates
 {
     private const int Capacity = 256;
 
@@ -18,10 +18,10 @@ internal static class KnownIssuers
     public static ParsedCertificate Parse(ReadOnlyMemory<byte> encoded) =>
         ByHash.TryGetValue(Hash(encoded), out ParsedCertificate? known) ? known : ParsedCertificate.Parse(encoded);
 
-    /// <summary>Remembers the certificates between the leaf and the trust anchor of a valid path.</summary>
+    /// <summary>Remembers the certificates below the trust anchor of a valid path.</summary>
     public static void Add(IReadOnlyList<ParsedCertificate> path)
     {
-        for (int i = 1; i < path.Count - 1; i++)
+        for (int i = 0; i < path.Count - 1; i++)
         {
             if (ByHash.TryAdd(Hash(path[i].Encoded), path[i]) && ByHash.Count > Capacity)
             {
