@@ -28,6 +28,48 @@ public sealed class PortableDiskTests() : RealDiskTests(PortableDisk.Create())
     }
 
     [Fact]
+    public void A_reader_leaves_no_lock_file_behind()
+    {
+        using var folder = new TempFolder();
+        File.WriteAllText(folder["snapshot"], "");
+
+        using (IDiskFile reader = PortableDisk.Create().Open(folder["snapshot"], OpenMode.Read))
+        {
+            Assert.True(reader.TryLock(LockKind.Flock, exclusive: false));
+        }
+
+        Assert.Equal([folder["snapshot"]], Directory.GetFileSystemEntries(folder.Path));
+    }
+
+    [Fact]
+    public void A_second_reader_keeps_writers_out_after_the_first_has_left()
+    {
+        using var folder = new TempFolder();
+        IDisk disk = PortableDisk.Create();
+        using IDiskFile writer = disk.Open(folder["db"], OpenMode.CreateNew);
+        using IDiskFile second = disk.Open(folder["db"], OpenMode.Read);
+
+        using (IDiskFile first = disk.Open(folder["db"], OpenMode.Read))
+        {
+            Assert.True(first.TryLock(LockKind.Flock, exclusive: false));
+            Assert.True(second.TryLock(LockKind.Flock, exclusive: false));
+        }
+
+        Assert.False(writer.TryLock(LockKind.Flock, exclusive: true));
+    }
+
+    [UnixFact]
+    public void Only_a_writer_fails_if_the_lock_file_cannot_be_created()
+    {
+        // A name of the maximum length has the effect of a read-only directory, also for root.
+        using var folder = new TempFolder();
+        using IDiskFile file = PortableDisk.Create().Open(folder[new string('n', 255)], OpenMode.CreateNew);
+
+        Assert.True(file.TryLock(LockKind.Flock, exclusive: false));
+        Assert.ThrowsAny<IOException>(() => file.TryLock(LockKind.Flock, exclusive: true));
+    }
+
+    [Fact]
     public void A_file_takes_the_place_of_one_that_is_locked()
     {
         using var folder = new TempFolder();

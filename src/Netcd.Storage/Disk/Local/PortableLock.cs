@@ -6,13 +6,11 @@ namespace Netcd.Storage.Disk.Local;
 internal sealed class PortableLock : IDisposable
 {
     private const string Suffix = ".lock";
-    private readonly FileStream _file;
+    private readonly FileStream? _file;
+    private readonly bool _removesFile;
 
-    private PortableLock(FileStream file, bool isExclusive)
-    {
-        _file = file;
-        IsExclusive = isExclusive;
-    }
+    private PortableLock(FileStream? file, bool isExclusive, bool removesFile = false) =>
+        (_file, IsExclusive, _removesFile) = (file, isExclusive, removesFile);
 
     public bool IsExclusive { get; }
 
@@ -31,22 +29,35 @@ internal sealed class PortableLock : IDisposable
     public static PortableLock? TryTake(string path, bool isExclusive)
     {
         string name = NameFor(path);
+
+        // Shared holders open the lock file read-only, which would not create it.
+        bool isCreated = !isExclusive && TryCreate(name);
+        if (!isExclusive && !File.Exists(name))
+        {
+            // A snapshot in a read-only directory must stay readable. A writer would have left a lock file.
+            return new(null, isExclusive);
+        }
+
+        FileStream file;
         try
         {
-            if (!isExclusive && !File.Exists(name))
-            {
-                // Shared holders open the lock file read-only, which would not create it.
-                PortableDisk.OpenStream(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
-            }
-
-            return new(isExclusive
+            file = isExclusive
                 ? PortableDisk.OpenStream(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None)
-                : PortableDisk.OpenStream(name, FileMode.Open, FileAccess.Read, FileShare.Read), isExclusive);
+                : PortableDisk.OpenStream(name, FileMode.Open, FileAccess.Read, FileShare.Read);
         }
         catch (IOException) when (File.Exists(name))
         {
             return null;
         }
+
+        // On macOS, opening and locking are two steps, and a reader may have removed the file between them.
+        if (!File.Exists(name))
+        {
+            file.Dispose();
+            return null;
+        }
+
+        return new(file, isExclusive, removesFile: isCreated);
     }
 
     /// <summary>Deletes the lock file of a path that is being renamed or deleted, unless the lock is held.</summary>
@@ -63,7 +74,31 @@ internal sealed class PortableLock : IDisposable
         }
     }
 
-    public void Dispose() => _file.Dispose();
+    /// <summary>Releases the lock. A reader removes a lock file that it has created, unless others hold it.</summary>
+    public void Dispose()
+    {
+        _file?.Dispose();
+        if (_removesFile && _file is { Name: var name })
+        {
+            TryOpen(() => new(name, FileMode.Open, FileAccess.Read, FileShare.None, 0, FileOptions.DeleteOnClose));
+        }
+    }
+
+    private static bool TryCreate(string name) => !File.Exists(name)
+        && TryOpen(() => PortableDisk.OpenStream(name, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite));
+
+    private static bool TryOpen(Func<FileStream> open)
+    {
+        try
+        {
+            open().Dispose();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private static string NameFor(string path) => Path.Join(Path.GetDirectoryName(path), $".{Path.GetFileName(path)}{Suffix}");
 }
