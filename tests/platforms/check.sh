@@ -114,10 +114,23 @@ fi
 jobs -p | xargs kill -9
 wait 2>/dev/null
 
+# run_tests ASSEMBLY LOG: Wine sometimes completes an accept without the client's address, which crashes .NET's own
+# socket code. Only a run that ends in this way, without a failed test, is repeated.
+run_tests() {
+  local attempt
+  for attempt in 1 2 3; do
+    run runner/TestRunner "$1" "${exclusions[@]}" &>"$2" && return
+    [[ $platform == windows ]] && ! grep -aq '^FAILED' "$2" &&
+      grep -aq '^Unhandled exception.*SocketAddress is an invalid size' "$2" || return 1
+    echo "${1##*/}: attempt $attempt crashed while Wine accepted a connection" >&2
+  done
+  return 1
+}
+
 status=0
 for project in "${projects[@]}"; do
   assembly=$(realpath --relative-to . "$tests/Netcd.$project.Tests/bin/Release/net10.0/Netcd.$project.Tests.dll")
-  run runner/TestRunner "$assembly" "${exclusions[@]}" &>"$project.log" || status=1
+  run_tests "$assembly" "$project.log" || status=1
   grep -aE '^FAILED|\.dll: [0-9]+ tests' "$project.log" || echo "$project: no result; see $PWD/$project.log"
 done
 exit "$status"

@@ -17,6 +17,12 @@ public sealed class TransferServer : IAsyncLifetime, ICollectionFixture<Transfer
 
     public async Task InitializeAsync()
     {
+        // Other systems skip the tests that use the server, but still create this fixture.
+        if (!OperatingSystem.IsLinux())
+        {
+            return;
+        }
+
         _process = await EtcdProcess.StartAsync(
             NetcdServer.Path, new EtcdOptions { Arguments = ["--max-txn-ops=100", "--max-request-bytes=500000"] });
         Client = new EtcdClient(
@@ -25,8 +31,8 @@ public sealed class TransferServer : IAsyncLifetime, ICollectionFixture<Transfer
 
     public async Task DisposeAsync()
     {
-        await Client.DisposeAsync();
-        await _process.DisposeAsync();
+        await (Client?.DisposeAsync() ?? default);
+        await (_process?.DisposeAsync() ?? default);
     }
 
     /// <summary>Turns pairs such as <c>a=1</c> into lines of an import.</summary>

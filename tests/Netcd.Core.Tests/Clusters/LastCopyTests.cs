@@ -127,7 +127,7 @@ public sealed class LastCopyTests
 
         new SnapshotRestore(options, First.Disk, First.Clock, First.Log).Run();
 
-        Assert.True(First.Log.Has("etcdutl recover /data "));
+        Assert.True(First.Log.Has($"etcdutl recover {Path.DirectorySeparatorChar}data "));
     }
 
     [Fact]
