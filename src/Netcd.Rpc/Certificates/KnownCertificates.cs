@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
+using System.Text;
 using Netcd.Rpc.Certificates.Verification;
 
 namespace Netcd.Rpc.Certificates;
@@ -11,24 +11,26 @@ namespace Netcd.Rpc.Certificates;
 internal static class KnownCertificates
 {
     private const int Capacity = 256;
+    private const int MaxBytesEach = 4096;
 
-    private static readonly ConcurrentDictionary<string, ParsedCertificate> ByHash = [];
+    private static readonly ConcurrentDictionary<string, ParsedCertificate> Entries = [];
 
     /// <inheritdoc cref="ParsedCertificate.Parse"/>
     public static ParsedCertificate Parse(ReadOnlyMemory<byte> encoded) =>
-        ByHash.TryGetValue(Hash(encoded), out ParsedCertificate? known) ? known : ParsedCertificate.Parse(encoded);
+        Entries.TryGetValue(KeyOf(encoded), out ParsedCertificate? known) ? known : ParsedCertificate.Parse(encoded);
 
-    /// <summary>Remembers the certificates below the trust anchor of a valid path.</summary>
+    /// <summary>Remembers a valid path, including its trust anchor, which many clients also present.</summary>
     public static void Add(IReadOnlyList<ParsedCertificate> path)
     {
-        for (int i = 0; i < path.Count - 1; i++)
+        foreach (ParsedCertificate each in path.Where(static each => each.Encoded.Length <= MaxBytesEach))
         {
-            if (ByHash.TryAdd(Hash(path[i].Encoded), path[i]) && ByHash.Count > Capacity)
+            if (Entries.TryAdd(KeyOf(each.Encoded), each) && Entries.Count > Capacity)
             {
-                ByHash.Clear();
+                Entries.Clear();
             }
         }
     }
 
-    private static string Hash(ReadOnlyMemory<byte> encoded) => Convert.ToHexString(SHA256.HashData(encoded.Span));
+    // Latin-1 maps each byte to one character, so only identical certificates have the same key.
+    private static string KeyOf(ReadOnlyMemory<byte> encoded) => Encoding.Latin1.GetString(encoded.Span);
 }
