@@ -14,7 +14,11 @@ internal static class Product
         typeof(Product).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(static a => a.Key == "RepositoryRoot").Value!);
 
     /// <summary>Pages that explain the code by its names.</summary>
-    public static IReadOnlyList<string> DesignPages { get; } = ["docs/internals/architecture.md", "docs/internals/simulation.md", "CONTRIBUTING.md"];
+    public static IReadOnlyList<string> DesignPages { get; } =
+    [
+        "docs/internals/architecture.md", "docs/internals/simulation.md", "tools/Netcd.Simulation/README.md",
+        "CONTRIBUTING.md",
+    ];
 
     /// <summary>Types that are not nested; generated ones are left out.</summary>
     public static IReadOnlyList<TypeDefinition> Types => LoadedTypes.Value;

@@ -5,7 +5,7 @@ import "fmt"
 // Kind is a way in which a run can fail.
 type Kind string
 
-// docs/internals/workloads.md explains each kind.
+// tools/workloads/README.md explains each kind.
 const (
 	Crash          Kind = "crash"
 	OutOfMemory    Kind = "out-of-memory"
