@@ -132,8 +132,13 @@ public sealed class EtcdServer : IAsyncDisposable
             {
                 AuthTokens = AuthTokenSettings.Build(options.Auth, dependencies.ExpiryClock, log),
                 Discovery = InitialClusterSource.Of(options, log),
-                TrustsFirstStart = dependencies.Peers is not null,
             };
+            if (dependencies.Peers is not null)
+            {
+                // No name server knows the members of a cluster in memory, and asking one can take minutes.
+                settings = settings with { TrustsFirstStart = true, PeerUrlComparer = ExactUrls.Instance };
+            }
+
             EtcdMember member = await EtcdMember.OpenAsync(settings, world, peers.Transport, peers.Calls, metrics, log, cancellation);
             V2ContentCheck.Check(ReleaseDefaults.V2Deprecation(options, member.Members.Release), member.V2.Store);
             return new EtcdServer(options, member, world, peers, listeners, outputs, dependencies.Events, log, metrics);
