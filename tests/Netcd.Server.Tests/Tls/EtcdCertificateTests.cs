@@ -168,6 +168,33 @@ public sealed class EtcdCertificateTests : IDisposable
     }
 
     [LinuxFact]
+    public void A_presented_RSA_key_may_have_at_most_8192_bits()
+    {
+        Assert.Null(Refusal(8192));
+        Assert.Contains("CN=member has an RSA key larger than 8192 bits", Refusal(8200));
+
+        static string? Refusal(int bits)
+        {
+            DateTimeOffset from = DateTimeOffset.UtcNow.AddDays(-1), until = from.AddDays(2);
+            using var caKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            var caRequest = new CertificateRequest("CN=root", caKey, HashAlgorithmName.SHA256);
+            caRequest.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+            using X509Certificate2 ca = caRequest.CreateSelfSigned(from, until);
+
+            // Generating such a key takes many seconds, and only its size matters.
+            using var key = RSA.Create(
+                new RSAParameters { Modulus = [.. Enumerable.Repeat((byte)0xFF, bits / 8)], Exponent = [1, 0, 1] });
+            var request = new CertificateRequest(new("CN=member"), new PublicKey(key), HashAlgorithmName.SHA256);
+            using X509Certificate2 leaf =
+                request.Create(ca.SubjectName, X509SignatureGenerator.CreateForECDsa(caKey), from, until, [1]);
+            using var chain = new X509Chain();
+            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+            chain.ChainPolicy.CustomTrustStore.Add(ca);
+            return CertificateTrust.Refuse(leaf, chain, SslPolicyErrors.None);
+        }
+    }
+
+    [LinuxFact]
     public async Task Revoking_the_serial_number_that_the_root_also_has_does_not_affect_other_certificates()
     {
         _files.Leaf.Serial = 2;
