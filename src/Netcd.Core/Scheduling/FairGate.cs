@@ -13,7 +13,7 @@ namespace Netcd.Core.Scheduling;
 /// <para>
 /// Invariants: every waiting request is resumed exactly once, and never under the lock. While requests wait and there
 /// is room, a worker runs, so a subclass must call <see cref="Wake"/> after it has made room. The waiting requests
-/// hold a bounded amount of memory, and only the longest flow is refused to keep that bound.
+/// hold a bounded amount of memory, and only the heaviest client is refused to keep that bound.
 /// </para>
 /// </remarks>
 internal abstract class FairGate
@@ -21,7 +21,6 @@ internal abstract class FairGate
     private readonly GateContext _context;
     private readonly Lock _lock = new();
     private readonly FairQueue<Ticket> _queue = new();
-    private long _waitingBytes;
     private int _waiting;
     private int _workers;
 
@@ -32,18 +31,6 @@ internal abstract class FairGate
     {
         _context = context;
         context.Memory.Register(this);
-    }
-
-    /// <summary>About how much memory the client with the most waiting requests holds here.</summary>
-    public long HeaviestBytes
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _queue.Count > 0 ? _waitingBytes / _queue.Count * _queue.MostOfOneClient : 0;
-            }
-        }
     }
 
     /// <summary>The number of waiting requests.</summary>
@@ -60,6 +47,15 @@ internal abstract class FairGate
 
     /// <summary>Whether a flow's only request may start a worker beyond <see cref="MaxWorkers"/>.</summary>
     protected virtual bool HasSpareWorker(int workers) => false;
+
+    /// <summary>Returns how many requests of a client wait here.</summary>
+    public int CountOf(string client)
+    {
+        lock (_lock)
+        {
+            return _queue.CountOf(client);
+        }
+    }
 
     /// <summary>Queues a request. Await the result exactly once.</summary>
     /// <param name="origin">The call, which is dropped if its caller leaves.</param>
@@ -93,11 +89,12 @@ internal abstract class FairGate
     public void Enqueue(Ticket waiter)
     {
         waiter.QueuedAt = _context.Clock.GetTimestamp();
+        Flow flow = _context.QueueOf(waiter.Flow);
         bool isNewFlow;
         lock (_lock)
         {
-            isNewFlow = _queue.Enqueue(_context.QueueOf(waiter.Flow), waiter, waiter.Cost, waiter.HasBegun) == 1;
-            Count(waiter.Bytes);
+            isNewFlow = _queue.Enqueue(flow, waiter, waiter.Cost, waiter.HasBegun) == 1;
+            _context.Memory.Add(flow.Client, waiter.Bytes);
             _oldest = Math.Min(_oldest, waiter.WriteSince ?? waiter.QueuedAt);
 
             // The fence pairs with the one before Wake, so that one side always sees the other.
@@ -105,22 +102,22 @@ internal abstract class FairGate
         }
 
         StartWorker(isNewFlow);
-        _context.Memory.RefuseExcess();
+        _context.Memory.RefuseExcess(flow.Client);
     }
 
-    /// <summary>Refuses the newest request of the longest flow, and returns false if none waits.</summary>
-    public bool TryRefuse()
+    /// <summary>Refuses the newest request of a client's longest flow, and returns false if it has none.</summary>
+    public bool TryRefuse(string client)
     {
         Ticket refused;
         lock (_lock)
         {
-            if (_queue.Count == 0)
+            if (_queue.CountOf(client) == 0)
             {
                 return false;
             }
 
-            refused = _queue.DropFromLongest();
-            Count(-refused.Bytes);
+            refused = _queue.DropFromLongest(client);
+            ReleaseMemory(refused);
             Volatile.Write(ref _waiting, _queue.Count);
         }
 
@@ -155,7 +152,7 @@ internal abstract class FairGate
                 _oldest = since < cutoff ? _oldest : Math.Min(_oldest, since);
                 return since < cutoff;
             });
-            Count(-expired.Sum(static waiter => (long)waiter.Bytes));
+            expired.ForEach(ReleaseMemory);
             Volatile.Write(ref _waiting, _queue.Count);
         }
 
@@ -169,11 +166,8 @@ internal abstract class FairGate
         waiter.Resume(EtcdError.Timeout);
     }
 
-    private void Count(long bytes)
-    {
-        _waitingBytes += bytes;
-        _context.Memory.Add(bytes);
-    }
+    private void ReleaseMemory(Ticket waiter) =>
+        _context.Memory.Add(_context.QueueOf(waiter.Flow).Client, -waiter.Bytes);
 
     private void StartWorker(bool isNewFlow)
     {
@@ -217,7 +211,7 @@ internal abstract class FairGate
             }
 
             Ticket waiter = _queue.Dequeue();
-            Count(-waiter.Bytes);
+            ReleaseMemory(waiter);
             Volatile.Write(ref _waiting, _queue.Count);
             return waiter;
         }

@@ -21,8 +21,8 @@ internal sealed class FairQueue<T>
     /// <summary>The number of items.</summary>
     public int Count => _root.Count;
 
-    /// <summary>The number of items of the client that has the most. The queue must not be empty.</summary>
-    public int MostOfOneClient => _root.Children.Values.Max(static client => client.Count);
+    /// <summary>Returns the number of items of a client.</summary>
+    public int CountOf(string client) => _root.Children.GetValueOrDefault(client)?.Count ?? 0;
 
     /// <summary>Adds an item, whose flow is charged <paramref name="cost"/> when the item is taken.</summary>
     /// <returns>The number of items that the flow now has.</returns>
@@ -53,8 +53,8 @@ internal sealed class FairQueue<T>
         return Dequeue(_root, 0).Item;
     }
 
-    /// <summary>Takes the newest item of the flow that has the most. The queue must not be empty.</summary>
-    public T DropFromLongest() => DropFromLongest(_root, 0).Item;
+    /// <summary>Takes the newest item of a client's longest flow. The client must have an item.</summary>
+    public T DropFromLongest(string client) => DropFromLongest(_root, _root.Children[client], 1).Item;
 
     /// <summary>Takes the items that match, without charging their flows.</summary>
     public List<T> RemoveAll(Func<T, bool> matches)
@@ -84,15 +84,11 @@ internal sealed class FairQueue<T>
     private static string KeyOf(in Flow flow, int level) =>
         level == 0 ? flow.Client : level == 1 ? flow.Connection : flow.Prefix;
 
-    private static (T Item, long Cost) DropFromLongest(Node node, int level)
+    private static (T Item, long Cost) DropFromLongest(Node node, Node child, int childLevel)
     {
-        if (level == Levels)
-        {
-            return node.Take(node.Items.Last!);
-        }
-
-        Node child = node.Children.Values.MaxBy(static other => (other.Count, other.Arrival))!;
-        (T item, long cost) = DropFromLongest(child, level + 1);
+        (T item, long cost) = childLevel == Levels
+            ? child.Take(child.Items.Last!)
+            : DropFromLongest(child, child.LongestChild(), childLevel + 1);
         node.Add(-1, -cost);
         if (child.Count == 0)
         {
@@ -208,6 +204,8 @@ internal sealed class FairQueue<T>
             Order.Enqueue(child, child.Rank);
             return child;
         }
+
+        public Node LongestChild() => Children.Values.MaxBy(static child => (child.Count, child.Arrival))!;
 
         /// <summary>Removes a child. The caller takes it out of <see cref="Order"/>.</summary>
         public void RemoveChild(Node child)

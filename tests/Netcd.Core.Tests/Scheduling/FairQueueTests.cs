@@ -161,11 +161,15 @@ public sealed class FairQueueTests
             }
 
             bool drops = random.Next(4) == 0;
-            var item = drops ? queue.DropFromLongest() : queue.Dequeue();
+            string client = model[random.Next(model.Count)].Flow.Client;
+            var ofClient = model.Where(other => other.Flow.Client == client);
+            Assert.Equal(ofClient.Count(), queue.CountOf(client));
+            var item = drops ? queue.DropFromLongest(client) : queue.Dequeue();
             var ofFlow = model.Where(other => other.Flow == item.Flow);
-            var lengths = model.CountBy(other => other.Flow.Client).ToDictionary();
+            var lengths = ofClient.CountBy(other => other.Flow.Connection).ToDictionary();
             Assert.Equal(drops ? ofFlow.Last() : ofFlow.First(), item);
-            Assert.True(!drops || lengths[item.Flow.Client] == lengths.Values.Max());
+            Assert.True(
+                !drops || (item.Flow.Client == client && lengths[item.Flow.Connection] == lengths.Values.Max()));
             queue.Charge(item.Flow, random.Next(100));
             model.Remove(item);
             Assert.Equal(model.Count, queue.Count);

@@ -118,6 +118,47 @@ public sealed class RequestSchedulerTests
     }
 
     [Fact]
+    public void Client_that_is_spread_over_several_queues_is_refused_by_its_total()
+    {
+        RequestScheduler scheduler = Create();
+        scheduler.Writes.Enter((int)Heap);
+        _ = scheduler.Responses.ReserveAsync(default, Greedy, Heap).AsTask();
+
+        Task[] greedy =
+        [
+            .. new int[10].Select(async _ => await scheduler.Writes.WaitAsync(default, Greedy)),
+            .. new int[10].Select(_ => scheduler.Responses.ReserveAsync(default, Greedy, Heap).AsTask()),
+        ];
+        Task[] modest = [.. new int[14].Select(async _ => await scheduler.Writes.WaitAsync(default, Modest))];
+
+        Assert.Equal((2, 0), (greedy.Count(call => call.IsCompleted), modest.Count(call => call.IsCompleted)));
+    }
+
+    [Fact]
+    public void Client_with_few_large_requests_is_refused_before_one_with_more_small_ones()
+    {
+        WriteWindow writes = Create().Writes;
+        writes.Enter((int)Heap);
+
+        Task[] greedy = [.. new int[2].Select(async _ => await writes.WaitAsync(default, Greedy, 1, 52 << 10))];
+        Task[] modest = [.. new int[8].Select(async _ => await writes.WaitAsync(default, Modest))];
+
+        Assert.Equal((1, 0), (greedy.Count(call => call.IsCompleted), modest.Count(call => call.IsCompleted)));
+    }
+
+    [Fact]
+    public void Among_equal_clients_the_last_to_arrive_is_refused()
+    {
+        WriteWindow writes = Create().Writes;
+        writes.Enter((int)Heap);
+
+        Task[] calls =
+            [.. Enumerable.Range(0, 34).Select(async i => await writes.WaitAsync(default, new Flow($"{i}", "", "")))];
+
+        Assert.Equal([32, 33], Enumerable.Range(0, calls.Length).Where(i => calls[i].IsCompleted));
+    }
+
+    [Fact]
     public void Memory_plan_fits_into_the_heap_and_follows_its_limit()
     {
         var world = new StepWorld { AvailableMemory = Heap };

@@ -67,7 +67,7 @@ public sealed class StreamingJsonTests : IAsyncLifetime
         await Soon.TrueAsync(() => Pool.Waiting == 2);
 
         await Soon.Async(_server.Channel.UnaryAsync(Range, All.ToByteArray()).AsTask());
-        Assert.True(Pool.TryRefuse());
+        Assert.True(Pool.TryRefuse("127.0.0.1"));
         full.Dispose();
 
         Assert.Contains("etcdserver: too many requests", await Soon.Async(refused));

@@ -55,7 +55,7 @@ public sealed class HttpQueueTests : IAsyncLifetime
             full.Dispose();
             spare.Dispose();
             await Soon.TrueAsync(() => pool.Waiting == 1);
-            Assert.True(pool.TryRefuse());
+            Assert.True(pool.TryRefuse("127.0.0.1"));
             using HttpResponseMessage refusal = await Soon.Async(sent);
             Assert.Contains("etcdserver: too many requests", await refusal.Content.ReadAsStringAsync());
         }

@@ -53,6 +53,7 @@ public sealed class KnownSeedsTests
     [InlineData("wide-damage", 482931055, "two followers waited forever for a damaged leader to confirm their repair")]
     [InlineData("wide-damage", 92097805, "a checker expected a member to catch up although every snapshot was damaged")]
     [InlineData("releases", 482931069, "a checker overlooked an upgrade in a snapshot that was not applied yet")]
+    [InlineData("greedy", 1001978384, "a modest client was refused because a greedy one was spread over two queues")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

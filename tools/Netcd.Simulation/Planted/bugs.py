@@ -70,8 +70,8 @@ BUGS = [
     # Overload
     ("writes-never-wait", "writes are proposed although the window is full", "greedy", [
         (CORE + "Api/WriteAdmission.cs", "&& scheduler.Writes.IsOpen)", "&& ($BUG || scheduler.Writes.IsOpen))")]),
-    ("refuses-the-modest", "a full queue refuses its shortest flow", "greedy", [
-        (CORE + "Scheduling/FairQueue.cs", "(other.Count, other.Arrival)", "($BUG ? -other.Count : other.Count, other.Arrival)")]),
+    ("refuses-the-modest", "a full queue refuses its lightest client", "greedy", [
+        (CORE + "Scheduling/QueueMemory.cs", "client => client.Value", "client => $BUG ? -client.Value : client.Value")]),
 
     # Elections and replication
     ("vote-without-log-check", "a candidate with an outdated log gets votes", "crash-disk,partition", [
