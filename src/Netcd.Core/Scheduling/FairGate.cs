@@ -48,15 +48,6 @@ internal abstract class FairGate
     /// <summary>Whether a flow's only request may start a worker beyond <see cref="MaxWorkers"/>.</summary>
     protected virtual bool HasSpareWorker(int workers) => false;
 
-    /// <summary>Returns how many requests of a client wait here.</summary>
-    public int CountOf(string client)
-    {
-        lock (_lock)
-        {
-            return _queue.CountOf(client);
-        }
-    }
-
     /// <summary>Queues a request. Await the result exactly once.</summary>
     /// <param name="origin">The call, which is dropped if its caller leaves.</param>
     /// <param name="flow">The flow that the request belongs to.</param>
@@ -94,7 +85,7 @@ internal abstract class FairGate
         lock (_lock)
         {
             isNewFlow = _queue.Enqueue(flow, waiter, waiter.Cost, waiter.HasBegun) == 1;
-            _context.Memory.Add(flow.Client, waiter.Bytes);
+            _context.Memory.Add(this, flow.Client, waiter.Bytes);
             _oldest = Math.Min(_oldest, waiter.WriteSince ?? waiter.QueuedAt);
 
             // The fence pairs with the one before Wake, so that one side always sees the other.
@@ -167,7 +158,7 @@ internal abstract class FairGate
     }
 
     private void ReleaseMemory(Ticket waiter) =>
-        _context.Memory.Add(_context.QueueOf(waiter.Flow).Client, -waiter.Bytes);
+        _context.Memory.Add(this, _context.QueueOf(waiter.Flow).Client, -waiter.Bytes);
 
     private void StartWorker(bool isNewFlow)
     {

@@ -147,6 +147,20 @@ public sealed class RequestSchedulerTests
     }
 
     [Fact]
+    public void Client_is_refused_in_the_queue_where_it_holds_the_most_memory()
+    {
+        RequestScheduler scheduler = Create();
+        scheduler.Writes.Enter((int)Heap);
+        _ = scheduler.Responses.ReserveAsync(default, Greedy, Heap).AsTask();
+
+        Task[] large =
+            [.. new int[2].Select(async _ => await scheduler.Writes.WaitAsync(default, Greedy, 1, 52 << 10))];
+        Task[] small = [.. new int[8].Select(_ => scheduler.Responses.ReserveAsync(default, Greedy, Heap).AsTask())];
+
+        Assert.Equal((1, 0), (large.Count(call => call.IsCompleted), small.Count(call => call.IsCompleted)));
+    }
+
+    [Fact]
     public void Among_equal_clients_the_last_to_arrive_is_refused()
     {
         WriteWindow writes = Create().Writes;
