@@ -61,11 +61,19 @@ run_test() {
   echo "$name $(sed -nE "s/^--- (PASS|FAIL|SKIP): $name .*/\1/p" "$log" | tail -1)" | tee -a "$work/results" >&2
 }
 
+# After a test has passed, etcd looks for leaked goroutines in the test's own process. Its list of harmless ones lacks
+# those in which newer Go releases run finalizers, so a test would fail if one happened to be running.
+ignore_finalizer_goroutines() {
+  local harmless='strings.Contains(stack, "runtime.runFinalizers(") || strings.Contains(stack, "runtime.runCleanups(")'
+  sed -i "s/if stack == \"\" ||\$/& $harmless ||/" "$tests/../client/pkg/testutil/leak.go"
+}
+
 e2e() {
   local regex=${1:-.} expected=$here/etcd-tests-expected.txt name
   # The tests expect the output of 3.5, and a new cluster would emulate the newest release.
   export ETCD_EMULATED_VERSION=${ETCD_EMULATED_VERSION:-3.5}
   echo "building the tests" >&2
+  ignore_finalizer_goroutines
   (cd "$tests/e2e" && "$GOROOT/bin/go" test -c -o "$work/e2e.test" .)
   mkdir "$work/tmp" "$work/logs"
   : >"$work/results"
