@@ -55,12 +55,9 @@ internal sealed class BackendRequests
     {
         lock (_gate)
         {
+            // Even an empty list is replaced. Callers that arrive during this commit must wait for the next one.
             List<TaskCompletionSource> commits = _commits;
-            if (commits.Count > 0)
-            {
-                _commits = [];
-            }
-
+            _commits = [];
             return commits;
         }
     }

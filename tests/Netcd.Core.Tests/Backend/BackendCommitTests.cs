@@ -46,6 +46,57 @@ public class BackendCommitTests
     }
 
     [Fact]
+    public void A_commit_that_is_forced_during_another_waits_for_its_own_writes()
+    {
+        using var fixture = new StoreFixture();
+        Task? forced = null;
+        bool? wasCompletedEarly = null;
+        fixture.Put("a", "1");
+        fixture.Backend.BeforeCommit = () =>
+        {
+            if (forced is null)
+            {
+                fixture.Put("b", "2");
+                forced = fixture.Backend.ForceCommitAsync();
+            }
+            else
+            {
+                wasCompletedEarly ??= forced.IsCompleted;
+            }
+        };
+
+        // The timer starts the first commit, so no caller waits for that one.
+        fixture.Pass(110);
+
+        Assert.False(wasCompletedEarly);
+        Assert.True(forced!.IsCompletedSuccessfully);
+        Assert.Equal(2ul, fixture.Backend.DurableIndex);
+    }
+
+    [Fact]
+    public void A_commit_that_is_forced_during_another_fails_if_its_own_writes_fail()
+    {
+        var fixture = new StoreFixture();
+        Task? forced = null;
+        fixture.Put("a", "1");
+        fixture.Backend.BeforeCommit = () =>
+        {
+            if (forced is not null)
+            {
+                throw new IOException("the disk failed");
+            }
+
+            fixture.Put("b", "2");
+            forced = fixture.Backend.ForceCommitAsync();
+        };
+
+        Assert.Throws<IOException>(() => fixture.Pass(110));
+
+        Assert.Equal(1ul, fixture.Backend.DurableIndex);
+        Assert.True(forced!.IsFaulted);
+    }
+
+    [Fact]
     public void An_entry_without_effects_moves_the_index_with_the_next_commit()
     {
         using var fixture = new StoreFixture();
