@@ -10,6 +10,7 @@ var scenarios = new Dictionary<string, Action<Round>>
     ["tool-loops"] = LoopScenario.RunInTool,
     ["index"] = IndexScenario.Run,
     ["gate"] = GateScenario.Run,
+    ["backend"] = BackendScenario.Run,
     ["watch"] = WatchScenario.Run,
     ["startup"] = StartupScenario.Run,
 };

@@ -18,11 +18,7 @@ internal sealed class BackendJobs
     /// Queues a job. If <paramref name="isFirst"/> is set, the other jobs pause until it is done. The caller must wake
     /// the loop.
     /// </summary>
-    public void Add(IBackendJob job, bool isFirst)
-    {
-        _added.Enqueue((job, isFirst));
-        SetDue();
-    }
+    public void Add(IBackendJob job, bool isFirst) => _added.Enqueue((job, isFirst));
 
     /// <summary>Signals that the pause after the last slice is over.</summary>
     public void SetDue() => Volatile.Write(ref _isDue, true);
@@ -97,6 +93,9 @@ internal sealed class BackendJobs
         {
             _jobs.Insert(added.IsFirst ? 0 : _jobs.Count, added.Job);
             _written = added.IsFirst ? default : _written;
+
+            // If the adding thread set the flag, a slice could clear it before the loop has seen the job.
+            SetDue();
         }
     }
 }

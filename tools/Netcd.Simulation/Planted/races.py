@@ -92,6 +92,33 @@ RACES: list[Bug] = [
             ),
         ],
     ),
+    # A caller that arrives during a commit is completed by that commit, which does not contain its writes.
+    (
+        "commit-completes-early",
+        "a forced commit completed before its writes",
+        "backend",
+        [
+            (
+                CORE + "Backend/BackendRequests.cs",
+                "_commits = [];\n            return",
+                "if (!$BUG || commits.Count > 0) _commits = [];\n            return",
+            )
+        ],
+    ),
+    # A slice clears the flag of a job that the loop has not seen yet, so that job never becomes due.
+    (
+        "job-due-before-taken",
+        "a job to run",
+        "backend",
+        [
+            (CORE + "Backend/BackendJobs.cs", "            SetDue();", "            if (!$BUG) SetDue();"),
+            (
+                CORE + "Backend/BackendJobs.cs",
+                "=> _added.Enqueue((job, isFirst));",
+                "{ _added.Enqueue((job, isFirst)); if ($BUG) SetDue(); }",
+            ),
+        ],
+    ),
     # The watch loop is woken before a lagging watcher is in its queue.
     (
         "watch-woken-early",
