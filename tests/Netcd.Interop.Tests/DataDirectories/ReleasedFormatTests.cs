@@ -37,6 +37,7 @@ public sealed class ReleasedFormatTests
     [InlineData("format5")]
     [InlineData("format6")]
     [InlineData("format7")]
+    [InlineData("format8")]
     public async Task Directory_opens_with_its_saved_key_index(string format)
     {
         using var folder = new TempFolder();
@@ -59,6 +60,8 @@ public sealed class ReleasedFormatTests
     [InlineData("format6", "backup-encrypted", true)]
     [InlineData("format7", "backup-plain", false)]
     [InlineData("format7", "backup-encrypted", true)]
+    [InlineData("format8", "backup-plain", false)]
+    [InlineData("format8", "backup-encrypted", true)]
     public async Task Backups_restore_to_each_recorded_revision(string format, string name, bool isEncrypted)
     {
         using var folder = new TempFolder();
