@@ -29,12 +29,15 @@ internal sealed record CallReport(IReadOnlyList<FailedAttempt> Attempts, bool Ma
     /// <summary>Whether a member that answered so surely did not do what it was asked for.</summary>
     public static bool IsRefusal(RpcException e) => e.IsUnsent || e.Code is RpcStatusCode.InvalidArgument or RpcStatusCode.NotFound or RpcStatusCode.AlreadyExists
         or RpcStatusCode.PermissionDenied or RpcStatusCode.ResourceExhausted or RpcStatusCode.FailedPrecondition or RpcStatusCode.OutOfRange
-        or RpcStatusCode.Unimplemented or RpcStatusCode.Unauthenticated || NeedsAnotherMember(e);
+        or RpcStatusCode.Unimplemented or RpcStatusCode.Unauthenticated || NeedsAnotherMember(e)
+        || e.Message == MemberRefusals.NoLeader;
 
     /// <summary>Returns whether a member rejected a call unread, for a reason that applies only to itself.</summary>
     public static bool NeedsAnotherMember(RpcException e) =>
-        e.Message is MemberRefusals.Repairing or MemberRefusals.DirectoryGone or MemberRefusals.Divergent
-        || e.Message == EtcdError.NotSupportedForLearner.Message();
+        MemberRefusals.IsOwnFault(e.Message) || e.Message == EtcdError.NotSupportedForLearner.Message();
+
+    /// <summary>Returns whether a message says that a member refuses calls because its keys differ.</summary>
+    public static bool IsDivergence(string message) => message == MemberRefusals.Divergent;
 
     /// <summary>Returns whether a failure may be due to the member or the way to it, and not to the request.</summary>
     public static bool BlamesMember(RpcException e) =>

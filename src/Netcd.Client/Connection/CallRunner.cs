@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
 
@@ -268,6 +269,11 @@ internal sealed class CallRunner : IDisposable
             {
                 member.Failed();
                 (last, pause) = (e, TimeSpan.Zero);
+            }
+            catch (RpcException e) when (e.Message == MemberRefusals.NoLeader)
+            {
+                // The member has not processed the call, so even a write can wait for a leader, there or elsewhere.
+                last = e;
             }
             catch (RpcException e) when (AuthTokenSource.CanRetry(tokens, e) && refusals < MostRefusals)
             {

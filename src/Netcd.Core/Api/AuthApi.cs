@@ -2,7 +2,6 @@ using System.ComponentModel;
 using Netcd.Core.Auth;
 using Netcd.Core.Auth.Passwords;
 using Netcd.Core.Consensus;
-using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
@@ -145,6 +144,9 @@ public sealed class AuthApi
 
     /// <summary>Returns the caller's current permissions.</summary>
     public Permit PermitOf(in AuthCaller caller) => View.PermitOf(caller);
+
+    /// <summary>Returns false if a call with this token would have to wait for the entry of its login.</summary>
+    internal bool HasAppliedLogin(string token) => !_tokenWaits.MustWait(_tokens.EntryOf(token));
 
     /// <summary>
     /// Returns whether permissions have changed since the caller was identified. If so, data that was read in the
@@ -304,7 +306,7 @@ public sealed class AuthApi
     public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, Google.Protobuf.IMessage request, in AuthCaller caller) =>
         _proposer.ProposeAsync(kind, request, caller);
 
-    private bool LogsInLocally => _raft.State.Status is MemberStatus.DirectoryLost or MemberStatus.Divergent;
+    private bool LogsInLocally => _raft.Service.LogsInLocally;
 
     private bool StoresHashes => _membership.View.ClusterVersion is { } version && version >= FirstWithHashes;
 

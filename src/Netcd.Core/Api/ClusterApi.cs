@@ -52,8 +52,11 @@ public sealed class ClusterApi(
     /// <summary>Tells whether this member's disk has stalled.</summary>
     public DiskStallMonitor Disk => raft.Disk;
 
-    /// <summary>What this member does in its current status.</summary>
-    internal StatusRules Rules => raft.State.Rules;
+    /// <inheritdoc cref="RaftLoop.Service"/>
+    internal ClientService Service => raft.Service;
+
+    /// <inheritdoc cref="RaftLoop.Search"/>
+    internal LeaderSearch Search => raft.Search;
 
     /// <summary>The leader, or null if none is known.</summary>
     public Member? Leader => membership.View.Find(raft.View.Leader);

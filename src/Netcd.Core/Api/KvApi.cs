@@ -288,6 +288,10 @@ public sealed partial class KvApi : KvRequests
     /// <inheritdoc/>
     public override ValueTask<EtcdError> ReadBarrierAsync() => _raft.Reads.WaitAsync();
 
+    /// <summary>Returns whether damaged pages leave a write or a transaction to another member.</summary>
+    internal bool NeedsIntactMember(InternalRequestKind kind, ReadOnlySpan<byte> request) =>
+        _membership.HasOtherVoters && DatabaseRules.NeedsDamagedPage(Store, kind, request);
+
     private static ValueTask<ApplyResult> Refused(EtcdError error) => new(ApplyResult.Failed(error));
 
     private EtcdError CheckRange(ReadOnlySpan<byte> request, out RangeRequestView range) =>

@@ -51,8 +51,10 @@ public sealed class MaintenanceApi(
         raft.State.Rules.Problem ?? (backend.Damage.IsFound ? "the database is damaged; see the member's log" : null);
 
     /// <summary>A sentence that says that other members disagree with this member's keys, or null.</summary>
-    internal string? Divergence => raft.State.Rules.KeepsOwnData || raft.IsDivergent(membership.LocalId)
-        ? "this member has different keys than other members; run `etcdctl doctor`"
+    internal string? Divergence =>
+        raft.State.Rules.KeepsOwnData ? MemberRefusals.Divergent
+        : raft.IsDivergent(membership.LocalId)
+            ? "this member has different keys than other members; run `etcdctl doctor`"
         : null;
 
     /// <summary>Raised with true when defragmentation begins, and with false when it ends.</summary>
@@ -113,6 +115,11 @@ public sealed class MaintenanceApi(
         if (Damage is { } damage)
         {
             response.Errors.Add(damage);
+        }
+
+        if (Divergence is { } divergence)
+        {
+            response.Errors.Add(divergence);
         }
 
         foreach (AlarmRecord alarm in Alarms)

@@ -18,10 +18,13 @@ internal sealed class TokenWaits(AppliedIndex applied, RaftLoop raft, TimeSpan l
 
     private readonly ConcurrentDictionary<ulong, Task> _waits = new();
 
+    /// <summary>Returns whether an entry has yet to be applied.</summary>
+    public bool MustWait(ulong entry) => entry > applied.Value;
+
     /// <summary>Waits until an entry is applied or the time limit passes.</summary>
     public ValueTask WaitAsync(ulong entry)
     {
-        if (entry <= applied.Value || entry > raft.CommitIndex + Reach)
+        if (!MustWait(entry) || entry > raft.CommitIndex + Reach)
         {
             return default;
         }

@@ -14,7 +14,8 @@ namespace Netcd.Core.Bootstrap;
 /// The rule is the same wherever damage is found. A member that can run on its database keeps it until an intact
 /// leader can send a replacement and the disk has room, and takes it back if that stops being true. The file stays in
 /// place until a verified copy has arrived. A decision to do without it lasts for one start, so it cannot outlive the
-/// damage.
+/// damage. A database whose keys differ is the exception, because running on it would destroy the writes that only it
+/// has.
 /// </remarks>
 internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
 {
@@ -42,9 +43,9 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     {
         _found = found;
         _leaderSize = found is { Step: not RepairStep.Install } ? (long)found.Number : 0;
-        if (SkipsDatabase)
+        if (_found is { SkipsDatabase: true, IsOfDivergence: false })
         {
-            Record(_found!.Cause, RepairStep.Check);
+            Record(_found.Cause, RepairStep.Check);
         }
     }
 
@@ -65,10 +66,13 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
             return;
         }
 
-        log.Info("verifying the database, because an earlier start found damage", [("cause", _found.Cause)]);
-        for (long offset = 0; offset < backend.Size && !backend.Damage.IsFound; offset += ScrubBytes)
+        if (!_found.IsOfDivergence)
         {
-            backend.Scrub(offset, ScrubBytes);
+            log.Info("verifying the database, because an earlier start found damage", [("cause", _found.Cause)]);
+            for (long offset = 0; offset < backend.Size && !backend.Damage.IsFound; offset += ScrubBytes)
+            {
+                backend.Scrub(offset, ScrubBytes);
+            }
         }
 
         Forget();
@@ -113,6 +117,10 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     /// <summary>Gives up a database that still serves. Call it only if there is no obstacle.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public MemberRestartException GiveUp(string cause) => Fetch(cause, RepairStep.Fetch);
+
+    /// <summary>Gives up a database whose keys differ from those of the majority. Commit it first.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public MemberRestartException GiveUpDivergent() => Fetch(RepairRecord.Divergence, RepairStep.FetchOrWait);
 
     /// <summary>Returns to the damaged database because of an obstacle, or returns null if it cannot serve.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
@@ -178,9 +186,11 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
     /// <summary>After a crash in between, the next start continues or finds the new database in place.</summary>
     public void Install(MemberFiles files, ulong index)
     {
-        string aside = disk.FileExists(files.DatabasePath)
-            ? new SetAsideData(disk, options.DataDirectory, log).MoveDamaged(files.DatabasePath)
-            : "";
+        bool isDivergent = _found is { IsOfDivergence: true };
+        var setAside = new SetAsideData(disk, options.DataDirectory, log);
+        string aside = !disk.FileExists(files.DatabasePath) ? ""
+            : isDivergent ? setAside.MoveDivergent(files.DatabasePath)
+            : setAside.MoveDamaged(files.DatabasePath);
         disk.Rename(files.Snapshots.DatabasePath(index), files.DatabasePath);
         disk.SyncDirectory(files.SnapshotPath);
         if (disk.FileExists(MemberFiles.ReceivedChecksumPath(options)))
@@ -192,8 +202,11 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
         files.Snapshots.RemoveTemporary();
         files.Snapshots.ReleaseDatabases(index);
         log.Warn(
-            "replaced the damaged database with a verified copy from another member; check the disk, then move the "
-            + "damaged file to other storage",
-            [("damaged-file", aside), ("snapshot-index", index)]);
+            isDivergent
+                ? "replaced the database with a verified copy of the majority's. The old one may have the only copy of "
+                  + "some writes; `etcdctl doctor` shows how to compare it and to restore from it"
+                : "replaced the damaged database with a verified copy from another member; check the disk, then move "
+                  + "the damaged file to other storage",
+            [(isDivergent ? "divergent-file" : "damaged-file", aside), ("snapshot-index", index)]);
     }
 }

@@ -9,6 +9,12 @@ namespace Netcd.Core.Bootstrap;
 /// <param name="Number">The index of the database to install, or else the size of the leader's if it is known.</param>
 internal sealed record RepairRecord(string Cause, RepairStep Step, ulong Number = 0)
 {
+    /// <summary>The cause for replacing an intact database. It is stored, so it must not be reworded.</summary>
+    public const string Divergence = "the member has different keys than the majority";
+
+    /// <summary>Whether the database is intact, but its keys differ from those of the majority.</summary>
+    public bool IsOfDivergence => Cause == Divergence;
+
     /// <summary>Whether the next start does not open the database.</summary>
     public bool SkipsDatabase => Step is RepairStep.Fetch or RepairStep.FetchOrWait;
 

@@ -13,39 +13,38 @@ namespace Netcd.Core.Bootstrap;
 /// </remarks>
 internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
 {
+    /// <summary>The beginning of the name of each database in <see cref="DivergentDirectory"/>.</summary>
+    public const string DatabaseName = "db";
+
     private const string RemovedName = "removed";
-    private const string InPlacePrefix = "damaged-";
+    private const string DamagedName = "damaged";
+    private const string DivergentName = "divergent";
 
     /// <summary>The data directory of the latest former member. Earlier ones have a number appended.</summary>
     public string Removed => $"{dataDirectory}/{RemovedName}";
 
-    private string Damaged => dataDirectory + "/damaged";
+    /// <summary>Returns the directory for databases with different keys. Only an operator empties it.</summary>
+    public static string DivergentDirectory(string dataDirectory) => $"{dataDirectory}/{DivergentName}";
 
     /// <summary>Lists everything that is set aside.</summary>
     /// <param name="current">The member whose data is in the directory now.</param>
     public SetAsideItem[] List(WalMetadata current) =>
     [
-        .. FormerMembers().Select(path => new SetAsideItem(path, SizeOf(path), false, IsRedundant(path, current))),
-        .. PathsIn(Damaged, "").Concat(PathsIn(dataDirectory + "/member/snap", InPlacePrefix))
-            .Select(path => new SetAsideItem(path, SizeOf(path), IsDamaged: true, IsRedundant: false)),
+        .. FormerMembers().Select(
+            path => ItemOf(path, IsRedundant(path, current) ? SetAsideState.Redundant : SetAsideState.Unverified)),
+        .. PathsIn($"{dataDirectory}/{DamagedName}", "").Concat(KeptInPlace(dataDirectory, DamagedName))
+            .Select(path => ItemOf(path, SetAsideState.Damaged)),
+        .. PathsIn(DivergentDirectory(dataDirectory), DatabaseName).Concat(KeptInPlace(dataDirectory, DivergentName))
+            .Select(path => ItemOf(path, SetAsideState.Divergent)),
     ];
 
     /// <summary>Durably moves a damaged file or directory to <c>DATA/damaged</c>, and returns its new path.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public string MoveDamaged(string path)
-    {
-        string name = Path.GetFileName(path);
-        try
-        {
-            disk.CreateDurableDirectory(Damaged);
-            return Move(path, Numbered($"{Damaged}/{name}"));
-        }
-        catch (IOException) when (disk.FileExists(path))
-        {
-            // The file is on another file system. A copy would need room, and would fail at an unreadable sector.
-            return Move(path, Numbered($"{DiskExtensions.ParentOf(path)}/{InPlacePrefix}{name}"));
-        }
-    }
+    public string MoveDamaged(string path) => MoveInto(DamagedName, path);
+
+    /// <summary>Durably moves a database to <see cref="DivergentDirectory"/>, and returns its new path.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public string MoveDivergent(string path) => MoveInto(DivergentName, path);
 
     /// <summary>Durably moves the stopped member's data to <see cref="Removed"/>, if it has any.</summary>
     /// <param name="walDirectory">The WAL, if it is outside of the member's directory.</param>
@@ -85,7 +84,10 @@ internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
     /// <exception cref="IOException">The data cannot be read.</exception>
     public void Compare(string path, WalMetadata current, MvccStore store, CancellationToken cancellation)
     {
-        if (new DataComparison(disk, path).FindDoubt(store, cancellation) is { } doubt)
+        string? doubt = KeptInPlace(path, DivergentName).Any()
+            ? "it includes a database whose keys differed"
+            : new DataComparison(disk, path).FindDoubt(store, cancellation);
+        if (doubt is not null)
         {
             log.Warn($"keep the data that was moved aside, because {doubt}", [("path", path)]);
             return;
@@ -111,6 +113,25 @@ internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
 
     private bool IsRedundant(string path, WalMetadata current) =>
         EvidenceIn(path).Read() is [var name] && name == NameOf(current);
+
+    private SetAsideItem ItemOf(string path, SetAsideState state) => new(path, SizeOf(path), state);
+
+    private IEnumerable<string> KeptInPlace(string data, string kind) => PathsIn(data + "/member/snap", kind + "-");
+
+    private string MoveInto(string kind, string path)
+    {
+        string name = Path.GetFileName(path);
+        try
+        {
+            disk.CreateDurableDirectory($"{dataDirectory}/{kind}");
+            return Move(path, Numbered($"{dataDirectory}/{kind}/{name}"));
+        }
+        catch (IOException) when (disk.FileExists(path))
+        {
+            // The file is on another file system. A copy would need room, and would fail at an unreadable sector.
+            return Move(path, Numbered($"{DiskExtensions.ParentOf(path)}/{kind}-{name}"));
+        }
+    }
 
     private IEnumerable<string> FormerMembers() => PathsIn(dataDirectory, RemovedName).Where(path =>
         (path == Removed || (path[Removed.Length] == '.' && int.TryParse(path[(Removed.Length + 1)..], out _)))

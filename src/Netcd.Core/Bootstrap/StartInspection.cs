@@ -48,6 +48,7 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
         try
         {
             facts = facts.MayRepair && repair is { SkipsDatabase: true }
+                && !(repair.IsOfDivergence && options.OnlyReportsDivergence)
                 ? facts with { DatabaseDamage = new InvalidDatabaseException(repair.Cause) }
                 : facts with { Database = ReadDatabase() };
         }

@@ -231,5 +231,7 @@ public sealed partial class RaftLoop
             // The proposals and reads that waited for a leader need another turn.
             _loop.Wake();
         }
+
+        Search.OnTurn(View, needsOthers: View.Leader == RaftId.None && !IsHeld && Membership.HasOtherVoters);
     }
 }

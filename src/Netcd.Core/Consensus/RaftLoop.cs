@@ -84,6 +84,7 @@ public sealed partial class RaftLoop : ILogObserver
         _backlog = new WalBacklog(world.BytesOf(MemoryPlan.WalBacklog, MaxWalBacklog));
         _repairs = new RepairSnapshots(node, options, world.Random, _clock);
         _renewals = new RenewalWindow(options, _clock);
+        Search = new LeaderSearch(options, world.Clock);
         Disk = new DiskStallMonitor(metrics, diagnostics);
         Reads = new ReadIndexQueue(_loop, world, applied, options, metrics, diagnostics);
     }
@@ -160,6 +161,12 @@ public sealed partial class RaftLoop : ILogObserver
 
     /// <inheritdoc cref="RaftViewPublisher.IsBetweenLeaders"/>
     internal bool IsBetweenLeaders => _views.IsBetweenLeaders;
+
+    /// <summary>Tells an election from a lasting lack of a leader.</summary>
+    internal LeaderSearch Search { get; }
+
+    /// <summary>What the member does for its clients at present.</summary>
+    internal ClientService Service => ClientService.Of(State.Rules, Search.HasFailed, Disk.IsRefusing);
 
     /// <inheritdoc cref="ProposalRouter.LeaderRelay"/>
     internal ulong LeaderRelay => _isRunning ? _proposals.LeaderRelay : RaftId.None;

@@ -106,7 +106,8 @@ internal sealed class AgreementCheck(
                 .Where(each => each.Own.Index == first.Own.Index)
                 .ToDictionary(static each => each.Peer.Id, static each => each.Theirs);
             states[membership.LocalId] = first.Own;
-            verdict = verdict.AfterVote(states, voters);
+            verdict = verdict.AfterVote(
+                states, voters, [.. compared.Where(static each => each.IsConfirmed).Select(static c => c.Peer.Id)]);
         }
 
         foreach (ulong id in _hasFingerprints.Keys.Where(id => view.Find(id) is null))
@@ -142,8 +143,8 @@ internal sealed class AgreementCheck(
             _cleared.TrySetResult();
         }
 
-        return new Comparison(peer, own, theirs);
+        return new Comparison(peer, own, theirs, answer.IsConfirmed);
     }
 
-    private sealed record Comparison(Member Peer, FingerprintPoint Own, FingerprintPoint Theirs);
+    private sealed record Comparison(Member Peer, FingerprintPoint Own, FingerprintPoint Theirs, bool IsConfirmed);
 }

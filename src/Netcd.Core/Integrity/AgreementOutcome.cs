@@ -17,6 +17,7 @@ internal sealed class AgreementOutcome
     private readonly ILog _log;
     private volatile AgreementVerdict _verdict;
     private volatile ulong[] _compared = [];
+    private volatile TaskCompletionSource _round = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long? _loggedAt;
 
     /// <summary>Starts from the stored verdict, so that no snapshot replaces the data of a divergent member.</summary>
@@ -33,6 +34,9 @@ internal sealed class AgreementOutcome
 
     /// <summary>The other members that the last round could compare. Thread-safe.</summary>
     public IReadOnlyList<ulong> Compared => _compared;
+
+    /// <summary>Completes when the next round has found or kept a difference, and has stored it. Thread-safe.</summary>
+    public Task NextDifference => _round.Task;
 
     /// <summary>Takes the result of a round.</summary>
     public async Task UpdateAsync(AgreementVerdict verdict, ulong[] compared)
@@ -60,6 +64,13 @@ internal sealed class AgreementOutcome
         {
             await _world.RunAsync("save divergent members", () => _divergent.Update(verdict.Differences));
         }
+
+        if (!verdict.Differences.IsEmpty)
+        {
+            TaskCompletionSource ended = _round;
+            _round = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            ended.SetResult();
+        }
     }
 
     private void SetStatus()
@@ -72,7 +83,7 @@ internal sealed class AgreementOutcome
 
     private void Log(Difference difference) => _log.Error(
         difference.IsOutvoted
-            ? "a member has different keys than the majority; run `etcdctl doctor` to save its data and replace it"
+            ? "a member has different keys than the majority; run `etcdctl doctor` for the next steps"
             : "the members have different keys, and no majority agrees; run `etcdctl doctor` for the next steps",
         [
             (difference.IsOutvoted ? "divergent-member-ids" : "other-member-id", MemberIds.ToText(difference.Member)),

@@ -15,16 +15,23 @@ internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> D
     public ImmutableDictionary<ulong, long> Agreed { get; private init; } = ImmutableDictionary<ulong, long>.Empty;
 
     /// <summary>Whether the member must not serve its keys.</summary>
-    public bool Refuses => Differences.Any(each => each.IsOutvoted ? each.Member == Self : !IsConfirmed && HasDisputed);
+    public bool Refuses => Cause is not null;
 
-    // A dispute that was only read from the disk may be with a member that never returns.
-    private bool HasDisputed { get; init; }
+    /// <summary>The difference that is evidence against this member, or null if there is none.</summary>
+    public Difference? Cause =>
+        Differences.FirstOrDefault(each => each.IsOutvoted && each.Member == Self)
+        ?? Differences.FirstOrDefault(each => !each.IsOutvoted && !IsConfirmed && Accusers.Contains(each.Member));
+
+    // The members whose dispute with this one counts against it. They are not stored, because a dispute that was only
+    // read from the disk may be with a member that never returns.
+    private ImmutableHashSet<ulong> Accusers { get; init; } = [];
 
     /// <summary>Forgets the members that have left the cluster.</summary>
     public AgreementVerdict Among(IReadOnlyCollection<ulong> members) => this with
     {
         Differences = Differences.RemoveAll(each => !members.Contains(each.Member)),
         Agreed = Agreed.RemoveRange(Agreed.Keys.Except(members)),
+        Accusers = Accusers.Intersect(members),
     };
 
     /// <summary>Notes the members that had the same keys as this one, each at an index of its own.</summary>
@@ -42,14 +49,18 @@ internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> D
                 agreeing.Where(id => id != Self).Select(id => KeyValuePair.Create(id, matches[id].Revision))),
             Differences = Differences.RemoveAll(
                 each => agreeing.Contains(each.Member) && (isMajority || !each.IsOutvoted)),
+            Accusers = Accusers.Except(agreeing),
         };
     }
 
     /// <summary>Judges states that were all taken at the same applied index.</summary>
     /// <param name="states">The state of this member and of those that gave one.</param>
     /// <param name="voters">All voters of the cluster, including silent ones and those that run etcd.</param>
+    /// <param name="confirmed">The other members that have agreed with a majority since their start.</param>
     public AgreementVerdict AfterVote(
-        IReadOnlyDictionary<ulong, FingerprintPoint> states, IReadOnlyCollection<ulong> voters)
+        IReadOnlyDictionary<ulong, FingerprintPoint> states,
+        IReadOnlyCollection<ulong> voters,
+        IReadOnlyCollection<ulong> confirmed)
     {
         FingerprintPoint own = states[Self];
         ulong[] differing = [.. states.Keys.Where(id => states[id] != own)];
@@ -59,9 +70,12 @@ internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> D
         {
             // Neither a learner nor a member that a majority has named casts doubt on another member.
             ulong[] rivals = IsNamed(Self) ? [] : [.. differing.Where(id => voters.Contains(id) && !IsNamed(id))];
+
+            // A voter that was not compared may yet agree with this member, as the last etcd of a migration often does.
+            bool canBeRight = IsMajority(voters.Except(rivals), voters);
             return With(Differences, rivals.Select(id => Describe(id, isOutvoted: false, [id]))) with
             {
-                HasDisputed = HasDisputed || rivals.Length > 0,
+                Accusers = Accusers.Union(canBeRight ? rivals.Intersect(confirmed) : rivals),
             };
         }
 

@@ -13,7 +13,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Integrity;
 
 /// <summary>
-/// Runs in a member that has started without its damaged database. Such a member votes and stores entries, but serves
+/// Runs in a member that has started without its database. Such a member votes and stores entries, but serves
 /// no clients. This class waits for the leader's snapshot, verifies it, and then asks for a restart.
 /// </summary>
 internal sealed class DatabaseRepair(
@@ -104,6 +104,9 @@ internal sealed class DatabaseRepair(
         }
 
         await wal.SyncToEndAsync(startsSegment: false, cancellation);
+
+        // The verdict is about the old database, and would keep the new one from serving.
+        await world.RunAsync("save divergent members", () => Context.Divergent.Forget(files.MemberId));
         return Context.Policy.Accept(files.RepairCause!, received.Index);
     }
 
@@ -116,8 +119,8 @@ internal sealed class DatabaseRepair(
         {
             Context.Status.Report(
                 obstacle,
-                "waiting for the leader to send a database, because this member's is damaged; it still votes, but "
-                + "serves no clients",
+                "waiting for the leader to send a database, because this member cannot use its own; it still votes, "
+                + "but serves no clients",
                 files.RepairCause!);
             await world.Clock.DelayAsync(options.HeartbeatInterval, cancellation);
             if (Volatile.Read(ref _newest) is not null)

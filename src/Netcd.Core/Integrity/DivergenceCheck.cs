@@ -42,16 +42,36 @@ internal sealed class DivergenceCheck(
     /// <exception cref="IOException">The database is damaged.</exception>
     public async Task CompareAllIfNeededAsync(CancellationToken cancellation)
     {
-        if (IsNeeded() && !_hasComparedCompaction && !store.Backend.Damage.IsFound)
+        if (IsNeeded() && !_hasComparedCompaction)
         {
-            HashKvResult own = await world.RunAsync("hash", () => store.HashKv(0));
-            if (own.Error == EtcdError.None)
-            {
-                await CompareAsync(own, cancellation);
-            }
+            await CompareAllAsync(cancellation);
         }
 
         _hasComparedCompaction = false;
+    }
+
+    /// <summary>Hashes all keys when a dispute begins that a member without a fingerprint could decide.</summary>
+    public async Task DecideDisputesAsync(AgreementOutcome outcome, CancellationToken cancellation)
+    {
+        for (ulong decided = 0; ;)
+        {
+            await outcome.NextDifference.WaitOrCancelAsync(cancellation);
+            if (outcome.Verdict.Differences.FirstOrDefault(static each => !each.IsOutvoted) is { } dispute
+                && dispute.Index != decided && IsNeeded())
+            {
+                decided = dispute.Index;
+                await CompareAllAsync(cancellation);
+            }
+        }
+    }
+
+    private async Task CompareAllAsync(CancellationToken cancellation)
+    {
+        if (!store.Backend.Damage.IsFound
+            && await world.RunAsync("hash", () => store.HashKv(0)) is { Error: EtcdError.None } own)
+        {
+            await CompareAsync(own, cancellation);
+        }
     }
 
     /// <summary>Also drops the findings of this check once the fingerprints have taken its place.</summary>

@@ -66,6 +66,18 @@ internal sealed class DivergentMembers
         }
     }
 
+    /// <summary>Drops the findings about a member whose database is being replaced.</summary>
+    public void Forget(ulong id)
+    {
+        lock (_gate)
+        {
+            if (Contains(id))
+            {
+                Save([.. _byHash.Except([MemberIds.ToText(id)])], [.. _byFingerprint.Where(each => each.Member != id)]);
+            }
+        }
+    }
+
     private void Set(string[] byHash, Difference[] byFingerprint)
     {
         (_byHash, _byFingerprint) = (byHash, byFingerprint);

@@ -17,6 +17,9 @@ internal sealed class FingerprintExchange(
     /// <summary>Returns the <see cref="IPeerHandler.BootstrapId"/>.</summary>
     public required Func<ulong> BootstrapId { get; init; }
 
+    /// <summary>Returns <see cref="FingerprintAnswer.IsConfirmed"/> for this member.</summary>
+    public required Func<bool> IsConfirmed { get; init; }
+
     /// <summary>Returns this member's state at an index or its newest one, or null if it cannot be compared.</summary>
     public FingerprintPoint? OwnUpTo(ulong index) =>
         IsSettled() && membership.View.Find(membership.LocalId) is not null ? history.UpTo(index) : null;
@@ -28,7 +31,7 @@ internal sealed class FingerprintExchange(
         bool isPeer = question.ClusterId == membership.ClusterId && question.To == membership.LocalId
             && membership.View.Find(question.From) is not null
             && (question.BootstrapId == bootstrap || question.BootstrapId == 0 || bootstrap == 0);
-        return new(isPeer ? OwnUpTo(question.Index) : null);
+        return new(isPeer ? OwnUpTo(question.Index) : null) { IsConfirmed = IsConfirmed() };
     }
 
     /// <summary>Asks a member for its state at an index, or for its newest one if it is behind.</summary>

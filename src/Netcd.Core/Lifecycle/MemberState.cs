@@ -8,12 +8,17 @@ namespace Netcd.Core.Lifecycle;
 /// transition, so one that would lead back from that end is ignored.
 /// </remarks>
 /// <param name="hasDatabase">False if the member runs on a placeholder until its next start.</param>
-internal sealed class MemberState(bool hasDatabase)
+/// <param name="repairsDivergence">Whether the database that it lacks had different keys than the majority's.</param>
+internal sealed class MemberState(bool hasDatabase, bool repairsDivergence = false)
 {
     private readonly Lock _gate = new();
-    private volatile StatusRules _rules = StatusRules.Of(hasDatabase ? MemberStatus.Starting : MemberStatus.Repairing);
+    private volatile StatusRules _rules = hasDatabase ? StatusRules.Of(MemberStatus.Starting)
+        : repairsDivergence ? StatusRules.RepairingDivergence
+        : StatusRules.Of(MemberStatus.Repairing);
+
     private volatile bool _hasPublished;
     private bool _isDivergent;
+    private bool _isTakingOver;
 
     /// <summary>Raised after each change, on the thread that made it.</summary>
     public event Action<StatusRules>? Changed;
@@ -33,6 +38,7 @@ internal sealed class MemberState(bool hasDatabase)
         !hasDatabase ? MemberStatus.Repairing
         : _isDivergent ? MemberStatus.Divergent
         : _hasPublished ? MemberStatus.Serving
+        : _isTakingOver ? MemberStatus.TakingOver
         : MemberStatus.Starting;
 
     /// <summary>Keeps a member without history out of Raft, because it may have run before under its ID.</summary>
@@ -44,8 +50,9 @@ internal sealed class MemberState(bool hasDatabase)
     /// <summary>Notes that the member has applied the entry with its attributes, and so has caught up.</summary>
     public bool Publish() => Move(() =>
     {
+        bool isUsual = Status == Usual;
         _hasPublished = true;
-        return (Status == MemberStatus.Starting ? Usual : Status, hasDatabase && Status != MemberStatus.Unconfirmed);
+        return (isUsual ? Usual : Status, hasDatabase && Status != MemberStatus.Unconfirmed);
     });
 
     /// <summary>Notes whether the member must refuse its keys, because they differ from those of others.</summary>
@@ -54,6 +61,14 @@ internal sealed class MemberState(bool hasDatabase)
         bool isUsual = Status == Usual;
         _isDivergent = isDivergent;
         return (isUsual ? Usual : Status, hasDatabase);
+    });
+
+    /// <summary>Notes whether the member and the other survivors of a lost quorum are agreeing on a log.</summary>
+    public bool SetTakingOver(bool isTakingOver) => Move(() =>
+    {
+        bool isUsual = Status == Usual;
+        _isTakingOver = isTakingOver;
+        return (isUsual ? Usual : Status, true);
     });
 
     /// <summary>Notes the proof that the member has run before under its ID, and has lost that data.</summary>

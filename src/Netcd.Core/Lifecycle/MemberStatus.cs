@@ -4,6 +4,7 @@ namespace Netcd.Core.Lifecycle;
 internal enum MemberStatus
 {
     Unconfirmed,
+    TakingOver,
     Starting,
     Repairing,
     Serving,

@@ -9,6 +9,7 @@ internal sealed record StatusRules(
     private static readonly StatusRules[] Table =
     [
         new(MemberStatus.Unconfirmed, false, false, KeyService.OnceReady, false, false),
+        new(MemberStatus.TakingOver, true, true, KeyService.None, true, false) { Refusal = MemberRefusals.TakingOver },
         new(MemberStatus.Starting, true, true, KeyService.OnceReady, true, false),
         new(MemberStatus.Repairing, true, false, KeyService.None, false, false) { Refusal = MemberRefusals.Repairing },
         new(MemberStatus.Serving, true, true, KeyService.All, true, true),
@@ -26,6 +27,10 @@ internal sealed record StatusRules(
         new(MemberStatus.Removed, false, false, KeyService.None, false, false),
         new(MemberStatus.Stopping, false, false, KeyService.None, false, false),
     ];
+
+    /// <summary>The row of a repair, with a refusal that says why an intact database is being replaced.</summary>
+    public static StatusRules RepairingDivergence =>
+        Of(MemberStatus.Repairing) with { Refusal = MemberRefusals.Divergent };
 
     /// <summary>The error for refused calls if the member keeps running in this status, or else null.</summary>
     public string? Refusal { get; private init; }

@@ -32,6 +32,7 @@ internal sealed class AgreementParts
             IsSettled = () => applied.Value >= files.CommitIndex && state is { HasDatabase: true, Rules.Votes: true }
                 && fence is { IsPending: false, IsIsolated: false },
             BootstrapId = () => bootstrap.Id,
+            IsConfirmed = () => Outcome.Verdict is { IsConfirmed: true, Refuses: false },
         };
         Check = new AgreementCheck(files.Membership, Exchange, Outcome, world.Clock)
         {

@@ -22,6 +22,8 @@ internal sealed class IntegrityTasks
     private readonly DivergenceCheck _divergence;
     private readonly Scrubber _scrubber;
     private readonly SetAsideMonitor _setAside;
+    private readonly AgreementOutcome _agreement;
+    private readonly DivergenceResponse _divergenceResponse;
 
     public IntegrityTasks(
         MemberEnvironment environment,
@@ -61,6 +63,12 @@ internal sealed class IntegrityTasks
         metrics.Repairing.Set(Repair is null ? 0 : 1);
         metrics.Progress.Set(1);
         _setAside = new SetAsideMonitor(environment, store);
+        _agreement = agreement.Outcome;
+        _divergenceResponse = new DivergenceResponse(options, files.Backend, _agreement, environment.State, world, log)
+        {
+            Policy = _policy,
+            OnCopied = _setAside.OnAdded,
+        };
     }
 
     /// <summary>How far the member has applied its log.</summary>
@@ -102,7 +110,9 @@ internal sealed class IntegrityTasks
         TimeSpan interval = scrubs > TimeSpan.Zero && scrubs < DivergenceInterval ? scrubs : DivergenceInterval;
         tasks.Run("scrubber", _scrubber.RunAsync);
         tasks.Run("divergence check", stopping => _divergence.RunAsync(interval, stopping));
+        tasks.Run("dispute check", stopping => _divergence.DecideDisputesAsync(_agreement, stopping));
         tasks.RunVital("damage response", async stopping => throw await _response.RunAsync(stopping));
+        tasks.RunVital("divergence response", async stopping => throw await _divergenceResponse.RunAsync(stopping));
     }
 
     // While a member replays its WAL, its membership is one of the past, and may not have its peers yet.

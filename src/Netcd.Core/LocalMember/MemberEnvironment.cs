@@ -24,5 +24,6 @@ internal sealed record MemberEnvironment(MemberOptions Options, IWorld World, Bo
     public required MemberTasks Tasks { get; init; }
 
     /// <summary>Its status.</summary>
-    public MemberState State { get; } = new(hasDatabase: Files.RepairCause is null);
+    public MemberState State { get; } =
+        new(hasDatabase: Files.RepairCause is null, Files.RepairCause == RepairRecord.Divergence);
 }

@@ -14,6 +14,7 @@ internal sealed class SetAsideMonitor
     private readonly MvccStore _store;
     private readonly SetAsideData _data;
     private volatile SetAsideItem[] _items = [];
+    private volatile TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public SetAsideMonitor(MemberEnvironment environment, MvccStore store)
     {
@@ -23,16 +24,33 @@ internal sealed class SetAsideMonitor
         environment.Metrics.GaugeFrom(
             "netcd_damaged_files_set_aside",
             "The damaged files that repairs have replaced and kept.",
-            () => _items.Count(static item => item.IsDamaged));
+            () => _items.Count(static item => item.State == SetAsideState.Damaged));
         environment.Metrics.GaugesFrom(
             "netcd_set_aside_bytes",
-            "The size of each file or directory that was moved aside. Its state is damaged, unverified or redundant.",
+            "The size of each file or directory that was moved aside. Its state is damaged, divergent, unverified or "
+            + "redundant.",
             ["path", "state"],
             () => [.. _items.Select(static i => KeyValuePair.Create(new[] { i.Path, StateOf(i) }, (double)i.Bytes))]);
     }
 
-    /// <summary>Runs until nothing is set aside. Only a start and a repair add items.</summary>
+    /// <summary>Reports that the running member has set something aside. Thread-safe.</summary>
+    public void OnAdded() => _added.TrySetResult();
+
+    /// <summary>Runs until it is canceled, but looks at the disk only while something is set aside.</summary>
     public async Task RunAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            await FollowAsync(cancellation);
+            await _added.Task.WaitOrCancelAsync(cancellation);
+            _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            await _environment.World.RunAsync("list set-aside data", Refresh);
+        }
+    }
+
+    private static string StateOf(SetAsideItem item) => item.State.ToString().ToLowerInvariant();
+
+    private async Task FollowAsync(CancellationToken cancellation)
     {
         bool isRepairing = !_environment.State.HasDatabase;
         for (bool mustCompare = !isRepairing; isRepairing || _items.Length > 0;)
@@ -41,7 +59,7 @@ internal sealed class SetAsideMonitor
             if (mustCompare && _environment.State.Rules.IsReady)
             {
                 mustCompare = false;
-                foreach (SetAsideItem item in _items.Where(static item => !item.IsDamaged && !item.IsRedundant))
+                foreach (SetAsideItem item in _items.Where(static item => item.State == SetAsideState.Unverified))
                 {
                     await CompareAsync(item.Path, cancellation);
                 }
@@ -50,9 +68,6 @@ internal sealed class SetAsideMonitor
             await _environment.World.RunAsync("list set-aside data", Refresh);
         }
     }
-
-    private static string StateOf(SetAsideItem item) =>
-        item.IsDamaged ? "damaged" : item.IsRedundant ? "redundant" : "unverified";
 
     private async Task CompareAsync(string path, CancellationToken cancellation)
     {

@@ -107,6 +107,7 @@ internal sealed class Takeover
 
         await WaitAsync(() => _applied.Value >= Files.CommitIndex, stopping);
         _warnedAt = _environment.Clock.GetTimestamp();
+        _environment.State.SetTakingOver(Fence.IsPending || Fence.IsIsolated);
         if (Fence.IsIsolated)
         {
             await PrepareSkipAsync(stopping);
@@ -118,6 +119,7 @@ internal sealed class Takeover
             await Fence.RefuseAsync(reason);
         }
 
+        _environment.State.SetTakingOver(Fence.IsPending);
         if (Fence.Refusal is not null)
         {
             await ContinueWithoutTakeoverAsync(stopping);
@@ -268,6 +270,7 @@ internal sealed class Takeover
         }
 
         await WithdrawAsync(stopping);
+        _environment.State.SetTakingOver(false);
         if (Flag.Length == 0)
         {
             await Fence.ForgetRefusalAsync();

@@ -64,7 +64,10 @@ public sealed record Survivor(string Directory)
             ? ReadMember(disk, directory)
             : new Survivor(directory) { Problem = "its member has moved its data aside" };
         List<string> doubts =
-            [.. aside.List(survivor.Identity).Where(static item => !item.IsRedundant).Select(i => Describe(disk, i))];
+        [
+            .. aside.List(survivor.Identity).Where(static item => item.State != SetAsideState.Redundant)
+                .Select(item => Describe(disk, item)),
+        ];
         if (RemovalMark.IsIn(disk, directory))
         {
             doubts.Add($"{directory} records that the other members have continued without it.");
@@ -76,7 +79,9 @@ public sealed record Survivor(string Directory)
     private static string Describe(IDisk disk, SetAsideItem item)
     {
         string database = disk.FileExists(item.Path) ? item.Path : item.Path + "/snap/db";
-        string command = item.IsDamaged ? $"snapshot restore {database} --skip-hash-check" : $"recover {item.Path}";
+        string command = item.State == SetAsideState.Unverified
+            ? $"recover {item.Path}"
+            : $"snapshot restore {database} --skip-hash-check";
         return $"{item.Path} was moved aside, and may have other writes. To read it, run `etcdutl {command} "
             + "--data-dir NEW`.";
     }

@@ -6,4 +6,7 @@ namespace Netcd.Core.Peers;
 internal readonly record struct FingerprintAnswer(FingerprintPoint? Point, bool IsSupported = true)
 {
     public static FingerprintAnswer Unsupported => new(null, IsSupported: false);
+
+    /// <summary>Whether the member has agreed with a majority since its start. Release 0.7 never says so.</summary>
+    public bool IsConfirmed { get; init; }
 }

@@ -18,14 +18,19 @@ internal sealed class DatabaseRules(MvccStore store, ClusterMembership membershi
     public static EtcdError DamageError(ClusterMembership membership) =>
         membership.HasOtherVoters ? EtcdError.Stopped : EtcdError.Corrupt;
 
-    /// <summary>Refuses a request that would read a damaged page when it is applied.</summary>
-    public EtcdError CheckDamage(in ProposalRequest request) => store.Backend.Damage.IsFound && request.Kind switch
-    {
-        InternalRequestKind.Put or InternalRequestKind.DeleteRange or InternalRequestKind.Txn =>
-            !store.IsIntactFor(request.Kind, request.Body),
-        InternalRequestKind.Compaction => true,
-        _ => false,
-    } ? DamageError(membership) : EtcdError.None;
+    /// <summary>Returns whether a request would read a damaged page when it is applied.</summary>
+    public static bool NeedsDamagedPage(MvccStore store, InternalRequestKind kind, ReadOnlySpan<byte> request) =>
+        store.Backend.Damage.IsFound && kind switch
+        {
+            InternalRequestKind.Put or InternalRequestKind.DeleteRange or InternalRequestKind.Txn =>
+                !store.IsIntactFor(kind, request),
+            InternalRequestKind.Compaction => true,
+            _ => false,
+        };
+
+    /// <summary>Refuses a request that needs a damaged page.</summary>
+    public EtcdError CheckDamage(in ProposalRequest request) =>
+        NeedsDamagedPage(store, request.Kind, request.Body) ? DamageError(membership) : EtcdError.None;
 
     /// <summary>Refuses a request that does not fit within the space quota.</summary>
     public EtcdError CheckQuota(in ProposalRequest request)

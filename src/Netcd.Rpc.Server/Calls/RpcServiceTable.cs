@@ -72,6 +72,15 @@ public sealed class RpcServiceTable
         where TResponse : class, IMessage<TResponse> =>
         BidiStream(path, call => handler(call, new RpcStreamReader<TRequest>(call, parser), new RpcStreamWriter<TResponse>(call)));
 
+    /// <summary>Puts another handler in front of a registered method that takes one request.</summary>
+    internal void Wrap(
+        string path,
+        Func<Func<RpcCall, ReadOnlySequence<byte>, ValueTask>, Func<RpcCall, ReadOnlySequence<byte>, ValueTask>> wrap)
+    {
+        RpcMethod inner = _methods[path];
+        _methods[path] = new RpcMethod(path, inner.Kind, inner.Index, wrap(inner.OneRequestHandler!), stream: null);
+    }
+
     internal void Freeze() => _frozen ??= _methods.ToFrozenDictionary(StringComparer.Ordinal);
 
     internal RpcMethod? Find(string path) => _frozen!.TryGetValue(path, out RpcMethod? method) ? method : null;

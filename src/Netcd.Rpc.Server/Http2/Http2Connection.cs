@@ -113,6 +113,20 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     /// <summary>Takes no new requests, announces that to the client, and closes when the open ones have ended.</summary>
     public void Drain() => GoAway(Http2Error.NoError, "", isGraceful: true);
 
+    /// <summary>
+    /// Like <see cref="Drain"/>, but lets the client close the connection. A request that crosses the GOAWAY is then
+    /// known to be unprocessed, while a reset would leave the client in doubt.
+    /// </summary>
+    public void AskToReconnect()
+    {
+        lock (_lock)
+        {
+            (_output.Lingers, _endedCallsAt) = (true, Clock.GetTimestamp());
+        }
+
+        Drain();
+    }
+
     /// <summary>Ends the open gRPC calls with an error.</summary>
     public void EndCalls(RpcStatus status)
     {

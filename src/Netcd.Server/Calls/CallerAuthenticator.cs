@@ -34,6 +34,10 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
     /// <summary>Holds a call back until this member can know its token, when another member gave it a moment ago. For <see cref="RpcServerOptions.Admission"/>.</summary>
     public ValueTask WaitForTokenAsync(RpcCall call) => TokenOf(call) is { } token && call.Method.Path != Authenticate ? auth.WaitForTokenAsync(token) : default;
 
+    /// <summary>Returns whether a call has the token of a login that this member has not applied.</summary>
+    public bool AwaitsLogin(RpcCall call) =>
+        TokenOf(call) is { } token && call.Method.Path != Authenticate && !auth.HasAppliedLogin(token);
+
     /// <summary>What the call shows.</summary>
     public Credentials CredentialsOf(RpcCall call)
     {

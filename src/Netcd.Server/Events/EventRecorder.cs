@@ -41,7 +41,7 @@ internal sealed class EventRecorder
     {
         (_member, _journal, _metrics) = (member, journal, metrics);
         _alarms = member.Alarms.Get(AlarmType.None);
-        (string kind, string text) = member.IsRepairing ? ("repair", "began to repair its damaged database")
+        (string kind, string text) = member.IsRepairing ? ("repair", "began to repair its database")
             : journal.WasRepairing ? ("repair", "repaired its database")
             : ("start", "started");
         Add(kind, member.MemberId, text);

@@ -35,11 +35,20 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         return [new(Prefix, gateway), new(OldPrefix, gateway)];
     }
 
+    /// <summary>Fails a call as the gateway would, for a server that has none yet.</summary>
+    /// <returns>Null if the request is not a call of the gateway.</returns>
+    public static Task? TryRefuse(HttpExchange exchange, in RpcStatus status) => RouteOf(exchange.Path) switch
+    {
+        null => null,
+        { GivesStream: true } => new HttpPeer(exchange)
+            .WriteErrorLineAsync(GatewayErrors.HttpStatusOf(status.Code), GatewayErrors.Line(status)).AsTask(),
+        _ => WriteErrorAsync(new HttpPeer(exchange), status).AsTask(),
+    };
+
     /// <inheritdoc/>
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
-        string path = exchange.Path.StartsWith(OldPrefix, StringComparison.Ordinal) ? Prefix + exchange.Path[OldPrefix.Length..] : exchange.Path;
-        if (!GatewayRoutes.All.TryGetValue(path, out GatewayRoute? route))
+        if (RouteOf(exchange.Path) is not { } route)
         {
             await WriteErrorAsync(new HttpPeer(exchange), new RpcStatus(RpcStatusCode.NotFound, "Not Found"));
             return;
@@ -89,6 +98,9 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         timeout = limit < LongestTimeout ? limit : LongestTimeout;
         return true;
     }
+
+    private static GatewayRoute? RouteOf(string path) => GatewayRoutes.All.GetValueOrDefault(
+        path.StartsWith(OldPrefix, StringComparison.Ordinal) ? Prefix + path[OldPrefix.Length..] : path);
 
     private async ValueTask CallAsync(
         HttpExchange exchange, GatewayRoute route, IGatewayPeer peer, List<KeyValuePair<string, string>> metadata,

@@ -2,73 +2,69 @@ using System.ComponentModel;
 using Netcd.Core.Api;
 using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Errors;
-using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
 
 namespace Netcd.Server.Grpc;
 
 /// <summary>
-/// Refuses calls that this member cannot serve at present: most of them while it is a learner, and those whose metadata
-/// <c>hasleader</c> asks for a leader while there is none. Such streams, locks and campaigns end when there has been
-/// no leader for three election timeouts.
+/// Refuses the calls that this member cannot serve at present, and ends those that are open. That is the case while it
+/// is a learner, has a fault of its own, or has been without a leader for two election timeouts. A call whose metadata
+/// <c>hasleader</c> asks for a leader is refused after one election timeout. Thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemberGuard : RpcInterceptor, IDisposable
 {
-    private const int MaxLookupsWithoutLeader = 3;
-    private const string Range = "/etcdserverpb.KV/Range";
+    // Without a leader, the checks are this much more frequent, because a lease renewal may be waiting to move.
+    private const int FasterWithoutLeader = 4;
 
     private readonly ClusterApi _cluster;
     private readonly CallErrors _errors;
+    private readonly TimeSpan _interval;
     private readonly ITimer _timer;
-    private readonly Lock _gate = new();
-    private readonly HashSet<RpcCall> _streams = [];
-    private int _lookupsWithoutLeader;
+    private readonly Lock _checking = new();
+    private readonly OpenCalls<RpcCall> _open = new();
+    private bool _isFaster;
+    private bool _isDisposed;
 
-    /// <summary>Begins to look for the leader.</summary>
-    /// <param name="cluster">Knows the leader.</param>
-    /// <param name="electionTimeout">Time between two looks.</param>
-    /// <param name="clock">Source of the timer.</param>
+    /// <summary>Starts the periodic checks.</summary>
+    /// <param name="cluster">Knows the leader and the status of this member.</param>
+    /// <param name="electionTimeout">The time between two checks.</param>
+    /// <param name="clock">The source of the timer.</param>
     public MemberGuard(ClusterApi cluster, TimeSpan electionTimeout, TimeProvider clock)
     {
-        _cluster = cluster;
+        (_cluster, _interval) = (cluster, electionTimeout);
         _errors = new CallErrors(cluster.Release);
-        _timer = TimerThread.ForPolling(clock)
-            .CreateTimer(static state => ((MemberGuard)state!).Look(), this, electionTimeout, electionTimeout);
+        Admission = new CallAdmission(cluster, clock);
+        _timer = TimerThread.ForPolling(clock).CreateTimer(
+            static state => ((MemberGuard)state!).Check(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer.Change(_interval, _interval);
     }
+
+    /// <summary>Raised at each check with the current decision. Two calls never overlap.</summary>
+    internal event Action<ClientService>? Checked;
+
+    internal CallAdmission Admission { get; }
 
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)
     {
-        if (_cluster.Rules is var rules && Refuses(rules.Keys, call.Method)
-            && !(rules.KeepsOwnData && ManagesCluster(call.Method)))
+        if (!Admission.IsOpen && !Admission.CheckOwnFault(call, CallKinds.Of(call.Method)))
         {
-            call.Fail(RpcStatusCode.Unavailable, rules.Refusal ?? EtcdError.Stopped.Message());
             return;
         }
 
         if (_cluster.IsLearner && !IsServedByLearner(call.Method))
         {
             _errors.Fail(call, EtcdError.NotSupportedForLearner);
-            return;
         }
-
-        if (call.GetMetadata("hasleader") != "true")
+        else if (!_cluster.HasLeader && !_cluster.IsBetweenLeaders && CallKinds.RequiresLeader(call))
         {
-            return;
-        }
-
-        if (!_cluster.IsBetweenLeaders && !_cluster.HasLeader)
-        {
-            _errors.Fail(call, EtcdError.NoLeader);
+            Admission.ReportNoLeader(call);
         }
         else if (MayWaitForever(call.Method))
         {
-            lock (_gate)
-            {
-                _streams.Add(call);
-            }
+            _open.Add(call);
         }
     }
 
@@ -77,69 +73,66 @@ public sealed class MemberGuard : RpcInterceptor, IDisposable
     {
         if (MayWaitForever(call.Method))
         {
-            lock (_gate)
+            _open.Remove(call);
+        }
+    }
+
+    /// <summary>Stops the checks.</summary>
+    public void Dispose()
+    {
+        lock (_checking)
+        {
+            _isDisposed = true;
+            _timer.Dispose();
+        }
+    }
+
+    /// <summary>Extends an admission check, so that a call first waits for a running election or is refused.</summary>
+    /// <param name="next">The check that follows.</param>
+    /// <param name="awaitsLogin">Returns whether a call has the token of a login that is not applied yet.</param>
+    internal Func<RpcCall, ValueTask> Before(Func<RpcCall, ValueTask> next, Func<RpcCall, bool> awaitsLogin) =>
+        call => Admission.IsOpen ? next(call)
+            : !_cluster.HasLeader && awaitsLogin(call) ? AdmitAsync(call, ClientCalls.Keys, next)
+            : AdmitAsync(call, CallKinds.Of(call.Method), next);
+
+    /// <summary>Applies the decision to the open calls. Call it when the status or a condition changes.</summary>
+    internal void Check()
+    {
+        lock (_checking)
+        {
+            if (_isDisposed)
             {
-                _streams.Remove(call);
+                return;
+            }
+
+            if (_isFaster == _cluster.HasLeader)
+            {
+                _isFaster = !_isFaster;
+                TimeSpan interval = _isFaster ? _interval / FasterWithoutLeader : _interval;
+                _timer.Change(interval, interval);
+            }
+
+            ClientService service = _cluster.Service;
+            Checked?.Invoke(service);
+            if (service.Refusal is not null)
+            {
+                _open.ForEach(call => Admission.EndIfRefused(call, service));
             }
         }
     }
 
-    /// <summary>Extends an admission check so that calls that ask for a leader wait for a running election.</summary>
-    internal Func<RpcCall, ValueTask> HoldDuringElections(Func<RpcCall, ValueTask> next) => call =>
-        _cluster.HasLeader || call.GetMetadata("hasleader") != "true" ? next(call) : HoldAsync(call, next);
-
-    /// <summary>Looks no more.</summary>
-    public void Dispose() => _timer.Dispose();
-
-    /// <summary>Of the ranges only the serializable ones are; who serves them looks at that.</summary>
-    private static bool IsServedByLearner(RpcMethod method) => method.Path is Range or "/etcdserverpb.Maintenance/Status" or "/etcdserverpb.Maintenance/Snapshot"
-        || method.Service == "netcd.Sharing";
+    /// <summary>A learner serves only serializable ranges, which their handler checks.</summary>
+    private static bool IsServedByLearner(RpcMethod method) => method.Service == "netcd.Sharing"
+        || method.Path is CallKinds.Range or "/etcdserverpb.Maintenance/Status" or "/etcdserverpb.Maintenance/Snapshot";
 
     private static bool MayWaitForever(RpcMethod method) => method.Kind != RpcMethodKind.Unary
         || method.Path is "/v3lockpb.Lock/Lock" or "/v3electionpb.Election/Campaign";
 
-    /// <summary>A member that serves no keys still lets an operator log in, look at it and save a snapshot.</summary>
-    private static bool Refuses(KeyService keys, RpcMethod method) =>
-        keys is KeyService.None or KeyService.SerializableReads && (method.Path == Range
-            ? keys == KeyService.None
-            : !IsServedByLearner(method)
-                && method.Path is not ("/etcdserverpb.Auth/Authenticate" or "/etcdserverpb.Cluster/MemberList"));
-
-    /// <summary>If no majority agrees, all members may refuse keys, and one must still be replaced.</summary>
-    private static bool ManagesCluster(RpcMethod method) =>
-        method.Service is "etcdserverpb.Cluster" or "etcdserverpb.Maintenance";
-
-    private async ValueTask HoldAsync(RpcCall call, Func<RpcCall, ValueTask> next)
+    private async ValueTask AdmitAsync(RpcCall call, ClientCalls kind, Func<RpcCall, ValueTask> next)
     {
-        await _cluster.WaitForElectionAsync();
-        if (_cluster.IsBetweenLeaders || _cluster.HasLeader)
+        if (await Admission.AdmitAsync(call, kind))
         {
             await next(call);
-        }
-        else
-        {
-            _errors.Fail(call, EtcdError.NoLeader);
-        }
-    }
-
-    private void Look()
-    {
-        _lookupsWithoutLeader = _cluster.HasLeader ? 0 : _lookupsWithoutLeader + 1;
-        if (_lookupsWithoutLeader < MaxLookupsWithoutLeader)
-        {
-            return;
-        }
-
-        RpcCall[] ended;
-        lock (_gate)
-        {
-            ended = [.. _streams];
-            _streams.Clear();
-        }
-
-        foreach (RpcCall call in ended)
-        {
-            _errors.Abort(call, EtcdError.NoLeader);
         }
     }
 }

@@ -33,6 +33,12 @@ public sealed class MemberHealth(ClusterApi cluster, MaintenanceApi maintenance)
     /// <inheritdoc/>
     public async ValueTask<string?> ReadAsync(bool isSerializable)
     {
+        // A serializable read also serves liveness probes, and a restart would help none of these faults.
+        if (!isSerializable && (!await cluster.Search.WaitAsync() || cluster.Service.Refusal is not null))
+        {
+            return cluster.Service.Refusal ?? MemberRefusals.NoLeader;
+        }
+
         EtcdError error = await maintenance.TryReadAsync(isSerializable);
         return error == EtcdError.None ? null : error.Message();
     }

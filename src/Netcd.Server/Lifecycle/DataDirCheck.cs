@@ -96,7 +96,7 @@ public static class DataDirCheck
             hasProxy |= name == ProxyFolder;
 
             // Data that was moved aside has a name such as removed, removed.1 or wal.removed.1.
-            if (name is not (MemberFolder or ProxyFolder or "damaged" or "fixtures")
+            if (name is not (MemberFolder or ProxyFolder or "damaged" or "divergent" or "fixtures")
                 && !name.Split('.').Contains("removed"))
             {
                 log.Warn("found invalid file under data directory", [("filename", name), ("data-dir", path)]);

@@ -315,7 +315,6 @@ public sealed class EtcdServer : IAsyncDisposable
     private async Task RepairAsync(CancellationToken cancellation)
     {
         _listeners.Status.BeginRepair(Member.DescribeRepair);
-        _listeners.Clients.RefuseHttp2(true);
         _listeners.ClientHttp.Close();
         _listeners.ConsoleHttp.Close();
         Member.Start();

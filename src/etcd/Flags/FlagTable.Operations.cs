@@ -87,7 +87,8 @@ internal static partial class FlagTable
             "Maximum bytes per second that a scrub reads.")
             { Unit = FlagUnit.Bytes, Set = Into.Member((o, v) => o with { ScrubRate = (long)v.Number }) },
         new("divergence-report-only", FlagKind.Bool, "false", FlagGroup.Maintenance,
-            "Keep serving keys that differ from those of other members, and only report the difference.")
+            "Only report keys that differ from those of other members. The member keeps serving them, and does not "
+            + "repair itself.")
             { Set = Into.Member((o, v) => o with { OnlyReportsDivergence = v.IsTrue }) },
         new("experimental-enable-lease-checkpoint", FlagKind.Bool, "false", FlagGroup.Maintenance,
             "Have the leader send the remaining TTLs of leases to the other members, so that a leader change does not "

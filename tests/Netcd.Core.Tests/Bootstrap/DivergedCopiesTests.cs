@@ -18,8 +18,12 @@ public sealed class DivergedCopiesTests
     {
         TestCluster cluster = StartWithNewerThird(static o => o, writesWithoutIt);
         TestMember newer = cluster.Members[2];
-        cluster.Schedule.Run(() => newer.Member?.Faulted.IsCompleted == true, TimeSpan.FromSeconds(60));
+
+        // A verdict on its keys can come first, but the repair then stops at the same entries.
+        cluster.RunWithRestarts(TimeSpan.FromSeconds(30));
+        Assert.True(newer.Member!.Faulted.IsCompleted);
         Assert.Contains("etcdctl member remove", ReasonOf(newer), StringComparison.Ordinal);
+        Assert.True(newer.Disk.ReadFile("/data/member/snap/db").AsSpan().IndexOf("k39"u8) > 0);
         Assert.All(cluster.Members.Take(2), static m => Assert.False(m.Member!.Faulted.IsCompleted));
     }
 

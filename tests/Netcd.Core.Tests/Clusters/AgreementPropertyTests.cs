@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Netcd.Core.Bootstrap;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Tests.Releases;
 using Netcd.Protocol.Codec;
@@ -44,7 +43,7 @@ public sealed class AgreementPropertyTests
         {
             Write(cluster, random, 5, lease: 0);
             Take(cluster, random, step, number + 1);
-            Pass(cluster, step == Step.Repair ? 20 : 6);
+            cluster.RunWithRestarts(TimeSpan.FromSeconds(step == Step.Repair ? 20 : 6));
             cluster.Agree();
             foreach (TestMember member in cluster.Members)
             {
@@ -114,22 +113,6 @@ public sealed class AgreementPropertyTests
             Assert.Equal(
                 EtcdError.None,
                 cluster.Do(async () => (await cluster.Leader!.Member!.Kv.PutAsync(put.ToByteArray())).Error));
-        }
-    }
-
-    /// <summary>Lets time pass, and restarts the members that ask for it, as their host would.</summary>
-    private static void Pass(TestCluster cluster, int seconds)
-    {
-        for (int step = 0; step < 10 * seconds; step++)
-        {
-            foreach (TestMember member in cluster.Members.Where(static m => m.StartError is MemberRestartException
-                || (m.IsRunning && m.Member!.Faulted is { IsCompleted: true, Result: MemberRestartException })))
-            {
-                member.Kill();
-                member.Start();
-            }
-
-            cluster.Schedule.TryRun(static () => false, TimeSpan.FromMilliseconds(100));
         }
     }
 }

@@ -7,7 +7,10 @@ using Netcd.Raft;
 
 namespace Netcd.Core.Tests.Clusters;
 
-/// <summary>Members compare their fingerprints, and act only on a proven difference.</summary>
+/// <summary>
+/// Members compare their fingerprints, and act only on a proven difference. Repairs are switched off here, so that a
+/// refusal lasts; <see cref="DivergenceRepairTests"/> covers them.
+/// </summary>
 public sealed class AgreementTests
 {
     private static readonly TimeSpan Rounds = TimeSpan.FromSeconds(10);
@@ -133,6 +136,22 @@ public sealed class AgreementTests
     }
 
     [Fact]
+    public void Two_members_that_differ_keep_serving_while_the_third_has_no_fingerprint()
+    {
+        TestCluster cluster = Filled(3);
+        (TestMember wrong, TestMember right) = (cluster.Members[0], cluster.Members[1]);
+        cluster.Network.WithoutFingerprints.Add(cluster.Members[2].Url);
+        wrong.Stop();
+        cluster.Restart(right);
+        wrong.RewriteValue("k", "wrong");
+        wrong.Start();
+        cluster.RunFor(Rounds);
+
+        Assert.Empty(Refusing(cluster));
+        Assert.True(right.Log.Has($"divergent-member-ids={wrong.Id:x}"), "the hashes did not decide the dispute");
+    }
+
+    [Fact]
     public void A_member_that_dropped_the_record_of_a_bumped_revision_still_agrees()
     {
         TestCluster cluster = Filled(3);
@@ -186,7 +205,8 @@ public sealed class AgreementTests
 
     private static TestCluster Filled(int size, Func<MemberOptions, MemberOptions>? configure = null)
     {
-        TestCluster cluster = new TestCluster(61, size, configure).Start();
+        TestCluster cluster =
+            new TestCluster(61, size, o => (configure?.Invoke(o) ?? o) with { RepairsDatabase = false }).Start();
         Put(cluster, "k", "right");
         cluster.RunFor(Rounds);
         Assert.All(cluster.Members, static member => Assert.True(member.Member!.Agreement.IsConfirmed));

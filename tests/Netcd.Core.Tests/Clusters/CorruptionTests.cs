@@ -33,8 +33,8 @@ public sealed class CorruptionTests
     public void A_member_whose_data_differs_is_named(bool afterCompaction)
     {
         TestCluster cluster = new TestCluster(32, 3, o => afterCompaction
-            ? o with { CompactHashCheck = true, CompactHashCheckInterval = Interval }
-            : o with { CorruptCheckInterval = Interval }).Start();
+            ? o with { CompactHashCheck = true, CompactHashCheckInterval = Interval, RepairsDatabase = false }
+            : o with { CorruptCheckInterval = Interval, RepairsDatabase = false }).Start();
         TestMember wrong = cluster.Members.First(m => m != cluster.Leader);
         Corrupt(cluster, wrong);
         if (afterCompaction)
@@ -51,7 +51,7 @@ public sealed class CorruptionTests
     [Fact]
     public void A_member_whose_data_differs_is_found_before_it_starts()
     {
-        TestCluster cluster = new TestCluster(33, 3).Start();
+        TestCluster cluster = new TestCluster(33, 3, static o => o with { RepairsDatabase = false }).Start();
         TestMember wrong = cluster.Members.First(m => m != cluster.Leader);
         Assert.Null(cluster.Do(() => cluster.Leader!.Member!.CheckCorruptionAsync(default)));
         Corrupt(cluster, wrong);

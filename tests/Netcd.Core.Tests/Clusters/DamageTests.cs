@@ -151,6 +151,7 @@ public sealed class DamageTests
         TestMember wrong = cluster.Members.First(member => member != cluster.Leader);
         wrong.Stop();
         wrong.RewriteValue("balance", "amount=9");
+        wrong.Options = wrong.Options with { RepairsDatabase = false };
         wrong.Start();
         cluster.Run(() => wrong.IsAnnounced);
         if (compacts)

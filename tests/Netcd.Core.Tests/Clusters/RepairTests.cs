@@ -357,6 +357,9 @@ public sealed class RepairTests
     {
         member.Stop();
         member.RewriteValue("k30", "wrong");
+
+        // After a recent repair, the member stays out instead of repairing itself.
+        new Core.Integrity.DivergenceRepairLimit(member.Disk, "/data", member.Clock).OnRepair();
         member.Start();
         Pass(10);
         Assert.All(_cluster.Members, other => Assert.True(other.Log.Has($"divergent-member-ids={member.Id:x}")));

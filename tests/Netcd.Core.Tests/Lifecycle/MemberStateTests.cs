@@ -33,6 +33,9 @@ public sealed class MemberStateTests
     [InlineData(true, "", "Starting")]
     [InlineData(true, "Publish", "Serving")]
     [InlineData(true, "Publish Publish", "Serving")]
+    [InlineData(true, "TakeOver", "TakingOver")]
+    [InlineData(true, "TakeOver Publish", "Serving")]
+    [InlineData(true, "Hold TakeOver", "Unconfirmed")]
     [InlineData(true, "Hold", "Unconfirmed")]
     [InlineData(true, "Hold Confirm", "Starting")]
     [InlineData(true, "Hold Confirm Publish", "Serving")]
@@ -75,7 +78,9 @@ public sealed class MemberStateTests
     {
         foreach (string name in transitions.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
-            typeof(MemberState).GetMethod(name)!.CreateDelegate<Func<bool>>(state)();
+            _ = name == "TakeOver"
+                ? state.SetTakingOver(true)
+                : typeof(MemberState).GetMethod(name)!.CreateDelegate<Func<bool>>(state)();
         }
 
         return state;

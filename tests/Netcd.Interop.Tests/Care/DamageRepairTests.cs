@@ -44,6 +44,22 @@ public sealed class DamageRepairTests
     }
 
     [ExtendedFact]
+    public async Task A_write_that_needs_a_damaged_page_is_refused_so_that_the_Go_client_repeats_it()
+    {
+        // With both members damaged, neither can repair itself.
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync(
+            new ClusterOptions { Kinds = Subject.Kinds("subject subject") });
+        EtcdProcess member = cluster.Members[0].Process;
+        await WriteAndDamageAsync(member, cluster.Members[1].Process);
+        Array.ForEach([.. cluster.Members], static each => each.Process.Ctl(NetcdServer.Tools, "endpoint", "hashkv"));
+
+        CommandResult refused = member.Ctl(RealEtcd.V35, "put", "balance", "amount=2", "--command-timeout=20s");
+
+        Assert.Contains("Error: rpc error: code = Unavailable desc = there is no connection", refused.StderrText);
+        Assert.Equal(0, member.Ctl(RealEtcd.V35, "get", "k30").ExitCode);
+    }
+
+    [ExtendedFact]
     public async Task A_single_member_reports_damage_everywhere()
     {
         await using EtcdProcess member =
@@ -68,14 +84,22 @@ public sealed class DamageRepairTests
         Assert.Contains("does not match its checksum", verified.StdoutText);
     }
 
-    private static async Task WriteAndDamageAsync(EtcdProcess member)
+    private static async Task WriteAndDamageAsync(params EtcdProcess[] members)
     {
-        await using var client = new EtcdClient(member.Endpoint);
+        await using var client = new EtcdClient(members[0].Endpoint);
         await client.Kv.PutAsync("balance", "amount=1");
         for (int i = 0; i < 40; i++)
         {
             await client.Kv.PutAsync($"k{i}", new string('v', 500));
         }
+
+        await Task.WhenAll(members.Select(DamageAsync));
+    }
+
+    private static async Task DamageAsync(EtcdProcess member)
+    {
+        await using var client = new EtcdClient(member.Endpoint);
+        await client.Kv.GetAsync("k0");
 
         // Defragmentation commits first, so the value is in the file afterward.
         await client.Maintenance.DefragmentAsync();

@@ -103,12 +103,12 @@ internal static class QuorumDrills
             return;
         }
 
-        Advice doctor = await person.DiagnoseAsync("degraded", "(?s)c has different keys than the majority.*revision");
-        ShellJob read = cluster.Start($"etcdctl --endpoints={cluster.ClientUrl('c')} --command-timeout=2s get /synced");
-        Assert.NotEqual(0, await read.ExitAsync());
-        await cluster.RunAsync($"{doctor.Command("snapshot save")} && grep -q /only-on-c divergent-*.db");
-        await cluster.KillAsync("c");
-        await person.ReplaceAsync('c', doctor.Command("member replace"));
+        Advice doctor = await person.DiagnoseAsync("degraded", "c keeps a database that had different keys");
+        Assert.Contains("/only-on-c", await cluster.RunAsync(doctor.Command("export --from") + " || test $? = 1"));
+        await cluster.RunAsync(
+            "grep -E 'export|only-on-c' kept.jsonl | etcdctl import - && etcdctl get /only-on-c | grep saved");
+        await cluster.RunAsync($"{doctor.Command("snapshot restore")} --data-dir restored");
+        await cluster.RunAsync("mv out/c/data/divergent/* .");
 
         async Task<long> TermAsync(char member) => long.Parse(await cluster.RunAsync(
             $"etcdctl --endpoints={cluster.ClientUrl(member)} endpoint status -w fields"

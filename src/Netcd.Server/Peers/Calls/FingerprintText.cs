@@ -12,6 +12,9 @@ internal static class FingerprintText
     private const string Query = "?fingerprint=";
     private const string Word = "fingerprint";
 
+    // Release 0.7 reads only the beginning of the first word, and refuses a further number.
+    private const string ConfirmedWord = Word + "-confirmed";
+
     public static string PathOf(FingerprintQuestion question) =>
         $"/raft/probing{Query}{question.ClusterId:x}-{question.BootstrapId:x}-{question.From:x}-{question.To:x}-"
         + $"{question.Index:x}";
@@ -24,14 +27,18 @@ internal static class FingerprintText
             : null;
 
     public static string Write(FingerprintAnswer answer) =>
-        answer.Point is var (index, revision, fingerprint) ? $"{Word} {index:x} {revision:x} {fingerprint:x}\n"
-        : $"{Word}\n";
+        answer.Point is var (index, revision, fingerprint)
+            ? $"{(answer.IsConfirmed ? ConfirmedWord : Word)} {index:x} {revision:x} {fingerprint:x}\n"
+            : $"{Word}\n";
 
     /// <summary>Reads the body of a successful response. One that was cut short has no point.</summary>
     public static FingerprintAnswer ReadAnswer(string body) =>
         !body.StartsWith(Word, StringComparison.Ordinal) ? FingerprintAnswer.Unsupported
         : body.EndsWith('\n') && Numbers(body[..^1].Split(' ')[1..]) is [var index, var revision, var fingerprint]
             ? new(new FingerprintPoint(index, (long)revision, (long)fingerprint))
+            {
+                IsConfirmed = body.StartsWith(ConfirmedWord + " ", StringComparison.Ordinal),
+            }
         : new(null);
 
     private static ulong[]? Numbers(string[] words)

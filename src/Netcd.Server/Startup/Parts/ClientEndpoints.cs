@@ -14,6 +14,7 @@ using Netcd.Server.Gateway;
 using Netcd.Server.Hosting;
 using Netcd.Server.Http;
 using Netcd.Server.Metrics;
+using Netcd.Server.Refusals;
 using Netcd.Server.Uploads;
 using Netcd.Server.WebConsole;
 using Netcd.Telemetry.Logging;
@@ -45,6 +46,9 @@ internal sealed class ClientEndpoints
                 member.Auth),
             metrics,
             TimeProvider.System);
+        Classic = classic is null
+            ? null
+            : new ClassicGuard(audit is null ? classic : new ClassicAudit(classic, audit), member.Members);
         var endpoints = new AccessControl(
             options.Http,
             new PathRouter(
@@ -56,7 +60,7 @@ internal sealed class ClientEndpoints
                     .. console is null ? [] : (KeyValuePair<string, IHttpHandler>[])[new(ConsoleHandler.Path, console), new(ConsoleHandler.Path + "/", console)],
                     .. options.Http.EnableGateway ? JsonGateway.EndpointsOf(gateway, member.Scheduler) : [],
                 ],
-                classic is null || audit is null ? classic : new ClassicAudit(classic, audit))
+                Classic)
             {
                 KeepsMethod = member.Members.Release.IsSince(EtcdRelease.V37.Line),
             },
@@ -71,6 +75,9 @@ internal sealed class ClientEndpoints
 
     /// <summary>The client port.</summary>
     public IHttpHandler Client { get; }
+
+    /// <summary>Guards the v1 and v2 APIs, or is null if they are disabled.</summary>
+    public ClassicGuard? Classic { get; }
 
     private static string RaftStatus(ClusterApi cluster, ulong applied)
     {

@@ -1,7 +1,5 @@
 using Netcd.Core.LocalMember;
 using Netcd.Network.Http;
-using Netcd.Protocol.Errors;
-using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Health;
@@ -12,6 +10,7 @@ using Netcd.Server.Events;
 using Netcd.Server.Grpc;
 using Netcd.Server.Hosting;
 using Netcd.Server.Metrics;
+using Netcd.Server.Refusals;
 using Netcd.Server.Sharing;
 using Netcd.Server.Tracing;
 using Netcd.Server.WebConsole;
@@ -53,16 +52,6 @@ internal sealed class ServerApi : IAsyncDisposable
         InflightLimiter? inflight = options.Limits.MaxInflightBytes > 0 ? new(options.Limits.MaxInflightBytes, metrics) : null;
         var stages = new SlowStages(metrics, TimeProvider.System);
         member.Raft.ViewChanged += stages.OnViewChanged;
-        member.Raft.Disk.RefusingChanged += refuses => listeners.Clients.RefuseHttp2(refuses || member.IsRepairing);
-        member.State.Changed += rules =>
-        {
-            // Open watches would stay silent, so their connections end. New connections are needed for a snapshot.
-            if (rules.Refusal is not null)
-            {
-                listeners.Clients.RefuseHttp2(true);
-                listeners.Clients.RefuseHttp2(member.IsRepairing);
-            }
-        };
         CallAudit? callAudit = audit is null ? null : new CallAudit(audit, callers);
         MemberServices.Register(
             listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log, callAudit);
@@ -83,7 +72,11 @@ internal sealed class ServerApi : IAsyncDisposable
             _console = new MemberConsole(member, options, callers, recent, _sharing, remote => listeners.Clients.DialAsync(listeners.InProcess, remote), metrics);
         }
 
-        HttpEndpoints = new ClientEndpoints(member, options, _gateway, options.Urls.ListenConsole.Count == 0 ? _console?.Handler : null, listeners.Status, network.Statistics, audit, metrics, log).Client;
+        var endpoints = new ClientEndpoints(
+            member, options, _gateway, _consoleHasOwnUrl ? null : _console?.Handler, listeners.Status,
+            network.Statistics, audit, metrics, log);
+        HttpEndpoints = endpoints.Client;
+        Connect(guard, member, listeners, endpoints.Classic);
         var calls = new GrpcMetrics(metrics, listeners.Services, TimeProvider.System, options.Monitoring.ExtensiveMetrics);
         _traces = options.Monitoring.EnableTracing ? new TraceExporter(options.Monitoring, TimeProvider.System, metrics, log) : null;
         RpcInterceptor?[] interceptors =
@@ -101,10 +94,9 @@ internal sealed class ServerApi : IAsyncDisposable
         // gRPC calls reach the API at the peer port too, as in etcd.
         foreach (RpcServerOptions side in (RpcServerOptions[])[listeners.ClientOptions, listeners.PeerOptions])
         {
-            side.Admission = member.IsRepairing
-                ? RefuseDuringRepair
-                : guard.HoldDuringElections(
-                    _sharing.Throttles.After(rates is null ? callers.WaitForTokenAsync : rates.AdmitAsync));
+            side.Admission = guard.Before(
+                _sharing.Throttles.After(rates is null ? callers.WaitForTokenAsync : rates.AdmitAsync),
+                callers.AwaitsLogin);
             foreach (RpcInterceptor interceptor in interceptors.OfType<RpcInterceptor>())
             {
                 side.Interceptors.Add(interceptor);
@@ -159,9 +151,22 @@ internal sealed class ServerApi : IAsyncDisposable
         }
     }
 
-    private static ValueTask RefuseDuringRepair(RpcCall call)
+    /// <summary>Makes the ports follow the guard's decision.</summary>
+    private static void Connect(MemberGuard guard, EtcdMember member, ServerListeners listeners, ClassicGuard? classic)
     {
-        call.Fail(RpcStatusCode.Unavailable, MemberRefusals.Repairing);
-        return default;
+        new RequestScreen(guard.Admission, member.Kv).Install(listeners.Services);
+        guard.Checked += service =>
+        {
+            if (service.ClosesConnections != listeners.Clients.RefusesGrpc)
+            {
+                listeners.Clients.RefuseHttp2(service.ClosesConnections);
+            }
+
+            listeners.ClientHttp.Refuse(service.Refusal);
+            classic?.Apply(service);
+        };
+        member.State.Changed += _ => guard.Check();
+        member.Raft.Disk.RefusingChanged += _ => guard.Check();
+        guard.Check();
     }
 }

@@ -1,0 +1,167 @@
+using Netcd.Core.Backend;
+using Netcd.Core.Bootstrap;
+using Netcd.Core.Lifecycle;
+using Netcd.Core.Tests.Releases;
+using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
+using Netcd.Storage.Bolt;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Tests.Clusters;
+
+/// <summary>A member whose keys differ keeps its database as of the verdict, and repairs itself if it may.</summary>
+public sealed class DivergenceRepairTests
+{
+    private const string Kept = "/data/divergent";
+
+    private readonly TestCluster _cluster = new TestCluster(62, 3).Start();
+    private readonly TestMember _wrong;
+
+    public DivergenceRepairTests()
+    {
+        _cluster.Network.SendsDigests = true;
+        Put("right");
+        Pass(10);
+        _wrong = _cluster.Members.First(member => member != _cluster.Leader);
+    }
+
+    private MemberStatus? Status => _wrong.Member?.State.Status;
+
+    [Fact]
+    public void A_member_that_a_majority_contradicts_repairs_itself_and_keeps_its_database()
+    {
+        Spoil("only here");
+        Pass(20);
+
+        Assert.Equal((MemberStatus.Serving, "right"), (Status, _wrong.Local("k")));
+        Assert.Equal(["only here"], KeptValues());
+        Assert.All(_cluster.Members, static member => Assert.Empty(member.Member!.Agreement.Differences));
+    }
+
+    [Fact]
+    public void Crashes_and_compactions_during_the_repair_leave_the_database_as_of_the_verdict()
+    {
+        Spoil("only here");
+        WaitForVerdict();
+        _wrong.Crash();
+        OverwriteAndCompact();
+        for (int crashes = 0; crashes < 2; crashes++)
+        {
+            _wrong.Start();
+            _cluster.Run(() => _wrong.Member is not null);
+            Assert.Equal(MemberRefusals.Divergent, _wrong.Member!.Members.Service.Refusal);
+            Assert.True(_wrong.Member.IsRepairing);
+            _wrong.Crash();
+        }
+
+        _wrong.Start();
+        Pass(30);
+
+        Assert.Equal((MemberStatus.Serving, "later"), (Status, _wrong.Local("k")));
+        Assert.Equal(["only here"], KeptValues());
+    }
+
+    [Fact]
+    public void The_flag_ends_a_repair_that_has_begun()
+    {
+        Spoil("only here");
+        WaitForVerdict();
+        _wrong.Stop();
+        _wrong.Options = _wrong.Options with { OnlyReportsDivergence = true };
+        _wrong.Start();
+        Pass(20);
+
+        Assert.Equal((MemberStatus.Serving, "only here"), (Status, _wrong.Local("k")));
+        Assert.Empty(KeptValues());
+    }
+
+    [Fact]
+    public void A_member_that_differs_again_within_a_day_stays_out_and_keeps_a_copy()
+    {
+        Spoil("first");
+        Pass(20);
+        Spoil("second");
+        Pass(20);
+        Assert.Equal((MemberStatus.Divergent, "second"), (Status, _wrong.Local("k")));
+
+        AgeLastRepair();
+        _cluster.Restart(_wrong);
+        Pass(20);
+        Assert.Equal(MemberStatus.Divergent, Status);
+
+        OverwriteAndCompact();
+        Assert.Equal(["first", "second"], KeptValues().Order());
+    }
+
+    [Fact]
+    public void A_member_that_differs_again_on_a_later_day_repairs_itself_again()
+    {
+        Spoil("first");
+        Pass(20);
+        AgeLastRepair();
+        Spoil("second");
+        Pass(20);
+
+        Assert.Equal((MemberStatus.Serving, "right"), (Status, _wrong.Local("k")));
+        Assert.Equal(["first", "second"], KeptValues().Order());
+    }
+
+    [Fact]
+    public void A_member_that_refuses_without_a_majority_keeps_a_copy_and_is_not_repaired()
+    {
+        _cluster.Members.First(member => member != _wrong && member != _cluster.Leader).Stop();
+        Spoil("only here");
+        Pass(20);
+        Assert.Equal((MemberStatus.Divergent, "only here"), (Status, _wrong.Local("k")));
+
+        OverwriteAndCompact();
+        Assert.Equal(["only here"], KeptValues());
+    }
+
+    private void Put(string value)
+    {
+        _cluster.Run(() => _cluster.Leader is not null);
+        Assert.Equal(EtcdError.None, _cluster.Do(() => _cluster.Leader!.PutAsync("k", value)));
+    }
+
+    private void Spoil(string value)
+    {
+        _wrong.Stop();
+        _wrong.RewriteValue("k", value);
+        _wrong.Start();
+    }
+
+    private void WaitForVerdict() =>
+        _cluster.Schedule.Run(() => _wrong.Member?.Faulted.IsCompleted == true, TimeSpan.FromSeconds(10));
+
+    private void OverwriteAndCompact()
+    {
+        Put("later");
+        var compaction = new CompactionRequest { Revision = _cluster.Leader!.Member!.Store.CurrentRevision };
+        _cluster.ProposeUnchecked(InternalRequestKind.Compaction, compaction);
+        _cluster.RunFor(TimeSpan.FromSeconds(10));
+    }
+
+    private void AgeLastRepair()
+    {
+        var file = new SideFile(_wrong.Disk, "/data", "divergence-repair");
+        string[] lines = file.Read();
+        file.Write([$"{DateTimeOffset.Parse(lines[0]).AddHours(-25):O}", .. lines[1..]]);
+    }
+
+    /// <summary>Returns the newest value in each kept database.</summary>
+    private string[] KeptValues() =>
+    [
+        .. _wrong.Disk.List(Kept).Select(name =>
+        {
+            using var database =
+                BoltDatabase.Open(_wrong.Disk, $"{Kept}/{name}", new() { ReadOnly = true }, NullLog.Instance);
+            using ReadTransaction read = database.BeginRead();
+            return Protocol.Mvcc.KeyValue.Parser.ParseFrom(new BoltReader(read).Last(BucketId.Key)!.Value.Value)
+                .Value.ToStringUtf8();
+        }),
+    ];
+
+    private void Pass(int seconds) => _cluster.RunWithRestarts(TimeSpan.FromSeconds(seconds));
+}
