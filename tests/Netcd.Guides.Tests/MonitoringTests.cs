@@ -7,8 +7,9 @@ namespace Netcd.Guides.Tests;
 /// <summary>Dashboard and alerts ask for series that a member has, in sentences that Prometheus understands.</summary>
 public sealed partial class MonitoringTests
 {
-    /// <summary>Series that exist only between members.</summary>
-    private static readonly string[] OfPeers = ["etcd_network_peer_round_trip_time_seconds", "netcd_divergent_member"];
+    /// <summary>Series that exist only between members, or after a fault.</summary>
+    private static readonly string[] OfPeers =
+        ["etcd_network_peer_round_trip_time_seconds", "netcd_divergent_member", "netcd_set_aside_bytes"];
 
     private static string Folder => Path.Join(RepositoryPaths.Root, "docs/guides/monitoring");
 

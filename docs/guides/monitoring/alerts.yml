@@ -134,4 +134,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "etcd member {{ $labels.member_id }} has different keys than the other members"
-          description: "Run `etcdctl doctor` for the steps that save its data and replace it. ID 0 means no majority."
+          description: "Run `etcdctl doctor` for the next steps. ID 0 means that no majority agrees."
+
+      - alert: EtcdDivergentDataKept
+        expr: netcd_set_aside_bytes{job="etcd", state="divergent"} >= 0
+        labels: { severity: critical }
+        annotations:
+          summary: "etcd member {{ $labels.instance }} had different keys, and keeps that database"
+          description: >-
+            {{ $labels.path }} may have the only copy of some writes. `etcdctl doctor` shows how to compare it and to
+            restore from it. This alert ends when you move the file to other storage.

@@ -65,7 +65,7 @@ internal sealed record NextStep(string Text, string? Command) : IAnswer
 /// <summary>One member.</summary>
 /// <param name="Id">Hexadecimal.</param>
 /// <param name="Name">Its name; empty: it has not started yet.</param>
-/// <param name="State"><c>ok</c>, <c>slow</c>, <c>down</c> or <c>unknown</c>.</param>
+/// <param name="State"><c>ok</c>, <c>slow</c>, <c>faulty</c>, <c>down</c> or <c>unknown</c>.</param>
 internal sealed record MemberAnswer(string Id, string Name, string State) : IAnswer
 {
     /// <summary>Whether it leads.</summary>

@@ -29,7 +29,7 @@ internal sealed class ClusterChecks(EtcdClient client)
     /// <summary>Returns whether a cluster is in a state to answer the calls.</summary>
     public static bool CanRun(ClusterSample sample) =>
         !sample.IsDown && !sample.Endpoints.IsSplit
-        && sample.Members.Any(static member => member.Answers && member.Integrity?.Agreement?.IsRefusing != true);
+        && sample.Members.Any(static member => member is { Answers: true, RefusesKeys: false });
 
     /// <summary>Runs the checks.</summary>
     /// <param name="before">An earlier sample, for rates.</param>

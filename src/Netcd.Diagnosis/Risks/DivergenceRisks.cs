@@ -12,13 +12,32 @@ internal static class DivergenceRisks
     /// <summary>Returns a finding for each member that a majority has named, or else one for a dispute.</summary>
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample)
     {
-        string[] ids = [.. sample.Members.SelectMany(static member => member.Integrity?.Divergent ?? [])];
-        MemberSample[] named = [.. sample.Members.Where(member => ids.Contains(member.Id))];
+        MemberSample[] named = [.. sample.Members.Where(member => IsNamed(sample, member))];
 
         // A member that cannot reach the majority sees only a dispute, which the others have settled.
-        return named.Length == 0 && ids.Contains(NoMajority) ? [OfDispute(sample)]
-            : named.Select(member => OfMember(sample, member));
+        return named.Length == 0 && Names(sample).Contains(NoMajority) ? [OfDispute(sample)]
+            : named.Where(static member => !member.IsRepairing).Select(member => OfMember(sample, member));
     }
+
+    /// <summary>Returns whether a member reports that a majority has other keys than this one.</summary>
+    public static bool IsNamed(ClusterSample sample, MemberSample member) => Names(sample).Contains(member.Id);
+
+    /// <summary>Returns a finding for each database that a member has kept because its keys differed.</summary>
+    public static IEnumerable<RiskAnswer> OfKept(ClusterSample sample) =>
+        from member in sample.Members
+        from kept in member.Integrity?.Kept ?? []
+        where kept.State == "divergent"
+        let file = AdviceText.Argument(kept.Path, "FILE")
+        select new RiskAnswer(
+            Severity.Critical,
+            $"{member.Name} keeps a database that had different keys",
+            $"It is {kept.Path} ({Amounts.OfBytes(kept.Bytes)}), and may have the only copy of some writes. On that "
+            + "member's machine, the following command compares it with the cluster. To bring back the missing keys, "
+            + "repeat the import without --dry-run and --overwrite. If it is the majority that lost writes, as after a "
+            + $"rollback, restore all members with `etcdutl snapshot restore {file} --skip-hash-check`. This finding "
+            + "stays until you move the file to other storage.",
+            $"etcdctl export --from {file} > kept.jsonl && etcdctl import --dry-run --overwrite kept.jsonl",
+            member.Member.Name);
 
     /// <summary>Says at which revision the members last agreed, and which were not compared.</summary>
     /// <returns>Null if there is nothing to compare, or if no member compares fingerprints.</returns>
@@ -37,7 +56,7 @@ internal static class DivergenceRisks
                 .Where(m => m.Integrity?.Agreement is not { Peers.Count: > 0 } && peers.All(peer => peer.Id != m.Id))
                 .Select(static member => member.Name),
         ];
-        long agreed = Of(sample).Any() ? Bounds(sample, id: null).Agreed
+        long agreed = Names(sample).Any() ? Bounds(sample, id: null).Agreed
             : peers.Select(static peer => peer.Agreed).DefaultIfEmpty().Min();
         return string.Join(' ', ((string?[])
         [
@@ -66,23 +85,46 @@ internal static class DivergenceRisks
             member.Member.Name);
     }
 
+    private static IEnumerable<string> Names(ClusterSample sample) =>
+        sample.Members.SelectMany(static member => member.Integrity?.Divergent ?? []);
+
     private static IEnumerable<AgreementReport> Reports(ClusterSample sample) =>
         sample.Members.Select(static member => member.Integrity?.Agreement).OfType<AgreementReport>();
 
-    private static RiskAnswer OfDispute(ClusterSample sample) => new(
-        Severity.Critical,
-        "The members have different keys",
-        $"No majority agrees, so it is not known which members are right. {Period(sample, id: null)}"
-        + $"{Refusers(sample.Members)}Start any member that is down, because it may decide. Otherwise, save the data "
-        + "of each member, and restore all members from the one snapshot that you want to keep.",
-        string.Join(" && ", sample.Members.Where(static m => m.Answers).Select(Save)) is [_, ..] all ? all : null);
+    private static RiskAnswer OfDispute(ClusterSample sample)
+    {
+        const string Title = "The members have different keys";
+        string facts = Period(sample, id: null) + Refusers(sample.Members);
+        string[] uncompared =
+        [
+            .. sample.Voters.Where(static member => member.Answers && member.Integrity?.Agreement is null)
+                .Select(static member => member.Name),
+        ];
+        return uncompared.Length > 0
+            ? new(
+                Severity.Critical,
+                Title,
+                $"It is not known yet which are right, because the keys of {Amounts.List(uncompared)} were not "
+                + $"compared. {facts}Compare the hashes. Save a snapshot of the member whose hash differs from the "
+                + "majority's, and replace that member before you migrate or upgrade another.",
+                "etcdctl endpoint hashkv --cluster")
+            : new(
+                Severity.Critical,
+                Title,
+                $"No majority agrees, so it is not known which members are right. {facts}Start any member that is "
+                + "down, because it may decide. Otherwise, save the data of each member, and restore all members from "
+                + "the one snapshot that you want to keep.",
+                string.Join(" && ", sample.Members.Where(static m => m.Answers).Select(Save)) is [_, ..] all
+                    ? all
+                    : null);
+    }
 
     private static string Save(MemberSample member) =>
         $"etcdctl --endpoints={AdviceText.Argument(member.Member.ClientURLs.FirstOrDefault(), "URL")} snapshot save "
         + $"divergent-{member.Id}.db";
 
     private static string Refusers(IEnumerable<MemberSample> members) =>
-        members.Where(static m => m.Integrity?.Agreement?.IsRefusing == true).Select(static m => m.Name).ToArray()
+        members.Where(static m => m.RefusesKeys).Select(static m => m.Name).ToArray()
             is [_, ..] names
             ? $"Requests for keys are refused by {Amounts.List(names)}. "
             : "";

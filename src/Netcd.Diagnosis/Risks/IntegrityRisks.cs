@@ -14,7 +14,8 @@ internal static class IntegrityRisks
     /// <summary>Returns the findings for all members.</summary>
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) => sample.Members
         .SelectMany(member => member.Integrity is { } report ? OfMember(sample, member, report) : [])
-        .Concat(DivergenceRisks.Of(sample));
+        .Concat(DivergenceRisks.Of(sample))
+        .Concat(DivergenceRisks.OfKept(sample));
 
     /// <summary>Returns whether a member's data is damaged, or may differ from the others'.</summary>
     public static bool IsSuspect(ClusterSample sample, MemberSample member) =>
@@ -37,11 +38,14 @@ internal static class IntegrityRisks
         (string name, string? link) = (member.Name, member.Member.Name);
         if (report.IsRepairing)
         {
+            bool isDivergent = DivergenceRisks.IsNamed(sample, member);
             yield return new(
                 Severity.Critical,
-                $"{name} is repairing its damaged database",
+                isDivergent
+                    ? $"{name} has different keys than the majority, and is repairing itself"
+                    : $"{name} is repairing its damaged database",
                 "It still votes, but serves no clients until the leader has sent a new copy. "
-                + (ObstacleOf(report) ?? "Check its disk."),
+                + (ObstacleOf(report) ?? (isDivergent ? "It will keep its own database." : "Check its disk.")),
                 Member: link);
         }
         else if (report.DamagedPages > 0)

@@ -56,7 +56,7 @@ internal static class Overview
             sample.At.ToUnixTimeMilliseconds());
     }
 
-    private static MemberAnswer Of(ClusterSample sample, MemberSample member) => new(member.Id, member.Member.Name, StateOf(member))
+    private static MemberAnswer Of(ClusterSample sample, MemberSample member) => new(member.Id, member.Member.Name, StateOf(sample, member))
     {
         IsLeader = sample.Leader == member.Member.ID && !member.IsDown && !sample.IsDown,
         LeaderPriority = member.Figures?.LeaderPriority,
@@ -75,9 +75,11 @@ internal static class Overview
         Errors = member.Status is { } told ? told.Errors : member.Problem.Length > 0 ? [member.Problem] : [],
     };
 
-    private static string StateOf(MemberSample member) =>
+    private static string StateOf(ClusterSample sample, MemberSample member) =>
         member.IsUnknown ? "unknown"
         : member.IsDown || member.HasLostDirectory ? "down"
+        : member.RefusesKeys || member.IsRepairing || DivergenceRisks.IsNamed(sample, member)
+            || (member.IsLeaderless && !sample.IsDown) ? "faulty"
         : member.RoundTrip?.TotalMilliseconds >= SlowMs || member.SyncMs >= SlowMs ? "slow"
         : "ok";
 }

@@ -31,6 +31,12 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
                 : new("unknown", "Unknown. Cannot connect to any member.", CheckConnection(sample));
         }
 
+        if (sample.Voters.Any(static member => member.RefusesKeys)
+            && sample.Voters.All(static member => member.RefusesKeys || member.IsRepairing || member.IsDown))
+        {
+            return new("down", "Down. No member serves keys, because the members have different keys.", First(risks));
+        }
+
         RiskAnswer[] faults = [.. MemberFaults.Of(sample)];
         if (sample.IsDown && faults is [var cause, ..])
         {

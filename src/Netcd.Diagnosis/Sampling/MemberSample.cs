@@ -43,6 +43,12 @@ internal sealed record MemberSample(Member Member, bool Answers)
     /// <inheritdoc cref="MemberFigures.HasLostDirectory"/>
     public bool HasLostDirectory => Figures?.HasLostDirectory == true;
 
+    /// <summary>Whether it refuses requests for keys because its keys differ from those of other members.</summary>
+    public bool RefusesKeys => Integrity?.Agreement?.IsRefusing == true;
+
+    /// <summary>Whether it votes without a database, while it waits for its leader's.</summary>
+    public bool IsRepairing => Integrity is { IsRepairing: true };
+
     /// <summary>Time until it answered.</summary>
     public TimeSpan? RoundTrip { get; init; }
 

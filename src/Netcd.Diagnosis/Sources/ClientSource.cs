@@ -30,7 +30,7 @@ public sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberIns
         {
             // Without a leader, nobody can log in, and a member that has restarted holds all calls.
             await Task.WhenAny(list, Task.Delay(ListDelay, client.Options.Clock, ended.Token));
-            return !list.IsCompletedSuccessfully && await ListWithoutLeaderAsync(cancellation) is [_, ..] members
+            return !list.IsCompletedSuccessfully && await ListDuringOutageAsync(cancellation) is [_, ..] members
                 && !list.IsCompletedSuccessfully
                 ? members
                 : _known = (await list).Members;
@@ -86,10 +86,18 @@ public sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberIns
     public Task<MetricsPage> ReadMetricsAsync(Member member, CancellationToken cancellation) =>
         MetricsPage.FetchAsync(member.ClientURLs.FirstOrDefault() ?? "", client.Options, cancellation);
 
-    /// <summary>Returns the members according to the endpoints' metrics, or none if an endpoint has a leader.</summary>
-    private async Task<IReadOnlyList<Member>> ListWithoutLeaderAsync(CancellationToken cancellation)
+    /// <summary>Returns the members if the endpoints' metrics explain why the list is late, or else none.</summary>
+    private async Task<IReadOnlyList<Member>> ListDuringOutageAsync(CancellationToken cancellation)
     {
         MemberFigures?[] pages = await Task.WhenAll(Endpoints.Select(url => TryReadAsync(url, cancellation)));
+        int refusing = Array.FindIndex(pages, static page => page?.Integrity?.Agreement?.IsRefusing == true);
+        if (refusing >= 0 && Endpoints.Count > 1)
+        {
+            // A member that refuses keys accepts a login only from a client that has no other member to go to.
+            await using var alone = new EtcdClient(client.Options with { Endpoints = [Endpoints[refusing]] });
+            return _known = (await alone.Cluster.ListBehindProxyAsync(cancellation)).Members;
+        }
+
         if (pages.Any(static page => page?.HasLeader == true)
             || Array.Find(pages, static page => page is { WaitsForLeader: true }) is not { } witness)
         {

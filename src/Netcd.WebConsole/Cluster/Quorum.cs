@@ -1,5 +1,7 @@
 using Netcd.Client;
+using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
+using static Netcd.Client.CallReport;
 
 namespace Netcd.WebConsole.Cluster;
 
@@ -12,20 +14,25 @@ internal static class Quorum
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(300);
 
     /// <summary>Returns the result of a read-only call, or null if the cluster is unable to respond to it.</summary>
-    /// <exception cref="RpcException">The call was rejected.</exception>
+    /// <exception cref="RpcException">The call was rejected, or the only member has different keys.</exception>
     public static async Task<T?> TryAsync<T>(
         EtcdClient client, Func<CancellationToken, Task<T>> call, CancellationToken cancellation)
         where T : class
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task<T> running = call(ended.Token);
-        Task leaderless = WaitForNoLeaderAsync(client, ended.Token);
+        Task<string?> leaderless = WaitForNoLeaderAsync(client, ended.Token);
         try
         {
-            bool isLost = await Task.WhenAny(running, leaderless) == leaderless && leaderless.IsCompletedSuccessfully;
-            return isLost ? null : await running;
+            if (await Task.WhenAny(running, leaderless) == running || !leaderless.IsCompletedSuccessfully)
+            {
+                return await running;
+            }
+
+            return await leaderless is { } refusal ? throw new RpcException(RpcStatusCode.Unavailable, refusal) : null;
         }
-        catch (RpcException e) when (e.Code is RpcStatusCode.Unavailable or RpcStatusCode.DeadlineExceeded)
+        catch (RpcException e)
+            when (e.Code is RpcStatusCode.Unavailable or RpcStatusCode.DeadlineExceeded && !IsDivergence(e.Message))
         {
             return null;
         }
@@ -36,12 +43,18 @@ internal static class Quorum
         }
     }
 
-    private static async Task WaitForNoLeaderAsync(EtcdClient client, CancellationToken cancellation)
+    /// <returns>Null once the member has no leader, or the refusal of an only member that has different keys.</returns>
+    private static async Task<string?> WaitForNoLeaderAsync(EtcdClient client, CancellationToken cancellation)
     {
-        await Task.Delay(FirstCheck, client.Options.Clock, cancellation);
-        while ((await client.Maintenance.StatusAsync(cancellation)).Leader != 0)
+        for (TimeSpan pause = FirstCheck; ; pause = CheckInterval)
         {
-            await Task.Delay(CheckInterval, client.Options.Clock, cancellation);
+            await Task.Delay(pause, client.Options.Clock, cancellation);
+            StatusResponse status = await client.Maintenance.StatusAsync(cancellation);
+            string? refusal = client.Options.Endpoints.Count > 1 ? null : status.Errors.FirstOrDefault(IsDivergence);
+            if (refusal is not null || status.Leader == 0)
+            {
+                return refusal;
+            }
         }
     }
 }

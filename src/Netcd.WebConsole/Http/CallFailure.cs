@@ -1,3 +1,4 @@
+using Netcd.Client;
 using Netcd.Rpc;
 
 namespace Netcd.WebConsole.Http;
@@ -24,6 +25,11 @@ internal static class CallFailure
             new(429, "refused", "The request was refused: " + TextOf(e), "Try again later, or ask an administrator."),
         RpcStatusCode.NotFound => ConsoleException.NotFound(TextOf(e)),
         RpcStatusCode.InvalidArgument or RpcStatusCode.OutOfRange or RpcStatusCode.FailedPrecondition or RpcStatusCode.AlreadyExists => new(400, "invalid", TextOf(e)),
+        _ when CallReport.IsDivergence(e.Message) => new(
+            503,
+            "unavailable",
+            "This member serves no keys, because its keys differ from those of other members.",
+            "Open the console of another member. The overview shows the next steps."),
         _ => new(503, "unavailable", "The cluster did not respond: " + TextOf(e), "The overview shows which members are down."),
     };
 

@@ -30,5 +30,5 @@ public sealed class ConsoleException(int status, string code, string error, stri
 
     /// <summary>Creates the error for data that no member can provide from its local state.</summary>
     internal static ConsoleException NeedsQuorum(string what) => new(
-        503, "unavailable", $"{what} cannot be read without a quorum.", "The overview shows which members are down.");
+        503, "unavailable", $"{what} cannot be read without a leader.", "The overview shows the cause.");
 }

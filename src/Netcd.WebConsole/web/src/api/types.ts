@@ -15,7 +15,7 @@ export interface Member {
   isLeader: boolean;
   leaderPriority?: number | null;
   isLearner: boolean;
-  state: 'ok' | 'slow' | 'down' | 'unknown';
+  state: 'ok' | 'slow' | 'faulty' | 'down' | 'unknown';
   version: string | null;
   clientUrls: string[];
   dbSize: number | null;

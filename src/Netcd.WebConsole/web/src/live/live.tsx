@@ -67,7 +67,7 @@ const Activity = ({ part }: { part: string }) => (
 function Part({ name, of }: { name: string; of: Live }) {
   if (of.isLocal && (name === 'locks' || name === 'leases')) {
     return (
-      <Empty icon="warning" title="Not available without a quorum">
+      <Empty icon="warning" title="Not available without a leader">
         Only the leader knows when leases and locks expire.
       </Empty>
     );

@@ -8,7 +8,7 @@ import { now } from '../state/clock';
 import { clockAhead } from '../state/overview';
 import { link } from '../state/route';
 
-const STATES = { ok: 'up', slow: 'slow', down: 'down', unknown: 'unreachable' } as const;
+const STATES = { ok: 'up', slow: 'slow', faulty: 'faulty', down: 'down', unknown: 'unreachable' } as const;
 
 /** The members by name; on a phone each is a card with the same figures. */
 export const Members = ({ of }: { of: Member[] }) => (
@@ -70,6 +70,7 @@ function Row({ of: m }: { of: Member }) {
           {!!m.leaderPriority && <span class="tag">priority {m.leaderPriority}</span>}
           {m.isLearner && <span class="tag">learner</span>}
           {m.state === 'slow' && <span class="tag warn">slow</span>}
+          {m.state === 'faulty' && <span class="tag bad">faulty</span>}
           {m.state === 'down' && <span class="tag bad">down</span>}
           {m.state === 'unknown' && <span class="tag">unreachable</span>}
         </th>
@@ -82,7 +83,7 @@ function Row({ of: m }: { of: Member }) {
         <Cell title="Lag">{m.lag === null ? null : m.lag === 0 ? 'none' : plural(m.lag, 'entry', 'entries')}</Cell>
         <Cell title="Database">{m.dbSize === null ? null : <Space of={m} />}</Cell>
         <Cell title="Version">{m.version}</Cell>
-        <Cell title="Last seen">{ago === null ? null : (m.state === 'ok' || m.state === 'slow') && silentSince.value === null ? 'now' : `${span(ago)} ago`}</Cell>
+        <Cell title="Last seen">{ago === null ? null : m.state !== 'down' && m.state !== 'unknown' && silentSince.value === null ? 'now' : `${span(ago)} ago`}</Cell>
       </tr>
       {(isOpen || problems.length > 0) && (
         <tr role="row" class="more">

@@ -50,7 +50,7 @@ function Next({ of: { next, risks } }: { of: Overview }) {
   );
 }
 
-const isUp = (member: Member): boolean => member.state === 'ok' || member.state === 'slow';
+const isUp = (member: Member): boolean => member.state !== 'down' && member.state !== 'unknown';
 
 /** A box for each voting member; the line stands behind those that must answer. */
 function Votes({ of }: { of: Overview }) {

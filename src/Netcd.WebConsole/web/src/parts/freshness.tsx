@@ -8,7 +8,7 @@ export const LocalData = () => (
   <div class="notice warn local" role="status">
     <Icon name="warning" />
     <div>
-      <strong>Local data.</strong> The cluster has no quorum, so this is one member's copy and may be out of date.
+      <strong>Local data.</strong> The member has no leader, so this is its own copy and may be out of date.
     </div>
   </div>
 );
