@@ -12,6 +12,9 @@ import urllib.request
 from control_plane import ADDRESS, BIN, isolate, run, spawn, wait_for
 from workload import issue
 
+# Member N runs in the group FIRST_GROUP + N, by which a firewall recognizes its packets.
+FIRST_GROUP = 5000
+
 
 @contextlib.contextmanager
 def sandbox(name):
@@ -63,6 +66,7 @@ class Members:
             "--watch-progress-notify-interval=5s",
             *(f"--{side}{flag}" for side in ("", "peer-") for flag in tls),
             *self._flags,
+            group=FIRST_GROUP + number,
         )
 
     def kill(self, number):

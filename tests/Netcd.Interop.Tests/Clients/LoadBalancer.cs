@@ -18,12 +18,19 @@ internal sealed class LoadBalancer : IAsyncDisposable
     /// <summary>Starts one and waits until it accepts connections.</summary>
     /// <param name="front">Which one.</param>
     /// <param name="members">The endpoints of the members.</param>
-    public static async Task<LoadBalancer> StartAsync(Front front, IReadOnlyList<string> members)
+    public static Task<LoadBalancer> StartAsync(Front front, IReadOnlyList<string> members) => StartAsync(
+        front, (port, folder) => front == Front.HAProxy ? ForHAProxy(port, members) : ForNginx(port, members, folder));
+
+    /// <summary>Starts HAProxy with the settings for a port, and waits until it accepts connections.</summary>
+    public static Task<LoadBalancer> StartHAProxyAsync(Func<int, string> settings) =>
+        StartAsync(Front.HAProxy, (port, _) => settings(port));
+
+    private static async Task<LoadBalancer> StartAsync(Front front, Func<int, string, string> configure)
     {
         var folder = new TempFolder();
         int port = FreePorts.Take(1)[0];
         string settings = folder["settings"];
-        await File.WriteAllTextAsync(settings, front == Front.HAProxy ? ForHAProxy(port, members) : ForNginx(port, members, folder.Path));
+        await File.WriteAllTextAsync(settings, configure(port, folder.Path));
         string[] arguments = front == Front.HAProxy ? ["-db", "-f", settings] : ["-p", folder.Path, "-e", folder["errors"], "-c", settings];
         var balancer = new LoadBalancer(
             Process.Start(new ProcessStartInfo(front == Front.HAProxy ? "/usr/sbin/haproxy" : "/usr/sbin/nginx", arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!,

@@ -1,0 +1,162 @@
+// Command goclient uses a cluster through one long-lived client of etcd, as an unmodified application does.
+//
+// It prints one line for each operation: "ok" or "FAILED", the operation, its start in Unix milliseconds, and the ID
+// of the member or the error. With -puts, it only puts that many different keys, and then exits.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"go.etcd.io/etcd/clientv3"
+)
+
+const (
+	timeout    = 5 * time.Second
+	pause      = 50 * time.Millisecond
+	leaseTTL   = 10
+	putWorkers = 8
+)
+
+func main() {
+	endpoints := flag.String("endpoints", "", "the members, separated by commas")
+	password := flag.String("password", "", "the password of root")
+	puts := flag.Int64("puts", 0, "the number of keys to put (0 runs all operations until the program is killed)")
+	flag.Parse()
+	client, err := clientv3.New(clientv3.Config{
+		Endpoints:   strings.Split(*endpoints, ","),
+		DialTimeout: time.Minute,
+		Username:    "root",
+		Password:    *password,
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	if *puts > 0 {
+		putKeys(client, *puts)
+		return
+	}
+	lease, err := client.Grant(context.Background(), leaseTTL)
+	if err != nil {
+		log.Fatal(err)
+	}
+	go repeat("put", func(ctx context.Context) (uint64, error) { return put(ctx, client, "counter") })
+	go repeat("read", func(ctx context.Context) (uint64, error) {
+		response, err := client.Get(ctx, "counter")
+		if err != nil {
+			return 0, err
+		}
+		return response.Header.MemberId, nil
+	})
+	go repeat("renewal", func(ctx context.Context) (uint64, error) {
+		_, err := client.KeepAliveOnce(ctx, lease.ID)
+		return 0, err
+	})
+	go repeat("new-watch", func(ctx context.Context) (uint64, error) { return watchOnce(ctx, client) })
+
+	// Each watcher has a stream of its own, so that every member gets some. Those of Kubernetes ask for a leader.
+	for i := 0; i < 6; i++ {
+		go watch(context.Background(), clientv3.NewWatcher(client))
+		go watch(clientv3.WithRequireLeader(context.Background()), clientv3.NewWatcher(client))
+		go keepSession(clientv3.NewLease(client))
+	}
+	select {}
+}
+
+func report(operation string, started time.Time, member uint64, err error) {
+	if err != nil {
+		fmt.Println("FAILED", operation, started.UnixMilli(), err)
+	} else {
+		fmt.Printf("ok %s %d %x\n", operation, started.UnixMilli(), member)
+	}
+}
+
+func attempt(name string, operation func(context.Context) (uint64, error)) {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	started := time.Now()
+	member, err := operation(ctx)
+	report(name, started, member, err)
+}
+
+func repeat(name string, operation func(context.Context) (uint64, error)) {
+	for range time.Tick(pause) {
+		attempt(name, operation)
+	}
+}
+
+func put(ctx context.Context, client *clientv3.Client, key string) (uint64, error) {
+	response, err := client.Put(ctx, key, "value")
+	if err != nil {
+		return 0, err
+	}
+	return response.Header.MemberId, nil
+}
+
+// watchOnce opens a new stream, and waits for the next put.
+func watchOnce(ctx context.Context, client *clientv3.Client) (uint64, error) {
+	watcher := clientv3.NewWatcher(client)
+	defer watcher.Close()
+	response := <-watcher.Watch(ctx, "counter")
+	if len(response.Events) == 0 {
+		return 0, fmt.Errorf("no event: %v", response.Err())
+	}
+	return response.Header.MemberId, nil
+}
+
+// watch follows the counter, and fails for as long as the watch is silent or has ended.
+func watch(ctx context.Context, watcher clientv3.Watcher) {
+	responses := watcher.Watch(ctx, "counter")
+	repeat("watch", func(ctx context.Context) (uint64, error) {
+		for {
+			select {
+			case response, isOpen := <-responses:
+				if !isOpen || response.Err() != nil {
+					return 0, fmt.Errorf("the watch has ended: %v", response.Err())
+				}
+				if len(responses) == 0 {
+					return response.Header.MemberId, nil
+				}
+			case <-ctx.Done():
+				return 0, ctx.Err()
+			}
+		}
+	})
+}
+
+func keepSession(leases clientv3.Lease) {
+	lease, err := leases.Grant(context.Background(), leaseTTL)
+	if err != nil {
+		log.Fatal(err)
+	}
+	renewals, err := leases.KeepAlive(context.Background(), lease.ID)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for range renewals {
+	}
+	repeat("session", func(context.Context) (uint64, error) { return 0, errors.New("the session is lost") })
+}
+
+func putKeys(client *clientv3.Client, count int64) {
+	var next int64
+	var workers sync.WaitGroup
+	for i := 0; i < putWorkers; i++ {
+		workers.Add(1)
+		go func() {
+			defer workers.Done()
+			for n := atomic.AddInt64(&next, 1); n <= count; n = atomic.AddInt64(&next, 1) {
+				key := fmt.Sprint("keys/", n)
+				attempt("put", func(ctx context.Context) (uint64, error) { return put(ctx, client, key) })
+			}
+		}()
+	}
+	workers.Wait()
+}
