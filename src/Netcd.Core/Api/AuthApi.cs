@@ -174,7 +174,8 @@ public sealed class AuthApi
     {
         // Retry once after a leader change. etcd's client logs in when it reopens its watch stream, and cancels all its
         // watches if that login fails.
-        EtcdError error = LogsInLocally ? EtcdError.None : await _raft.Reads.WaitAsync();
+        bool isLocal = LogsInLocally;
+        EtcdError error = isLocal ? EtcdError.None : await _raft.Reads.WaitAsync();
         while (error == EtcdError.None)
         {
             AuthView view = View;
@@ -184,7 +185,7 @@ public sealed class AuthApi
                 break;
             }
 
-            (error, long revision, string? token) = await IssueAsync(view, request.Name);
+            (error, long revision, string? token) = await IssueAsync(view, request.Name, isLocal);
             if (error != EtcdError.None || token is not null)
             {
                 return (error, revision, token ?? "");
@@ -199,7 +200,8 @@ public sealed class AuthApi
     /// <summary>Issues a root token for this member's own use. The other members accept it too.</summary>
     /// <returns>The token, or an empty string if authentication is disabled or there is no leader.</returns>
     public async ValueTask<string> IssueOwnTokenAsync() =>
-        View is { IsEnabled: true } view && await IssueAsync(view, AuthCaller.Root) is (EtcdError.None, _, { } token) ? token : "";
+        View is { IsEnabled: true } view
+        && await IssueAsync(view, AuthCaller.Root, LogsInLocally) is (EtcdError.None, _, { } token) ? token : "";
 
     /// <summary>Identifies the caller and proposes a new user.</summary>
     public ValueTask<ApplyResult> AddUserAsync(in Credentials credentials, AuthUserAddRequest request)
@@ -312,10 +314,17 @@ public sealed class AuthApi
 
     /// <summary>Issues a token through the Raft log.</summary>
     /// <returns>Neither a token nor an error if users or roles changed in the meantime.</returns>
-    private async ValueTask<(EtcdError Error, long Revision, string? Token)> IssueAsync(AuthView view, string user)
+    private async ValueTask<(EtcdError Error, long Revision, string? Token)> IssueAsync(
+        AuthView view, string user, bool mayBeLocal)
     {
         if (LogsInLocally)
         {
+            // A client that logged in at a healthy member will use its token at the others, which would not know it.
+            if (!mayBeLocal)
+            {
+                return (EtcdError.Stopped, 0, null);
+            }
+
             // Saving the snapshot that rescues the data needs a login, but the log may take no more entries. The
             // apply loop changes tokens under the same lock.
             lock (_mvcc.Backend.Gate)

@@ -1,5 +1,10 @@
+using Netcd.Core.Api;
 using Netcd.Core.Lifecycle;
+using Netcd.Core.LocalMember;
+using Netcd.Core.Requests;
+using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Tests.Clusters;
 
@@ -43,6 +48,31 @@ public sealed class ClientServiceTests
         others[0].Start();
         cluster.Run(() => alone.Member.Members.HasLeader);
         Assert.Equal(new(ClientCalls.All, null), alone.Member.Members.Service);
+    }
+
+    [Fact]
+    public void A_login_that_a_fault_interrupts_gets_no_token_that_only_this_member_knows()
+    {
+        // A single member's read barrier does not wait, so the fault comes while the password is checked.
+        TestCluster cluster = new TestCluster(6, 1, static o => o with { BcryptCost = 4 }).Start();
+        EtcdMember member = cluster.Leader!.Member!;
+        AuthApi auth = member.Auth;
+        var grant = new AuthUserGrantRoleRequest { User = "root", Role = "root" };
+        var enable = new AuthEnableRequest();
+        cluster.Do(async () => await auth.AddUserAsync(new() { Name = "root", Password = "secret" }, auth.Self));
+        cluster.Do(async () => await auth.ProposeAsync(InternalRequestKind.AuthUserGrantRole, grant, auth.Self));
+        cluster.Do(async () => await auth.ProposeAsync(InternalRequestKind.AuthEnable, enable, auth.Self));
+        var login = new AuthenticateRequest { Name = "root", Password = "secret" };
+
+        EtcdError interrupted = cluster.Do(async () =>
+        {
+            ValueTask<ApplyResult> running = auth.LogInAsync(login);
+            member.State.LoseDirectory();
+            return (await running).Error;
+        });
+
+        Assert.Equal(EtcdError.Stopped, interrupted);
+        Assert.Equal(EtcdError.None, cluster.Do(async () => await auth.LogInAsync(login)).Error);
     }
 
     [Fact]

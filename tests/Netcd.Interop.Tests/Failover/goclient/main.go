@@ -114,12 +114,16 @@ func watchOnce(ctx context.Context, client *clientv3.Client) (uint64, error) {
 // watch follows the counter, and fails for as long as the watch is silent or has ended.
 func watch(ctx context.Context, watcher clientv3.Watcher) {
 	responses := watcher.Watch(ctx, "counter")
+	var cause error
 	repeat("watch", func(ctx context.Context) (uint64, error) {
 		for {
 			select {
 			case response, isOpen := <-responses:
-				if !isOpen || response.Err() != nil {
-					return 0, fmt.Errorf("the watch has ended: %v", response.Err())
+				if response.Err() != nil {
+					cause = response.Err()
+				}
+				if !isOpen || cause != nil {
+					return 0, fmt.Errorf("the watch has ended: %v", cause)
 				}
 				if len(responses) == 0 {
 					return response.Header.MemberId, nil
