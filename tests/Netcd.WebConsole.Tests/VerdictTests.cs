@@ -208,43 +208,6 @@ public sealed class VerdictTests
     }
 
     [Fact]
-    public void A_database_that_had_different_keys_is_critical_until_it_is_moved()
-    {
-        OverviewAnswer overview = OverviewWith("netcd_set_aside_bytes{path=\"/d/db.1\",state=\"divergent\"} 512");
-
-        RiskAnswer risk = Assert.Single(overview.Risks);
-        Assert.Equal(("degraded", "critical"), (overview.State, risk.Severity));
-        Assert.StartsWith("etcdctl export --from /d/db.1 ", risk.Command);
-        Assert.Contains("snapshot restore /d/db.1", risk.Reason);
-    }
-
-    [Fact]
-    public void A_dispute_that_an_uncompared_member_could_decide_needs_no_restore()
-    {
-        OverviewAnswer overview =
-            OverviewWith("netcd_divergence_refusing 0\nnetcd_divergent_member{member_id=\"0\"} 1");
-
-        Assert.Equal("etcdctl endpoint hashkv --cluster", Assert.Single(overview.Risks).Command);
-        Assert.DoesNotContain("restore", overview.Risks[0].Reason);
-    }
-
-    [Theory]
-    [InlineData(1, "degraded", "faulty ok ok")]
-    [InlineData(3, "down", "faulty faulty faulty")]
-    public void Members_that_refuse_keys_are_not_shown_as_fine(int refusing, string state, string members)
-    {
-        OverviewAnswer overview = Overview.Of(
-            Sample([.. Enumerable.Range(0, 3).Select(i => Member(i, true) with
-            {
-                Integrity = new(1, null, 0, false, false, false, ["0"]) { Agreement = new(i < refusing, [], []) },
-            })]),
-            0);
-
-        Assert.Equal((state, members), (overview.State, string.Join(' ', overview.Members.Select(m => m.State))));
-        Assert.Contains("different keys", overview.Sentence);
-    }
-
-    [Fact]
     public void A_cluster_that_began_empty_beside_its_backup_is_not_healthy() =>
         Assert.Equal("degraded", OverviewWith("netcd_backup_has_other_history 1").State);
 
@@ -263,7 +226,7 @@ public sealed class VerdictTests
     public void A_replaced_backup_location_is_a_warning() =>
         Assert.Contains("have vanished", Assert.Single(OverviewWith("netcd_backup_location_replaced 1").Risks).Title);
 
-    private static OverviewAnswer OverviewWith(string metrics)
+    internal static OverviewAnswer OverviewWith(string metrics)
     {
         var page = new MetricsPage(System.Text.Encoding.UTF8.GetBytes($"\n{metrics}\nnetcd_scrub_progress_ratio 1\n"));
         MemberSample b = Member(1, true) with { Figures = MemberFigures.Of(page, Now) with { MemberId = "2" } };
@@ -393,9 +356,9 @@ public sealed class VerdictTests
     private static MemberSample Witness(string[] reached) =>
         Member(0, true) with { Figures = new MemberFigures { At = Now, MemberId = "1", Reached = reached } };
 
-    private static ClusterSample Sample(params MemberSample[] members) => new(Now, [.. members.OrderBy(static member => member.Name, StringComparer.Ordinal)]);
+    internal static ClusterSample Sample(params MemberSample[] members) => new(Now, [.. members.OrderBy(static member => member.Name, StringComparer.Ordinal)]);
 
-    private static MemberSample Member(int number, bool answers, ulong leader = 1)
+    internal static MemberSample Member(int number, bool answers, ulong leader = 1)
     {
         string name = ((char)('a' + number)).ToString();
         var member = new Member { ID = (ulong)number + 1, Name = name, ClientURLs = { $"http://{name}:2379" }, PeerURLs = { $"http://{name}:2380" } };

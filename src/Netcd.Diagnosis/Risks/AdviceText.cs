@@ -24,7 +24,7 @@ internal static partial class AdviceText
         });
     }
 
-    /// <summary>Returns a name or URL for a command, or a placeholder if a shell would interpret it.</summary>
+    /// <summary>Returns a name, path or URL for a command, or a placeholder if a shell would interpret it.</summary>
     public static string Argument(string? text, string placeholder) =>
         text is not null && PlainWord().IsMatch(text) ? text : placeholder;
 
@@ -46,6 +46,6 @@ internal static partial class AdviceText
         + @"(?:=(\S*\w))?")]
     private static partial Regex ServerFlag();
 
-    [GeneratedRegex(@"^\w[\w.,:/\[\]-]*\z")]
+    [GeneratedRegex(@"^[\w./][\w.,:/\[\]-]*\z")]
     private static partial Regex PlainWord();
 }
