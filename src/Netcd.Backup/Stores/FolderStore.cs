@@ -7,7 +7,7 @@ namespace Netcd.Backup.Stores;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FolderStore(IDisk disk, string root) : IBackupStore
 {
-    private const string Unfinished = ".part";
+    private const string Unfinished = UnfinishedFile.Suffix;
 
     // One sync of gigabytes would hold up the member's log, if that is on the same disk.
     private const long SyncEvery = 8 << 20;
@@ -23,20 +23,10 @@ public sealed class FolderStore(IDisk disk, string root) : IBackupStore
     public void Write(string name, IEnumerable<ReadOnlyMemory<byte>> pieces)
     {
         string path = Path.Join(root, name);
-        string folder = DiskExtensions.ParentOf(path);
-        disk.CreateDurableDirectory(folder);
-        try
-        {
-            WriteDurably(path + Unfinished, pieces);
-            disk.Rename(path + Unfinished, path);
-        }
-        catch
-        {
-            disk.Delete(path + Unfinished);
-            throw;
-        }
-
-        disk.SyncDirectory(folder);
+        disk.CreateDurableDirectory(DiskExtensions.ParentOf(path));
+        using var unfinished = UnfinishedFile.Create(disk, path);
+        WriteDurably(unfinished.File, pieces);
+        unfinished.Publish();
     }
 
     /// <inheritdoc/>
@@ -64,9 +54,8 @@ public sealed class FolderStore(IDisk disk, string root) : IBackupStore
         return file.Length;
     });
 
-    private void WriteDurably(string path, IEnumerable<ReadOnlyMemory<byte>> pieces)
+    private static void WriteDurably(IDiskFile file, IEnumerable<ReadOnlyMemory<byte>> pieces)
     {
-        using IDiskFile file = disk.Open(path, OpenMode.CreateNew);
         long length = 0;
         long synced = 0;
         foreach (ReadOnlyMemory<byte> piece in pieces)

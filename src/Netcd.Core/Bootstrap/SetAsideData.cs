@@ -165,7 +165,28 @@ internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
         {
             log.Warn(
                 $"moved the WAL aside on its own file system; to read the data, copy it to {Removed}/member/wal",
-                [("path", Move(directory, Numbered($"{directory}.{RemovedName}")))]);
+                [("path", MoveWalNearby(directory))]);
+        }
+    }
+
+    private string MoveWalNearby(string directory)
+    {
+        try
+        {
+            return Move(directory, Numbered($"{directory}.{RemovedName}"));
+        }
+        catch (IOException) when (disk.DirectoryExists(directory))
+        {
+            // A mount point cannot be renamed. The oldest segment goes first, so that a crash cannot leave a WAL that
+            // looks complete but lacks the latest entries.
+            string inside = Numbered($"{directory}/{RemovedName}");
+            disk.CreateDurableDirectory(inside);
+            foreach (string name in disk.List(directory).Where(static name => Path.GetExtension(name) == ".wal"))
+            {
+                Move($"{directory}/{name}", $"{inside}/{name}");
+            }
+
+            return inside;
         }
     }
 

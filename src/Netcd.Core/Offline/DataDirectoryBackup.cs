@@ -51,6 +51,11 @@ public sealed class DataDirectoryBackup(BackupOptions options, IDisk disk, TimeP
         bool hasWalDirectory = options.BackupWalDirectory.Length > 0;
         string unfinished = member + UnfinishedSuffix;
         string wal = hasWalDirectory ? Path.TrimEndingDirectorySeparator(options.BackupWalDirectory) + UnfinishedSuffix : unfinished + "/wal";
+        disk.CreateDurableDirectory(DiskExtensions.ParentOf(unfinished));
+        using var only = OutputLock.Take(disk, unfinished);
+
+        // Another backup may have finished while the source was being read.
+        CheckPlaces();
         disk.DeleteDirectory(unfinished);
         disk.DeleteDirectory(wal);
         try

@@ -75,6 +75,7 @@ public sealed class LegacyMigration(IDisk disk, TimeProvider clock, ILog log)
         MembershipChange addition = MembershipChange.Add(members[0]);
         membership.Apply(addition, null);
         string unfinished = directory + Unfinished;
+        using var only = OutputLock.Take(disk, unfinished);
         disk.DeleteDirectory(unfinished);
         try
         {

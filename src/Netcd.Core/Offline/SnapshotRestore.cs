@@ -25,6 +25,7 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
 {
     private const string UnfinishedSuffix = ".restoring";
     private const string Unfinished = "/member" + UnfinishedSuffix;
+    private const string UnfinishedWal = "wal" + UnfinishedSuffix;
 
     /// <summary>How many members the new cluster has.</summary>
     /// <exception cref="OfflineException">The settings make no sense.</exception>
@@ -72,9 +73,35 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         _ = FormCluster();
         CheckTargets();
         bool isNew = !disk.DirectoryExists(DataDirectory);
+        try
+        {
+            disk.CreateDurableDirectory(DataDirectory);
+            using var only = OutputLock.Take(disk, DataDirectory + Unfinished);
+
+            // Another restore may have finished since the first check.
+            CheckTargets();
+            Restore(writeDatabase);
+        }
+        catch
+        {
+            if (isNew && disk.List(DataDirectory).Count == 0)
+            {
+                disk.DeleteDirectory(DataDirectory);
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>A directory that exists may be a mount point, so only its content is built and renamed.</summary>
+    private void Restore(Func<string, string> writeDatabase)
+    {
         string member = DataDirectory + Unfinished;
         bool hasWalDirectory = options.WalDirectory.Length > 0;
-        string wal = hasWalDirectory ? WalDirectory + UnfinishedSuffix : member + "/wal";
+        bool keepsWalDirectory = hasWalDirectory && disk.DirectoryExists(WalDirectory);
+        string wal = keepsWalDirectory ? $"{WalDirectory}/{UnfinishedWal}"
+            : hasWalDirectory ? WalDirectory + UnfinishedSuffix
+            : member + "/wal";
         LogField[] places =
         [
             ("path", options.SnapshotPath), ("wal-dir", hasWalDirectory ? WalDirectory : DataDirectory + "/member/wal"), ("data-dir", DataDirectory), ("snap-dir", DataDirectory + "/member/snap"),
@@ -85,7 +112,13 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         try
         {
             Build(member + "/snap", wal, writeDatabase);
-            if (hasWalDirectory)
+            if (keepsWalDirectory)
+            {
+                string segment = disk.List(wal).Single(static name => name.EndsWith(".wal", StringComparison.Ordinal));
+                Publish($"{wal}/{segment}", $"{WalDirectory}/{segment}");
+                disk.DeleteDirectory(wal);
+            }
+            else if (hasWalDirectory)
             {
                 Publish(wal, WalDirectory);
             }
@@ -95,8 +128,7 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         }
         catch
         {
-            // The data directory itself may be the root of a file system of its own, so it is not what is renamed.
-            disk.DeleteDirectory(isNew ? DataDirectory : member);
+            disk.DeleteDirectory(member);
             disk.DeleteDirectory(wal);
             throw;
         }
@@ -141,12 +173,16 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
 
     private void CheckTargets()
     {
-        if (disk.FileExists(DataDirectory) || (disk.DirectoryExists(DataDirectory) && disk.List(DataDirectory).Any(static name => "/" + name != Unfinished)))
+        if (disk.FileExists(DataDirectory)
+            || disk.ListContent(DataDirectory)
+                .Any(static name => "/" + name is not (Unfinished or Unfinished + OutputLock.Suffix)))
         {
             throw new OfflineException($"data-dir \"{DataDirectory}\" not empty or could not be read");
         }
 
-        if (options.WalDirectory.Length > 0 && (disk.DirectoryExists(options.WalDirectory) || disk.FileExists(options.WalDirectory)))
+        // Unlike etcd, this accepts an empty directory, because a mount point always exists.
+        if (options.WalDirectory.Length > 0 && (disk.FileExists(WalDirectory)
+            || disk.ListContent(WalDirectory).Any(static name => name != UnfinishedWal)))
         {
             throw new OfflineException($"wal-dir \"{options.WalDirectory}\" exists");
         }

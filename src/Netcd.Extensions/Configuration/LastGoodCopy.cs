@@ -71,21 +71,30 @@ internal sealed partial class LastGoodCopy(string path)
     private void Replace(string target, IReadOnlyDictionary<string, string> entries)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-        string next = $"{_path}.{Environment.ProcessId}.tmp";
-        File.Delete(next);
+
+        // Containers that share a volume often have the same process ID.
+        string next = $"{_path}.{Path.GetRandomFileName()}.tmp";
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        using (var file = new FileStream(next, options))
+        try
         {
-            JsonSerializer.Serialize(file, new SortedDictionary<string, string>(entries.ToDictionary(), StringComparer.Ordinal), Json.Default.SortedDictionaryStringString);
-            file.Flush(flushToDisk: true);
-        }
+            using (var file = new FileStream(next, options))
+            {
+                var sorted = new SortedDictionary<string, string>(entries.ToDictionary(), StringComparer.Ordinal);
+                JsonSerializer.Serialize(file, sorted, Json.Default.SortedDictionaryStringString);
+                file.Flush(flushToDisk: true);
+            }
 
-        File.Move(next, target, overwrite: true);
+            File.Move(next, target, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(next);
+        }
     }
 
     [JsonSourceGenerationOptions(WriteIndented = true)]

@@ -8,6 +8,7 @@ using Netcd.Protocol.Errors;
 using Netcd.Server.Hosting;
 using Netcd.Server.Standby;
 using Netcd.Storage.Disk;
+using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 using IMember = Netcd.Network.Startup.IMember;
@@ -76,7 +77,7 @@ public sealed class HostedClassic(EtcdOptions options, IDisk disk, ILog log, Met
     /// <summary>Returns the cluster that a new server is about to join, if that cluster is already full.</summary>
     private async Task<(SizeConfig Config, Machine[] Members)?> FullClusterAsync()
     {
-        if (options.Classic.Peers.Count == 0 || Directory.Exists(options.EffectiveWalDir))
+        if (options.Classic.Peers.Count == 0 || WriteAheadLog.Exists(disk, options.EffectiveWalDir))
         {
             return null;
         }

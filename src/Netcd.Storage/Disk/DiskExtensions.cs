@@ -56,6 +56,10 @@ public static class DiskExtensions
         }
     }
 
+    /// <summary>Lists a directory without the entry that a new file system has in its root.</summary>
+    internal static string[] ListContent(this IDisk disk, string directory) =>
+        [.. disk.List(directory).Where(static name => name != "lost+found")];
+
     /// <summary>Returns the parent directory of a path.</summary>
     public static string ParentOf(string path)
     {

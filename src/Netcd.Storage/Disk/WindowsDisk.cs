@@ -21,6 +21,7 @@ namespace Netcd.Storage.Disk;
 public sealed class WindowsDisk(IDisk disk) : IDisk
 {
     private const int PermissionDenied = 13;
+    private const int Busy = 16;
     private const string Replaced = ".replaced";
     private const string Deleted = ".deleted";
 
@@ -90,7 +91,7 @@ public sealed class WindowsDisk(IDisk disk) : IDisk
             {
                 disk.Delete(path);
             }
-            catch (IOException e) when (e.HResult == PermissionDenied && disk.FileExists(path))
+            catch (IOException e) when (IsInUse(e) && disk.FileExists(path))
             {
                 Discard(path);
             }
@@ -107,7 +108,7 @@ public sealed class WindowsDisk(IDisk disk) : IDisk
             {
                 disk.Rename(from, to);
             }
-            catch (IOException e) when (e.HResult == PermissionDenied && disk.FileExists(from) && disk.FileExists(to))
+            catch (IOException e) when (IsInUse(e) && disk.FileExists(from) && disk.FileExists(to))
             {
                 Replace(from, to);
             }
@@ -122,6 +123,9 @@ public sealed class WindowsDisk(IDisk disk) : IDisk
             _discarded.RemoveWhere(disk.TryDelete);
         }
     }
+
+    // Linux's SMB client reports a sharing violation as EBUSY.
+    private static bool IsInUse(IOException failure) => failure.HResult is PermissionDenied or Busy;
 
     private static string AsideOf(string path) => Sibling(path, Path.GetFileName(path), Replaced);
 

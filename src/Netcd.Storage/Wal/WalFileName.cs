@@ -34,7 +34,7 @@ internal readonly record struct WalFileName(ulong Sequence, ulong FirstIndex)
     public static List<WalFileName> List(IDisk disk, string directory, ILog log)
     {
         var found = new List<WalFileName>();
-        foreach (string name in disk.List(directory))
+        foreach (string name in disk.ListContent(directory))
         {
             if (TryParse(name, out WalFileName parsed))
             {

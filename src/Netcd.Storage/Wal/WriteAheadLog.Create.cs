@@ -1,4 +1,3 @@
-using System.Globalization;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
@@ -7,8 +6,9 @@ namespace Netcd.Storage.Wal;
 public sealed partial class WriteAheadLog
 {
     /// <summary>
-    /// Creates a WAL that contains a checksum record, the metadata and a mark at index 0. It is built in a temporary
-    /// directory and renamed, so a crash leaves either a complete WAL or none. It is durable on return.
+    /// Creates a WAL that contains a checksum record, the metadata and a mark at index 0. It is built under a temporary
+    /// name, so a crash leaves either a complete WAL or none. It is durable on return. Unlike in etcd, the directory is
+    /// never renamed, because it may be a mount point, hold other files, or be on a share that forbids this.
     /// </summary>
     /// <param name="disk">The disk to create it on.</param>
     /// <param name="directory">The WAL directory. Missing parent directories are created.</param>
@@ -24,15 +24,12 @@ public sealed partial class WriteAheadLog
             throw new IOException("file already exists");
         }
 
-        string parent = DiskExtensions.ParentOf(directory);
-        string temporary = directory + ".tmp";
-        disk.CreateDurableDirectory(parent);
-        disk.CreateDirectory(temporary);
-
         var name = new WalFileName(0, 0);
-        string segment = Path.Combine(temporary, name.ToString());
-        disk.Delete(segment);
-        IDiskFile file = WalSegment.Lock(disk.Open(segment, OpenMode.CreateNew));
+        string segment = Path.Combine(directory, name.ToString());
+        string temporary = segment + ".tmp";
+        disk.CreateDurableDirectory(directory);
+        disk.Delete(temporary);
+        IDiskFile file = WalSegment.Lock(disk.Open(temporary, OpenMode.CreateNew));
         var wal = new WriteAheadLog(disk, directory, options, log, WalMessages.Encode(metadata), [new WalSegment(name, file)]);
         try
         {
@@ -43,57 +40,34 @@ public sealed partial class WriteAheadLog
             if (!options.UnsafeNoSync)
             {
                 file.Sync();
-                disk.SyncDirectory(temporary);
             }
 
-            // Either directory can hold unrelated files, for example if --wal-dir is mistyped. They must stay.
-            if (disk.List(directory).Count == 0 && disk.List(temporary).Count == 1)
-            {
-                disk.DeleteDirectory(directory);
-                disk.Rename(temporary, directory);
-            }
-            else
-            {
-                disk.CreateDirectory(directory);
-                disk.Rename(segment, Path.Combine(directory, name.ToString()));
-                disk.SyncDirectory(directory);
-                DeleteIfEmpty(disk, temporary);
-            }
+            disk.Rename(temporary, segment);
         }
         catch
         {
             wal.Dispose();
-            disk.Delete(segment);
-            DeleteIfEmpty(disk, temporary);
+            disk.TryDelete(temporary);
             throw;
         }
 
-        wal.MakePlaceDurable(parent);
+        wal.MakeNameDurable(segment);
         return wal;
     }
 
-    private static void DeleteIfEmpty(IDisk disk, string directory)
-    {
-        if (disk.List(directory).Count == 0)
-        {
-            disk.DeleteDirectory(directory);
-        }
-    }
-
-    private void MakePlaceDurable(string parent)
+    private void MakeNameDurable(string segment)
     {
         try
         {
             long began = _options.Clock.GetTimestamp();
-            _disk.SyncDirectory(parent);
+            _disk.SyncDirectory(_directory);
             Observe(began);
         }
         catch
         {
-            // Rename the WAL, so that a later startup does not mistake it for a durable one.
+            // A later startup must not mistake this for a durable WAL. It has no entries yet.
             Dispose();
-            string stamp = _options.Clock.GetLocalNow().ToString("yyyyMMdd.HHmmss.FFFFFF", CultureInfo.InvariantCulture);
-            _disk.Rename(_directory, $"{_directory}.broken.{stamp}");
+            _disk.Delete(segment);
             throw;
         }
     }

@@ -77,9 +77,11 @@ internal sealed class InitFolder(string path)
         string before = File.ReadAllText(path);
         if (change(before) is var after && after != before)
         {
-            File.Copy(path, path + ".new", overwrite: true);
-            File.WriteAllText(path + ".new", after);
-            File.Move(path + ".new", path, overwrite: true);
+            // The copy keeps the file's mode, and its name is unique because another run may overlap with this one.
+            string next = $"{path}.{System.IO.Path.GetRandomFileName()}.new";
+            File.Copy(path, next);
+            File.WriteAllText(next, after);
+            File.Move(next, path, overwrite: true);
             Updated.Add(System.IO.Path.GetRelativePath(Path, path));
         }
     }

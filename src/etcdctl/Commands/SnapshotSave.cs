@@ -32,7 +32,7 @@ internal sealed class SnapshotSave(
     private readonly LocalDisk _disk = new();
     private readonly ILog _log = context.LogOf(LogLevel.Info);
 
-    private string Part => path + ".part";
+    private string Part { get; set; } = path + UnfinishedFile.Suffix;
 
     /// <summary>Fetches and stores.</summary>
     /// <param name="timeout">Limit for all of it.</param>
@@ -83,13 +83,6 @@ internal sealed class SnapshotSave(
         {
             throw Failed(e is FileNotFoundException ? $"could not open {Part} ({e.Message})" : $"could not write {Part}: {e.Message}");
         }
-        finally
-        {
-            if (sink is null && _disk.FileExists(Part))
-            {
-                _disk.Delete(Part);
-            }
-        }
     }
 
     private async Task<string> FetchAsync(CancellationToken cancellation)
@@ -97,31 +90,33 @@ internal sealed class SnapshotSave(
         string version = "";
         long started = context.Clock.GetTimestamp();
         string endpoint = client.Options.Endpoints[0];
-        _disk.Delete(Part);
-        using (IDiskFile file = _disk.Open(Part, OpenMode.CreateNew))
+        using var unfinished = UnfinishedFile.Create(_disk, path);
+        IDiskFile file = unfinished.File;
+        Part = file.Path;
+        _log.Info("created temporary db file", [("path", Part)]);
+        _log.Info("fetching snapshot", [("endpoint", endpoint)]);
+        _log.Info("opened snapshot stream; downloading", [("logger", "client")]);
+        var progress = new ProgressLine(context, "snapshot");
+        long length = 0;
+        await foreach (SnapshotResponse piece in DownloadAsync(cancellation))
         {
-            _log.Info("created temporary db file", [("path", Part)]);
-            _log.Info("fetching snapshot", [("endpoint", endpoint)]);
-            _log.Info("opened snapshot stream; downloading", [("logger", "client")]);
-            var progress = new ProgressLine(context, "snapshot");
-            long length = 0;
-            await foreach (SnapshotResponse piece in DownloadAsync(cancellation))
-            {
-                file.Write(piece.Blob.Span, length);
-                length += piece.Blob.Length;
-                version = piece.Version.Length > 0 ? piece.Version : version;
-                progress.Show(length, length + (long)piece.RemainingBytes);
-            }
-
-            progress.End();
-            _log.Info("completed snapshot read; closing", [("logger", "client")]);
-            Check(file);
-            file.Sync();
-            _log.Info("fetched snapshot", [("endpoint", endpoint), ("size", HumanBytes.Format((ulong)length)), ("took", context.Clock.GetElapsedTime(started))]);
+            file.Write(piece.Blob.Span, length);
+            length += piece.Blob.Length;
+            version = piece.Version.Length > 0 ? piece.Version : version;
+            progress.Show(length, length + (long)piece.RemainingBytes);
         }
 
-        _disk.Rename(Part, path);
-        _disk.SyncDirectory(DiskExtensions.ParentOf(path));
+        progress.End();
+        _log.Info("completed snapshot read; closing", [("logger", "client")]);
+        Check(file);
+        file.Sync();
+        _log.Info(
+            "fetched snapshot",
+            [
+                ("endpoint", endpoint), ("size", HumanBytes.Format((ulong)length)),
+                ("took", context.Clock.GetElapsedTime(started)),
+            ]);
+        unfinished.Publish();
         _log.Info("saved", [("path", path)]);
         return version;
     }

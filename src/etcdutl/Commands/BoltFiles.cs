@@ -4,6 +4,7 @@ using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
 using Netcd.Offline;
 using Netcd.Storage.Bolt;
+using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 
@@ -51,6 +52,7 @@ internal static class BoltFiles
     {
         var disk = new LocalDisk();
         string unfinished = target + UnfinishedSuffix;
+        using var only = OutputLock.Take(disk, unfinished);
         if (disk.FileExists(target) || disk.DirectoryExists(target))
         {
             throw new OfflineException($"{target} exists already");
@@ -62,7 +64,7 @@ internal static class BoltFiles
             using ReadTransaction content = source.BeginRead();
             BoltCompactor.Copy(content, disk, unfinished, new BoltOptions { GrowthStep = 0 }, NullLog.Instance, copied => progress(copied, 0));
             disk.Rename(unfinished, target);
-            disk.SyncDirectory(Netcd.Storage.Disk.DiskExtensions.ParentOf(target));
+            disk.SyncDirectory(DiskExtensions.ParentOf(target));
             return (source.FileSize, new FileInfo(target).Length);
         }
         catch

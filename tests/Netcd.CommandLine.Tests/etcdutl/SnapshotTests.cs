@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using Netcd.Offline;
+using Netcd.Storage.Disk.Local;
+using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;
 
 namespace Netcd.Etcdutl.Tests;
@@ -112,12 +115,26 @@ public sealed class SnapshotTests
         Assert.Equal(
             $"Error: data-dir \"{folder.Data}\" not empty or could not be read\n",
             await UtlRun.FailureOfAsync(1, "snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data));
-        Directory.CreateDirectory(folder["wal"]);
+        Directory.CreateDirectory(folder["wal/other"]);
         Assert.Equal(
             $"Error: wal-dir \"{folder["wal"]}\" exists\n",
             await UtlRun.FailureOfAsync(1, "snapshot", "restore", folder.Snapshot, "--data-dir", folder["other"], "--wal-dir", folder["wal"]));
-        Directory.Delete(folder["wal"]);
+        Directory.Delete(folder["wal"], recursive: true);
         Assert.Equal(before, folder.Content());
+    }
+
+    [Fact]
+    public async Task A_restore_is_refused_while_another_one_builds_the_same_directory()
+    {
+        using DataFolder folder = await DataFolder.RestoredAsync();
+        var options = new SnapshotRestoreOptions { SnapshotPath = folder.Snapshot, DataDirectory = folder["new"] };
+        var restore = new SnapshotRestore(options, new LocalDisk(), TimeProvider.System, NullLog.Instance);
+        Exception? second = null;
+
+        restore.Run((_, _) => second ??= Record.Exception(() => restore.Run()));
+
+        Assert.Contains("another command is writing", second?.Message);
+        Assert.Equal([Path.Join(folder["new"], "member")], Directory.GetFileSystemEntries(folder["new"]));
     }
 
     [Fact]

@@ -32,12 +32,13 @@ public sealed class DataDirCheckTests : IDisposable
     [InlineData("Read-only file system : 'DIR'", "Mount a writable volume")]
     [InlineData("Read-only file system : 'DIR'", "ReadWritePaths=")]
     [InlineData("listen tcp 127.0.0.1:80: bind: permission denied", null)]
-    public void An_error_about_access_to_the_data_names_the_remedy(string error, string? remedy)
+    [InlineData("mkdir DIR/member: permission denied", "a share that restricts root", 0u)]
+    public void An_error_about_access_to_the_data_names_the_remedy(string error, string? remedy, uint user = 1000)
     {
         EtcdOptions options = At("data");
         error = error.Replace("DIR", options.DataDir);
 
-        string added = DataDirAccess.WithRemedy(error, options)[error.Length..];
+        string added = DataDirAccess.WithRemedy(error, options, user)[error.Length..];
 
         Assert.Equal(remedy is null, added.Length == 0);
         Assert.Contains(remedy ?? "", added);

@@ -1,5 +1,4 @@
 using Netcd.Storage.Disk.Memory;
-using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
@@ -26,7 +25,7 @@ public sealed class WalCreationTests
     [Fact]
     public void A_new_log_replaces_an_unfinished_one_and_keeps_other_files()
     {
-        _disk.WriteFile("/data/member/wal.tmp/0000000000000000-0000000000000000.wal", "half a log"u8);
+        _disk.WriteFile("/data/member/wal/0000000000000000-0000000000000000.wal.tmp", "half a log"u8);
         _disk.WriteFile("/data/member/wal/notes.txt", "no log"u8);
         Assert.False(WriteAheadLog.Exists(_disk, WalPath));
         Create().Close();
@@ -36,13 +35,13 @@ public sealed class WalCreationTests
     }
 
     [Fact]
-    public void A_log_whose_name_could_not_be_made_durable_is_put_aside()
+    public void A_WAL_whose_name_could_not_be_made_durable_is_removed()
     {
-        int syncs = 0;
-        _disk.CreateDurableDirectory("/data/member");
-        _disk.Faults = o => o is { Kind: DiskOperationKind.SyncDirectory, Path: "/data/member" } && ++syncs == 1 ? DiskFault.InputOutput : DiskFault.None;
+        _disk.Faults = static o =>
+            o is { Kind: DiskOperationKind.SyncDirectory, Path: WalPath } ? DiskFault.InputOutput : DiskFault.None;
         Assert.Throws<IOException>(() => Create());
-        Assert.StartsWith("wal.broken.", Assert.Single(_disk.List("/data/member")));
+        Assert.Empty(_disk.List(WalPath));
+        _disk.Faults = static _ => DiskFault.None;
         Create().Close();
     }
 

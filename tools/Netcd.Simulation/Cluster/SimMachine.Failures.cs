@@ -2,6 +2,7 @@ using Netcd.Core.Bootstrap;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Simulation.World;
+using Netcd.Storage.Wal;
 
 namespace Netcd.Simulation.Cluster;
 
@@ -74,7 +75,7 @@ public sealed partial class SimMachine
             return;
         }
 
-        if (reason is BootstrapException && MustHeal && !Disk.DirectoryExists("/data/member/wal"))
+        if (reason is BootstrapException && MustHeal && !WriteAheadLog.Exists(Disk, "/data/member/wal"))
         {
             // The cluster may have risen while this member was removed, as after a wipe.
             Options = Options with { Release = null };

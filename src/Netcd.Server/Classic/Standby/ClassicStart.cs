@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Server.Hosting;
 using Netcd.Storage.Disk;
+using Netcd.Storage.Disk.Local;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
@@ -14,7 +15,7 @@ internal static class ClassicStart
     /// <summary>Options of a new member that <c>-peers</c> tells to join a cluster; of any other as they are.</summary>
     /// <exception cref="BootstrapException">No peer let this member in.</exception>
     public static async Task<EtcdOptions> JoinAsync(EtcdOptions options, ILog log, CancellationToken cancellation) =>
-        options.Classic.Peers.Count == 0 || Directory.Exists(options.EffectiveWalDir)
+        options.Classic.Peers.Count == 0 || WriteAheadLog.Exists(new LocalDisk(), options.EffectiveWalDir)
             ? options
             : await ClassicJoin.RunAsync(options, ClassicJoin.Patience, log, cancellation);
 

@@ -21,7 +21,9 @@ internal static unsafe partial class Libc
     public const int ErrorAgain = 11;
     public const int ErrorAccess = 13;
     public const int ErrorExists = 17;
+    public const int ErrorNoDevice = 19;
     public const int ErrorInvalid = 22;
+    public const int ErrorNoSpace = 28;
     public const int ErrorNotImplemented = 38;
     public const int ErrorNotSupported = 95;
 

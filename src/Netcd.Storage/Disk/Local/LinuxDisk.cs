@@ -103,7 +103,10 @@ internal sealed class LinuxDisk : IDisk
     public void SyncDirectory(string path)
     {
         using SafeFileHandle handle = OpenHandle(path, Libc.OpenReadOnly);
-        if (Libc.Sync(handle) != 0)
+
+        // Some shares have no such operation, and leave the durability of names to their server.
+        if (Libc.Sync(handle) != 0
+            && Marshal.GetLastPInvokeError() is not (Libc.ErrorInvalid or Libc.ErrorNotSupported))
         {
             throw LinuxError.Last("fsync", path);
         }

@@ -7,7 +7,9 @@ namespace Netcd.Storage.Disk.Local;
 public sealed class LocalDisk : IDisk
 {
     private readonly IDisk _system =
-        OperatingSystem.IsLinux() && Environment.Is64BitProcess ? new LinuxDisk() : PortableDisk.Create();
+        OperatingSystem.IsLinux() && Environment.Is64BitProcess
+            ? new ShareAwareDisk(new LinuxDisk())
+            : PortableDisk.Create();
 
     /// <inheritdoc/>
     public bool FileExists(string path) => _system.FileExists(path);
