@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Security.Cryptography;
 
 namespace Netcd.Rpc;
 
@@ -56,6 +57,6 @@ public static class TlsFailureText
             }
         }
 
-        return text;
+        return failure.GetBaseException() is CryptographicException ? OpenSslFault.Message ?? text : text;
     }
 }

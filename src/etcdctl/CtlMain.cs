@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Netcd.CommandLine.Commands;
 using Netcd.Etcdctl.Classic;
 using Netcd.Etcdctl.Session;
+using Netcd.Rpc;
 
 namespace Netcd.Etcdctl;
 
@@ -27,7 +28,7 @@ internal static class CtlMain
         }
         catch (Exception e) when (e is IOException or CryptographicException or UnauthorizedAccessException)
         {
-            context.Warn($"Error: {e.Message}");
+            context.Warn($"Error: {(e is CryptographicException ? OpenSslFault.Message : null) ?? e.Message}");
             return e is IOException ? ExitCode.IO : ExitCode.BadArguments;
         }
     });

@@ -1,6 +1,6 @@
 using System.Net;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
@@ -56,17 +56,20 @@ internal static class AwsHttp
     {
         X509ChainPolicy trust = new TrustedCertificates("", NullLog.Instance).PolicyForServers();
         trust.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        try
+        var file = new PemFile(path, Encoding.UTF8.GetBytes(settings.ReadFile("AWS_CA_BUNDLE", path)));
+        if (!file.Parts.Any(static part => part.IsCertificate))
         {
-            trust.CustomTrustStore.ImportFromPem(settings.ReadFile("AWS_CA_BUNDLE", path));
-        }
-        catch (CryptographicException e)
-        {
-            throw new IOException($"{path}, which AWS_CA_BUNDLE names, has a malformed certificate", e);
+            throw new IOException($"{path}, which AWS_CA_BUNDLE names, has no certificate in PEM format{file.Hint}");
         }
 
-        return trust.CustomTrustStore.Count > 0
-            ? trust
-            : throw new IOException($"{path}, which AWS_CA_BUNDLE names, has no certificate in PEM format");
+        try
+        {
+            trust.CustomTrustStore.AddRange(file.Certificates());
+            return trust;
+        }
+        catch (InvalidDataException e)
+        {
+            throw new IOException($"cannot use AWS_CA_BUNDLE: {e.Message}", e);
+        }
     }
 }

@@ -1,7 +1,7 @@
 using System.Net;
-using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Org.BouncyCastle.Crypto.Digests;
 
 namespace Netcd.Backup.Stores;
 
@@ -174,8 +174,18 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
         yield return new(part.GetBuffer(), 0, (int)part.Length);
     }
 
-    /// <summary>Buckets with Object Lock reject an upload without a checksum. Every S3 server knows this one.</summary>
-    private static string ChecksumOf(ArraySegment<byte> content) => Convert.ToBase64String(MD5.HashData(content));
+    /// <summary>
+    /// Buckets with Object Lock reject an upload without a checksum, and every S3 server knows this one. It only
+    /// detects accidental damage, and does not come from OpenSSL because the FIPS provider has no MD5.
+    /// </summary>
+    private static string ChecksumOf(ArraySegment<byte> content)
+    {
+        var md5 = new MD5Digest();
+        byte[] hash = new byte[md5.GetDigestSize()];
+        md5.BlockUpdate(content);
+        md5.DoFinal(hash);
+        return Convert.ToBase64String(hash);
+    }
 
     private static MemoryStream StreamOf(ArraySegment<byte> content) => new(content.Array!, 0, content.Count, false);
 

@@ -1,5 +1,7 @@
+using System.Security.Cryptography;
 using System.Text;
 using Netcd.CommandLine.Output;
+using Netcd.Rpc;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.CommandLine.Commands;
@@ -97,6 +99,11 @@ public class ToolContext : ILogSink
         {
             Warn($"Error: {e.Message}");
             return ExitCode.IO;
+        }
+        catch (Exception e) when (e.GetBaseException() is CryptographicException && OpenSslFault.Message is { } fault)
+        {
+            Warn($"Error: {fault}");
+            return ExitCode.Error;
         }
     }
 

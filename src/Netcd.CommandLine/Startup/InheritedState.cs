@@ -33,6 +33,7 @@ public static class InheritedState
 
             _originalLimit = FileLimit.Raise();
             NormalizeSignals();
+            OpenSslVersion.SelectIfOnlyNewer();
         }
 
         CapThreadPool();

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sampling;
@@ -49,21 +50,21 @@ internal static class CertificateRisks
     {
         const string remedy = "You cannot connect with it once it has expired. Replace the file.";
         List<RiskAnswer?> risks = [];
+        X509Certificate2[] chain = [];
         if (tls?.CertFile is { Length: > 0 } own)
         {
-            risks.Add(Of($"Your client certificate {own}", Expiries(own).First() - now, remedy, null));
+            chain = [.. PemFile.Read(own).Certificates()];
+            risks.Add(Of($"Your client certificate {own}", chain[0].NotAfter.ToUniversalTime() - now, remedy, null));
         }
 
         if (tls is { CaFile: { Length: > 0 } bundle, InsecureSkipVerify: false })
         {
-            risks.Add(Of($"Your CA certificate {bundle}", Expiries(bundle).Max() - now, remedy, null));
+            DateTimeOffset end = Issuers.EndOfTrust(chain, PemFile.Read(bundle).Certificates());
+            risks.Add(Of($"Your CA certificate {bundle}", end - now, remedy, null));
         }
 
         return risks.OfType<RiskAnswer>();
     }
-
-    private static IEnumerable<DateTime> Expiries(string path) =>
-        PemFile.Read(path).Certificates().Select(static certificate => certificate.NotAfter.ToUniversalTime());
 
     private static RiskAnswer? Of(string subject, TimeSpan left, string reason, string? member) =>
         left >= TimeSpan.FromDays(30) ? null : new(

@@ -12,6 +12,9 @@ namespace Netcd.Rpc.Certificates;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CertificateSource
 {
+    // Before version 1.23, Go refuses a handshake message above 64 KiB. OpenSSL's limit is 100 KiB.
+    private const int MaxSentBytes = 60_000;
+
     private readonly WatchedFiles<Loaded> _files;
 
     /// <summary>Reads the files.</summary>
@@ -27,7 +30,7 @@ public sealed class CertificateSource
     /// <summary>Reads the files, and refuses every version of them for which a handshake returns a failure.</summary>
     internal CertificateSource(
         string certFile, string keyFile, ILog log, Func<SslStreamCertificateContext, string?>? rehearse) =>
-        _files = new([certFile, keyFile], files => Load(files[0], files[1], rehearse), log);
+        _files = new([certFile, keyFile], files => Load(files[0], files[1], rehearse, log), log);
 
     /// <summary>What new connections use.</summary>
     public SslStreamCertificateContext Current => _files.Current.Context;
@@ -35,7 +38,8 @@ public sealed class CertificateSource
     /// <summary>When the certificate or one of its issuers expires. The rest of the file does not count.</summary>
     internal DateTimeOffset End => _files.Current.End;
 
-    private static Loaded Load(PemFile certificates, PemFile key, Func<SslStreamCertificateContext, string?>? rehearse)
+    private static Loaded Load(
+        PemFile certificates, PemFile key, Func<SslStreamCertificateContext, string?>? rehearse, ILog log)
     {
         X509Certificate2Collection others = certificates.Certificates();
         X509Certificate2 leaf = others[0];
@@ -45,7 +49,7 @@ public sealed class CertificateSource
         {
             context = Ed25519Certificate.Is(leaf)
                 ? Ed25519Certificate.WithKey(leaf, others, key)
-                : SslStreamCertificateContext.Create(PrivateKeyFile.Join(leaf, key), others, offline: true);
+                : SslStreamCertificateContext.Create(PrivateKeyFile.JoinForTls(leaf, key), others, offline: true);
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException or NotSupportedException)
         {
@@ -55,6 +59,12 @@ public sealed class CertificateSource
 
         DateTime end = context.IntermediateCertificates.Append(leaf).Min(static c => c.NotAfter.ToUniversalTime());
         SendAsInFile(context, others);
+        certificates.WarnOfIgnored(log);
+        if (key.Path != certificates.Path)
+        {
+            key.WarnOfIgnored(log);
+        }
+
         return rehearse?.Invoke(context) is not { } failure ? new(context, end) : throw new InvalidDataException(
             $"this system's OpenSSL refuses to use certificate {certificates.Path} with key {key.Path}: {failure}. "
             + "Issue the certificate and its CAs with stronger keys and signatures, such as ECDSA P-256 with SHA-256 "
@@ -64,18 +74,20 @@ public sealed class CertificateSource
     /// <summary>
     /// .NET sends only the one path that it has built, but the other side may need another certificate of the file,
     /// such as a cross-signed one. There is no public way to change that. On Windows, Schannel builds the path itself.
+    /// Of a file that is too long for a handshake, only the possible issuers are sent.
     /// </summary>
-    private static void SendAsInFile(SslStreamCertificateContext context, X509Certificate2Collection others)
+    private static void SendAsInFile(SslStreamCertificateContext context, X509Certificate2Collection file)
     {
         ReadOnlyCollection<X509Certificate2> built = context.IntermediateCertificates;
-        if (OperatingSystem.IsWindows() || built.Select(Bytes).SequenceEqual(others.Select(Bytes)))
+        List<X509Certificate2> others = Fits(file) ? [.. file] : Issuers.Of(context.TargetCertificate, file);
+        if (OperatingSystem.IsWindows() || !Fits(others) || built.Select(Bytes).SequenceEqual(others.Select(Bytes)))
         {
             return;
         }
 
         try
         {
-            Intermediates(context) = new([.. others]);
+            Intermediates(context) = new(others);
         }
         catch (MissingFieldException)
         {
@@ -88,6 +100,9 @@ public sealed class CertificateSource
         {
             Intermediates(context) = built;
         }
+
+        bool Fits(IEnumerable<X509Certificate2> issuers) =>
+            issuers.Append(context.TargetCertificate).Sum(static each => each.RawDataMemory.Length) <= MaxSentBytes;
 
         static string Bytes(X509Certificate2 certificate) => Convert.ToBase64String(certificate.RawDataMemory.Span);
     }

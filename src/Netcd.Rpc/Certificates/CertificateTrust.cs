@@ -56,7 +56,8 @@ public static class CertificateTrust
         {
             return policy.TrustMode == X509ChainTrustMode.CustomRootTrust
                 ? RefuseByOwnRules(certificate, policy, now)
-                : RefuseByPlatform(chain, !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors), now);
+                : RefuseByPlatform(
+                    certificate, chain, !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors), now);
         }
         catch (ViolationException e)
         {
@@ -73,6 +74,7 @@ public static class CertificateTrust
         {
             ParsedCertificate[] presented =
                 [.. others.Prepend(certificate).Select(static each => KnownCertificates.Parse(each.RawDataMemory))];
+            RequireStrongKey(certificate, presented[0].Key.RsaBits);
             ParsedCertificate? huge = Array.Find(presented, static each => each.Key.RsaBits > MaxPresentedRsaBits);
             Require(huge is null, $"{huge} has an RSA key larger than {MaxPresentedRsaBits} bits");
 
@@ -92,8 +94,21 @@ public static class CertificateTrust
         }
     }
 
-    private static string? RefuseByPlatform(X509Chain chain, bool isAccepted, DateTimeOffset now)
+    /// <summary>Go refuses the handshake's signature from a smaller key. The verifier checks only issuers.</summary>
+    private static void RequireStrongKey(X509Certificate2 certificate, long rsaBits)
     {
+        if (rsaBits is > 0 and < SubjectKey.MinRsaBits)
+        {
+            throw new ViolationException(
+                $"{Printable(certificate.Subject)} has an RSA key of {rsaBits} bits, and the minimum is 1024");
+        }
+    }
+
+    private static string? RefuseByPlatform(
+        X509Certificate2 certificate, X509Chain chain, bool isAccepted, DateTimeOffset now)
+    {
+        using RSA? key = certificate.GetRSAPublicKey();
+        RequireStrongKey(certificate, key?.KeySize ?? 0);
         X509ChainStatusFlags problems =
             chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, static (all, status) => all | status.Status);
 

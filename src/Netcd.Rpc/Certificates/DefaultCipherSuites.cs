@@ -8,7 +8,8 @@ namespace Netcd.Rpc.Certificates;
 
 /// <summary>
 /// Keeps openssl.cnf from enabling suites without forward secrecy. An explicit list makes .NET give up its cached
-/// contexts and session resumption, so one is used only where the system's own list is weak.
+/// contexts and session resumption, so one is used only where the system's own list is weak. It then has the suites
+/// that both Go and the system allow.
 /// </summary>
 internal static class DefaultCipherSuites
 {
@@ -36,11 +37,18 @@ internal static class DefaultCipherSuites
         TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384, TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384,
     ];
 
-    private static readonly Lazy<bool> IsSystemStrong = new(static () => IsStrong(OfferedBySystem()));
+    private static readonly Lazy<TlsCipherSuite[]> OfSystem = new(OfferedBySystem);
+
+    private static readonly Lazy<bool> IsSystemStrong = new(static () => IsStrong(OfSystem.Value));
 
     /// <summary>The policy for a connection without configured suites. Null leaves the choice to the system.</summary>
-    public static CipherSuitesPolicy? Policy =>
-        OperatingSystem.IsLinux() && !IsSystemStrong.Value ? field ??= new([.. Tls13, .. Tls12]) : null;
+    public static CipherSuitesPolicy? Policy => OperatingSystem.IsLinux() && !IsSystemStrong.Value
+        ? field ??= new(AllowedBySystem([.. Tls13, .. Tls12]))
+        : null;
+
+    /// <summary>Leaves out the suites that the system has disabled, if that can be determined.</summary>
+    public static IEnumerable<TlsCipherSuite> AllowedBySystem(TlsCipherSuite[] suites) =>
+        OperatingSystem.IsLinux() && OfSystem.Value is [_, ..] allowed ? suites.Intersect(allowed) : suites;
 
     /// <summary>Returns whether all suites have forward secrecy, and those with CBC come last.</summary>
     public static bool IsStrong(IReadOnlyList<TlsCipherSuite> suites) =>
@@ -54,7 +62,14 @@ internal static class DefaultCipherSuites
         try
         {
             using var client = new SslStream(sent, leaveInnerStreamOpen: true);
-            client.AuthenticateAsClient(new SslClientAuthenticationOptions { TargetHost = "", AllowTlsResume = false });
+            client.AuthenticateAsClient(new SslClientAuthenticationOptions
+            {
+                TargetHost = "",
+                AllowTlsResume = false,
+
+                // Flags can enable a version that the system disables, so the suites of both versions are needed.
+                EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+            });
         }
         catch (Exception e) when (e is IOException or AuthenticationException or Win32Exception)
         {

@@ -10,9 +10,14 @@ namespace Netcd.Rpc.Certificates;
 /// <summary>A handshake in memory, which shows whether the system's TLS library can use a certificate.</summary>
 internal static class LoopbackHandshake
 {
-    // Both ends run on the calling thread.
+    // Both ends run on the calling thread. A writer never pauses, because its reader may already have failed.
     private static readonly PipeOptions Inline = new(
-        readerScheduler: PipeScheduler.Inline, writerScheduler: PipeScheduler.Inline, useSynchronizationContext: false);
+        readerScheduler: PipeScheduler.Inline,
+        writerScheduler: PipeScheduler.Inline,
+        pauseWriterThreshold: 0,
+        useSynchronizationContext: false);
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns null if a server can use the certificate, and otherwise the library's reason.</summary>
     public static string? Failure(SslStreamCertificateContext certificate, SslProtocols versions = SslProtocols.None)
@@ -43,7 +48,10 @@ internal static class LoopbackHandshake
                 },
                 RemoteCertificateValidationCallback = static (_, _, _, _) => true,
             }));
-        return Array.Find(Task.WhenAll(served, asked).GetAwaiter().GetResult(), static failure => failure is not null);
+        Task<string?[]> both = Task.WhenAll(served, asked);
+        return Task.WaitAny([both], Timeout) < 0
+            ? "a trial handshake did not finish"
+            : Array.Find(both.GetAwaiter().GetResult(), static failure => failure is not null);
     }
 
     private static async Task<string?> EndAsync(SslStream end, Func<Task> handshake)

@@ -1,3 +1,4 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates.Verification;
@@ -13,26 +14,19 @@ internal static class PrivateKeyFile
 
     /// <summary>Returns the content of every block whose label ends in PRIVATE KEY.</summary>
     /// <exception cref="CryptographicException">There is none without a password.</exception>
-    public static List<byte[]> KeysOf(PemFile file)
-    {
-        string text = file.Text;
-        var keys = new List<byte[]>();
-        for (int at = 0; PemEncoding.TryFind(text.AsSpan(at), out PemFields fields); at += fields.Location.End.Value)
-        {
-            ReadOnlySpan<char> label = text.AsSpan(at)[fields.Label];
-            if (label.EndsWith("PRIVATE KEY") && label is not "ENCRYPTED PRIVATE KEY")
-            {
-                keys.Add(Convert.FromBase64String(text.AsSpan(at)[fields.Base64Data].ToString()));
-            }
-        }
-
-        return keys.Count > 0 ? keys : throw new CryptographicException(
-            text.Contains("ENCRYPTED", StringComparison.Ordinal)
+    public static List<byte[]> KeysOf(PemFile file) =>
+        file.Parts.Where(static part => part.IsPrivateKey).Select(static part => part.Data).ToList() is [_, ..] keys
+            ? keys
+            : throw new CryptographicException(file.Parts.Any(static part => part.Problem == FilePart.HasPassword)
                 ? "the key has a password; `openssl pkey` writes it without one"
-                : $"{file.Path} holds no private key in PEM form");
-    }
+                : $"{file.Path} holds no private key in PEM form{file.Hint}");
 
     /// <summary>Returns a copy of an RSA or ECDSA certificate with its key, ready for the system's TLS.</summary>
+    /// <inheritdoc cref="Join" path="/exception"/>
+    public static X509Certificate2 JoinForTls(X509Certificate2 certificate, PemFile file) =>
+        ForSigning(SchannelKeys.MakeUsable(Join(certificate, file)));
+
+    /// <summary>Returns a copy of an RSA or ECDSA certificate with its key.</summary>
     /// <exception cref="CryptographicException">The file does not have that key.</exception>
     public static X509Certificate2 Join(X509Certificate2 certificate, PemFile file)
     {
@@ -50,7 +44,7 @@ internal static class PrivateKeyFile
                 };
                 if (joined is not null)
                 {
-                    return ForSigning(SchannelKeys.MakeUsable(joined));
+                    return joined;
                 }
 
                 problem = key is null ? problem : Mismatch;
@@ -64,11 +58,39 @@ internal static class PrivateKeyFile
         throw new CryptographicException(problem);
     }
 
-    private static AsymmetricAlgorithm? Import(byte[] der) =>
+    /// <summary>Reads an RSA or ECDSA key in PKCS #1, PKCS #8 or SEC 1. Returns null for anything else.</summary>
+    public static AsymmetricAlgorithm? Import(byte[] der) =>
         Import(ECDsa.Create(), key => key.ImportPkcs8PrivateKey(der, out _))
         ?? Import(RSA.Create(), key => key.ImportPkcs8PrivateKey(der, out _))
         ?? Import(RSA.Create(), key => key.ImportRSAPrivateKey(der, out _))
-        ?? Import(ECDsa.Create(), key => key.ImportECPrivateKey(der, out _));
+        ?? Import(ECDsa.Create(), key => key.ImportECPrivateKey(der, out _))
+        ?? Import(ECDsa.Create(), key => key.ImportParameters(ReadUnevenKey(der)));
+
+    /// <summary>
+    /// Reads an EC key (RFC 5915) whose secret is not exactly as long as its curve requires. GnuTLS writes it like a
+    /// signed integer, and old versions of OpenSSL omitted leading zeros. As in Go, the public key is derived.
+    /// </summary>
+    private static ECParameters ReadUnevenKey(byte[] der)
+    {
+        AsnReader key = new AsnReader(der, AsnEncodingRules.BER).ReadSequence();
+        key.ReadIntegerBytes();
+        string? curve = null;
+        if (key.IsNext(Asn1Tag.Sequence))
+        {
+            // PKCS #8 wraps the key, and names the curve outside of it.
+            AsnReader algorithm = key.ReadSequence();
+            algorithm.ReadObjectIdentifier();
+            curve = algorithm.IsNext(Asn1Tag.ObjectIdentifier) ? algorithm.ReadObjectIdentifier() : null;
+            key = new AsnReader(key.ReadOctetString(), AsnEncodingRules.BER).ReadSequence();
+            key.ReadIntegerBytes();
+        }
+
+        ReadOnlySpan<byte> secret = key.ReadOctetString().AsSpan().TrimStart((byte)0);
+        curve ??= key.ReadOptionalSequence(0)?.ReadObjectIdentifier();
+        return curve is not null && SubjectKey.CoordinateSize(curve) - secret.Length is >= 0 and var missing
+            ? new() { Curve = ECCurve.CreateFromValue(curve), D = [.. new byte[missing], .. secret] }
+            : throw new CryptographicException("the curve is unknown, or the secret is too long for it");
+    }
 
     private static AsymmetricAlgorithm? Import<T>(T key, Action<T> import)
         where T : AsymmetricAlgorithm
@@ -78,7 +100,7 @@ internal static class PrivateKeyFile
             import(key);
             return key;
         }
-        catch (CryptographicException)
+        catch (Exception e) when (e is CryptographicException or AsnContentException)
         {
             key.Dispose();
             return null;

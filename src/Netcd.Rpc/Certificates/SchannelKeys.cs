@@ -42,7 +42,15 @@ internal static class SchannelKeys
     public static X509Certificate2Collection Import(byte[] data, string? password)
     {
 #if NET9_0_OR_GREATER
-        return X509CertificateLoader.LoadPkcs12Collection(data, password);
+        // The default limits are for files from strangers, and are below the 600,000 iterations of NSS.
+        const int MaxIterations = 10_000_000;
+        var limits = new Pkcs12LoaderLimits(Pkcs12LoaderLimits.Defaults)
+        {
+            MacIterationLimit = MaxIterations,
+            IndividualKdfIterationLimit = MaxIterations,
+            TotalKdfIterationLimit = 4 * MaxIterations,
+        };
+        return X509CertificateLoader.LoadPkcs12Collection(data, password, loaderLimits: limits);
 #else
         var certificates = new X509Certificate2Collection();
         certificates.Import(data, password);

@@ -19,7 +19,7 @@ public sealed class TrustedCertificates
     /// <param name="log">Gets a line for each change.</param>
     /// <exception cref="InvalidDataException">The file is missing or broken.</exception>
     public TrustedCertificates(string file, ILog log) =>
-        _files = file.Length == 0 ? null : new([file], static files => files[0].Certificates(), log);
+        _files = file.Length == 0 ? null : new([file], files => Load(files[0], log), log);
 
     /// <summary>How to verify a server's certificate.</summary>
     public X509ChainPolicy PolicyForServers() => Policy(ServerUse);
@@ -29,6 +29,13 @@ public sealed class TrustedCertificates
 
     /// <summary>The policy for clients, without the trusted certificates. See <see cref="DeferredTrust"/>.</summary>
     internal X509ChainPolicy DeferredPolicyForClients() => Policy(ClientUse, isDeferred: true);
+
+    private static X509Certificate2Collection Load(PemFile file, ILog log)
+    {
+        X509Certificate2Collection certificates = file.Certificates();
+        file.WarnOfIgnored(log);
+        return certificates;
+    }
 
     private X509ChainPolicy Policy(Oid use, bool isDeferred = false)
     {

@@ -20,7 +20,7 @@ public sealed class WatchedFiles<T>
     private readonly ILog _log;
     private readonly Lock _gate = new();
     private PemFile[] _used;
-    private PemFile[]? _refused;
+    private Change? _change;
     private string _problem = "";
     private T _current;
 
@@ -41,13 +41,13 @@ public sealed class WatchedFiles<T>
     {
         get
         {
-            lock (_gate)
+            // The last attempt always has a result.
+            for (int attempt = 1; ; attempt++)
             {
-                for (int i = 1; !TryRenew(isLast: i == Attempts) && i < Attempts; i++)
+                if (TryRenew(isLast: attempt == Attempts) is { } current)
                 {
+                    return current;
                 }
-
-                return _current;
             }
         }
     }
@@ -57,43 +57,88 @@ public sealed class WatchedFiles<T>
 
     private PemFile[] Read() => Array.ConvertAll(_paths, PemFile.Read);
 
-    /// <returns>False when another attempt may find the files as they belong together.</returns>
-    private bool TryRenew(bool isLast)
+    /// <returns>Null if another attempt may find files that belong together.</returns>
+    private T? TryRenew(bool isLast)
     {
-        PemFile[]? now = null;
+        Change change;
+        lock (_gate)
+        {
+            try
+            {
+                NoteChange(Read());
+            }
+            catch (InvalidDataException e)
+            {
+                bool isNews = e.Message != _problem;
+                _problem = isLast ? e.Message : _problem;
+                return isLast ? Keep(e, isNews) : null;
+            }
+
+            if (_change is not { IsRefused: false })
+            {
+                return _current;
+            }
+
+            change = _change;
+        }
+
+        // Making the object can take long. Callers that find the same content share the result, and others do not wait.
         try
         {
-            now = Read();
-            if (AreSame(_used, now))
-            {
-                (_refused, _problem) = (null, "");
-                return true;
-            }
-
-            if (AreSame(_refused, now))
-            {
-                return true;
-            }
-
-            _current = _make(now);
-            (_used, _refused, _problem) = (now, null, "");
-            _log.Info("TLS files have changed; new connections use them", [("files", _paths)]);
-            return true;
+            return Adopt(change, change.Made);
         }
         catch (InvalidDataException e)
         {
-            if (!isLast)
+            lock (_gate)
             {
-                return false;
+                bool isNews = !change.IsRefused;
+                change.IsRefused |= isLast;
+                return isLast ? Keep(e, isNews) : null;
             }
-
-            if (now is not null || e.Message != _problem)
-            {
-                _log.Warn("failed to read changed TLS files; what was read before stays in force", [("files", _paths), ("error", e.Message)]);
-            }
-
-            (_refused, _problem) = (now, e.Message);
-            return true;
         }
+    }
+
+    private void NoteChange(PemFile[] files)
+    {
+        _problem = "";
+        _change = AreSame(_used, files) ? null
+            : AreSame(_change?.Files, files) ? _change
+            : new Change(files, new Lazy<object>(() => _make(files)));
+    }
+
+    private T Adopt(Change change, T made)
+    {
+        lock (_gate)
+        {
+            if (_change == change)
+            {
+                (_used, _current, _change) = (change.Files, made, null);
+                _log.Info("TLS files have changed; new connections use them", [("files", _paths)]);
+            }
+        }
+
+        return made;
+    }
+
+    private T Keep(InvalidDataException failure, bool isNews)
+    {
+        if (isNews)
+        {
+            _log.Warn(
+                "failed to read changed TLS files; what was read before stays in force",
+                [("files", _paths), ("error", failure.Message)]);
+        }
+
+        return _current;
+    }
+
+    /// <summary>The latest content of the files, if it is not the one in use.</summary>
+    private sealed class Change(PemFile[] files, Lazy<object> made)
+    {
+        public PemFile[] Files => files;
+
+        public T Made => (T)made.Value;
+
+        public bool IsRefused { get; set; }
     }
 }

@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates;
 
 namespace Netcd.Server.Jwt;
 
@@ -39,21 +40,21 @@ internal static class JwtKeyFiles
 
     private static RSA Rsa(byte[] privateFile, byte[] publicFile)
     {
-        RSA? publicKey = publicFile.Length == 0 ? null : ReadPem(RSA.Create(), publicFile, static c => c.GetRSAPublicKey());
+        RSA? publicKey = publicFile.Length == 0 ? null : PublicKeyOf<RSA>(publicFile);
         if (privateFile.Length == 0)
         {
             return publicKey!;
         }
 
-        RSA privateKey = ReadPem(RSA.Create(), privateFile, static _ => null);
+        RSA privateKey = PrivateKeyOf<RSA>(privateFile);
         Require(publicKey is null || publicKey.ExportRSAPublicKey().AsSpan().SequenceEqual(privateKey.ExportRSAPublicKey()), Mismatch);
         return privateKey;
     }
 
     private static ECDsa Ecdsa(string algorithm, byte[] privateFile, byte[] publicFile)
     {
-        ECDsa? publicKey = publicFile.Length == 0 ? null : ReadPem(ECDsa.Create(), publicFile, static c => c.GetECDsaPublicKey());
-        ECDsa key = privateFile.Length == 0 ? publicKey! : ReadPem(ECDsa.Create(), privateFile, static _ => null);
+        ECDsa? publicKey = publicFile.Length == 0 ? null : PublicKeyOf<ECDsa>(publicFile);
+        ECDsa key = privateFile.Length == 0 ? publicKey! : PrivateKeyOf<ECDsa>(privateFile);
         Require(publicKey is null || publicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(key.ExportSubjectPublicKeyInfo()), Mismatch);
         int bits = algorithm == "ES512" ? 521 : algorithm == "ES384" ? 384 : 256;
         Require(key.KeySize == bits,
@@ -63,8 +64,8 @@ internal static class JwtKeyFiles
 
     private static Ed25519JwtKey Ed25519(string algorithm, byte[] privateFile, byte[] publicFile)
     {
-        byte[]? privateKey = privateFile.Length == 0 ? null : Ed25519Private(Pem("PRIVATE KEY", privateFile));
-        byte[]? publicKey = publicFile.Length == 0 ? null : Ed25519Public(Pem("PUBLIC KEY", publicFile));
+        byte[]? privateKey = privateFile.Length == 0 ? null : Ed25519Private(PrivateKeysIn(privateFile)[0]);
+        byte[]? publicKey = publicFile.Length == 0 ? null : Ed25519Public(PublicKeyInfoIn(publicFile));
         byte[] derived = privateKey is null ? publicKey! : Ed25519JwtKey.PublicKeyOf(privateKey);
         Require(publicKey is null || publicKey.AsSpan().SequenceEqual(derived), Mismatch);
         return new Ed25519JwtKey(derived, privateKey) { Algorithm = algorithm, CanSign = privateKey is not null };
@@ -92,50 +93,59 @@ internal static class JwtKeyFiles
     private static void RequireEd25519(AsnReader algorithm) =>
         Require(algorithm.ReadObjectIdentifier() == Ed25519Oid, "the key is not an Ed25519 key");
 
-    /// <summary>Decodes a PEM file according to its byte order mark.</summary>
-    private static string TextOf(byte[] file) => new StreamReader(new MemoryStream(file)).ReadToEnd();
+    private static List<byte[]> PrivateKeysIn(byte[] file) => PrivateKeyFile.KeysOf(new PemFile("priv-key", file));
 
-    private static byte[] Pem(string label, byte[] file)
+    private static T PrivateKeyOf<T>(byte[] file)
+        where T : AsymmetricAlgorithm =>
+        PrivateKeysIn(file).Select(PrivateKeyFile.Import).OfType<T>().FirstOrDefault()
+        ?? throw new CryptographicException("the private key is malformed, or has the wrong type for the sign-method");
+
+    private static T PublicKeyOf<T>(byte[] file)
+        where T : AsymmetricAlgorithm
     {
-        string text = TextOf(file);
-        foreach ((PemFields fields, ReadOnlyMemory<char> at) in Blocks(text))
+        var key = PublicKey.CreateFromSubjectPublicKeyInfo(PublicKeyInfoIn(file), out _);
+        return key.GetRSAPublicKey() as T ?? key.GetECDsaPublicKey() as T
+            ?? throw new CryptographicException("the public key has the wrong type for the sign-method");
+    }
+
+    /// <summary>Returns the SubjectPublicKeyInfo of the first public key, certificate or private key.</summary>
+    private static byte[] PublicKeyInfoIn(byte[] content)
+    {
+        var file = new PemFile("pub-key", content);
+        foreach (FilePart part in file.Parts.Where(static part => part.Problem is null))
         {
-            if (at.Span[fields.Label].SequenceEqual(label))
+            if (part.IsCertificate)
             {
-                return Convert.FromBase64String(at[fields.Base64Data].ToString());
+                using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(part.Data);
+                return certificate.PublicKey.ExportSubjectPublicKeyInfo();
+            }
+
+            if (part.Label?.EndsWith("PUBLIC KEY", StringComparison.Ordinal) == true)
+            {
+                return FromPkcs1(part.Data) ?? part.Data;
+            }
+
+            using AsymmetricAlgorithm? key = part.IsPrivateKey ? PrivateKeyFile.Import(part.Data) : null;
+            if (key is not null)
+            {
+                return key.ExportSubjectPublicKeyInfo();
             }
         }
 
-        throw new CryptographicException($"there is no PEM block \"{label}\" in the file");
+        throw new CryptographicException($"pub-key has no public key or certificate in PEM form{file.Hint}");
     }
 
-    private static IEnumerable<(PemFields Fields, ReadOnlyMemory<char> Text)> Blocks(string text)
+    private static byte[]? FromPkcs1(byte[] der)
     {
-        for (ReadOnlyMemory<char> rest = text.AsMemory(); PemEncoding.TryFind(rest.Span, out PemFields fields); rest = rest[fields.Location.End..])
-        {
-            yield return (fields, rest);
-        }
-    }
-
-    private static T ReadPem<T>(T key, byte[] file, Func<X509Certificate2, T?> ofCertificate)
-        where T : AsymmetricAlgorithm
-    {
-        string text = TextOf(file);
-        if (text.Contains("-----BEGIN CERTIFICATE-----", StringComparison.Ordinal))
-        {
-            using X509Certificate2 certificate = X509Certificate2.CreateFromPem(text);
-            return ofCertificate(certificate)
-                ?? throw new CryptographicException("the certificate's key has the wrong type");
-        }
-
+        using var key = RSA.Create();
         try
         {
-            key.ImportFromPem(text);
-            return key;
+            key.ImportRSAPublicKey(der, out _);
+            return key.ExportSubjectPublicKeyInfo();
         }
-        catch (ArgumentException e)
+        catch (CryptographicException)
         {
-            throw new CryptographicException(e.Message, e);
+            return null;
         }
     }
 

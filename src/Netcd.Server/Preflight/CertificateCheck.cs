@@ -12,17 +12,11 @@ internal sealed class CertificateCheck(EtcdOptions options, DateTimeOffset now, 
 {
     public void Run()
     {
-        // Loading a certificate for --auto-tls would generate it.
-        if (options.Tls.Client is not { AutoTls: true, CertFile: "", KeyFile: "" })
-        {
-            report.Try(CheckClientPort, "client TLS: ");
-        }
-
-        if (options.Tls.Peer is not { AutoTls: true, CertFile: "", KeyFile: "" })
-        {
-            report.Try(CheckPeerPort, "peer TLS: ");
-        }
+        report.Try(IsGenerated(options.Tls.Client) ? () => CheckGenerated("client") : CheckClientPort, "client TLS: ");
+        report.Try(IsGenerated(options.Tls.Peer) ? () => CheckGenerated("peer") : CheckPeerPort, "peer TLS: ");
     }
+
+    private static bool IsGenerated(TlsEndpointOptions port) => port is { AutoTls: true, CertFile: "", KeyFile: "" };
 
     private static string? Refuse(SslStreamCertificateContext own, X509ChainPolicy policy, ClientCertificateRules rules)
     {
@@ -41,6 +35,20 @@ internal sealed class CertificateCheck(EtcdOptions options, DateTimeOffset now, 
         trusted.Any(each => each.Extensions.OfType<X509SubjectAlternativeNameExtension>().Any()
             && (own.SubjectName.RawData.AsSpan().SequenceEqual(own.IssuerName.RawData)
                 || !each.Extensions.OfType<X509BasicConstraintsExtension>().Any(static c => c.CertificateAuthority)));
+
+    /// <summary>Loads the files of <c>--auto-tls</c> if a start would use them. It must not generate them.</summary>
+    private void CheckGenerated(string kind)
+    {
+        string directory = Path.Join(options.DataDir, "fixtures", kind);
+        IReadOnlyList<EtcdUrl> urls = kind == "peer" ? options.Urls.ListenPeer : options.Urls.ListenClient;
+        if (urls.Any(static url => url.IsSecure) && SelfSignedCertificate.Exists(directory))
+        {
+            (string certFile, string keyFile) = SelfSignedCertificate.FilesIn(directory);
+            report.Try(
+                () => _ = new CertificateSource(certFile, keyFile, report),
+                $"{kind} TLS: delete {directory}, so that the member generates a new certificate: ");
+        }
+    }
 
     private void CheckClientPort()
     {

@@ -5,6 +5,7 @@ using Netcd.Core.Bootstrap;
 using Netcd.Network.Discovery;
 using Netcd.Network.Settings;
 using Netcd.Network.Startup;
+using Netcd.Rpc;
 using Netcd.Server.Sharing;
 using Netcd.Server.Startup.Parts;
 using Netcd.Storage.Disk;
@@ -18,11 +19,18 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
     public void Run()
     {
         report.Add(FindingKind.Unchecked, "whether the ports are free, and whether the peers accept this member");
+        if (OpenSslFault.Message is { } fault)
+        {
+            report.Add(FindingKind.Error, fault);
+            return;
+        }
+
         DescriptorBudget? budget = DescriptorBudget.OfProcess();
         budget?.Report(report);
         report.MaxClients = budget?.Clients;
         report.Try(new PathCheck(options, report).Run);
         bool canUsePaths = report.Errors == 0;
+        new VolumeCheck(options, report).Run();
         report.Try(new ListenCheck(options.Urls, report).Run);
         new CertificateCheck(options, clock.GetUtcNow(), report).Run();
         report.Try(() => AuthTokenSettings.Build(options.Auth, clock, report));

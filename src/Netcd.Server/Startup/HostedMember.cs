@@ -5,6 +5,7 @@ using Netcd.Core.Bootstrap;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Protocol.Errors;
+using Netcd.Rpc;
 using Netcd.Server.Hosting;
 using Netcd.Server.Startup.Parts;
 using Netcd.Storage.Disk;
@@ -75,6 +76,7 @@ public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Metr
     {
         try
         {
+            OpenSslFault.ThrowIfAny();
             while (!await TryStartAsync())
             {
                 await CloseForRestartAsync();

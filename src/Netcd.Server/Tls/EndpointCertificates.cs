@@ -62,14 +62,16 @@ internal sealed class EndpointCertificates
             yield return new(flagPrefix + "client-cert-file", _options.ClientCertFile, Outgoing.End);
         }
 
-        // A bundle often keeps a retired CA, so only the expiry of its last CA is certain to matter.
         if (Trusted.PolicyForClients().CustomTrustStore is { Count: > 0 } bundle)
         {
-            yield return new(flagPrefix + "trusted-ca-file", _options.TrustedCaFile, bundle.Max(EndOf));
+            DateTimeOffset end = ((CertificateSource[])[Own, Outgoing]).Distinct()
+                .Min(source => EndOfTrust(source.Current, bundle));
+            yield return new(flagPrefix + "trusted-ca-file", _options.TrustedCaFile, end);
         }
     }
 
-    private static DateTimeOffset EndOf(X509Certificate2 certificate) => certificate.NotAfter.ToUniversalTime();
+    private static DateTimeOffset EndOfTrust(SslStreamCertificateContext own, X509Certificate2Collection bundle) =>
+        Issuers.EndOfTrust([own.TargetCertificate, .. own.IntermediateCertificates], bundle);
 
     private static void Check(TlsEndpointOptions options)
     {

@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Formats.Asn1;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates;
 using Netcd.Telemetry.Logging;
@@ -8,51 +7,51 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Network.Tls;
 
 /// <summary>
-/// The serial numbers of revocation lists (RFC 5280, section 5.1): one in DER, or those of a PEM file, which may have one of each authority
-/// of a chain. As in etcd, whose list it is does not count. Thread-safe.
+/// The serial numbers in a file of revocation lists (RFC 5280, section 5.1), each in PEM or DER. As in etcd, it does
+/// not matter which CA issued a list. Thread-safe.
 /// </summary>
 /// <param name="file">The lists.</param>
 /// <param name="log">Log of changes.</param>
-/// <exception cref="InvalidDataException">The file is missing or no revocation list.</exception>
+/// <exception cref="InvalidDataException">The file is missing, has no list, or has a damaged one.</exception>
 internal sealed class RevocationList(string file, ILog log)
 {
-    private const string PemLabel = "X509 CRL";
-
-    private readonly WatchedFiles<FrozenSet<string>> _files = new([file], static files => Load(files[0]), log);
+    private readonly WatchedFiles<FrozenSet<string>> _files = new([file], files => Load(files[0], log), log);
 
     /// <summary>Whether a list has this certificate.</summary>
     public bool Contains(X509Certificate2 certificate) => _files.Current.Contains(Convert.ToHexString(certificate.SerialNumberBytes.Span));
 
-    private static FrozenSet<string> Load(PemFile file)
+    /// <summary>A part that may be a damaged list fails the whole file, because its clients would get in.</summary>
+    private static FrozenSet<string> Load(PemFile file, ILog log)
     {
-        try
+        List<List<string>> lists = [];
+        foreach (FilePart part in file.Parts)
         {
-            return ListsOf(file).SelectMany(SerialNumbers).ToFrozenSet(StringComparer.Ordinal);
-        }
-        catch (AsnContentException e)
-        {
-            throw new InvalidDataException($"{file.Path} is not a certificate revocation list: {e.Message}", e);
-        }
-    }
-
-    private static List<byte[]> ListsOf(PemFile file)
-    {
-        string text = file.Text;
-        var lists = new List<byte[]>();
-        for (int at = 0; PemEncoding.TryFind(text.AsSpan(at), out PemFields fields); at += fields.Location.End.Value)
-        {
-            if (text.AsSpan(at)[fields.Label] is PemLabel)
+            try
             {
-                lists.Add(Convert.FromBase64String(text.AsSpan(at)[fields.Base64Data].ToString()));
+                lists.Add(SerialNumbers(part.Data));
+            }
+            catch (AsnContentException e)
+            {
+                string problem = $"{part} {part.Problem ?? "is malformed or of another kind"}";
+                if (part.Problem is not null || part.Label?.Contains("CRL", StringComparison.Ordinal) != false)
+                {
+                    throw new InvalidDataException($"{file.Path} is not a certificate revocation list: {problem}", e);
+                }
+
+                log.Warn("ignored a part of a revocation list file", [("path", file.Path), ("error", problem)]);
             }
         }
 
-        return lists.Count > 0 ? lists : [file.Content.ToArray()];
+        return lists.Count > 0
+            ? lists.SelectMany(static serials => serials).ToFrozenSet(StringComparer.Ordinal)
+            : throw new InvalidDataException($"{file.Path} is not a certificate revocation list in PEM or DER");
     }
 
     private static List<string> SerialNumbers(byte[] der)
     {
-        AsnReader list = new AsnReader(der, AsnEncodingRules.DER).ReadSequence().ReadSequence();
+        var block = new AsnReader(der, AsnEncodingRules.DER);
+        AsnReader list = block.ReadSequence().ReadSequence();
+        block.ThrowIfNotEmpty();
         if (list.PeekTag().HasSameClassAndValue(Asn1Tag.Integer))
         {
             list.ReadInteger();

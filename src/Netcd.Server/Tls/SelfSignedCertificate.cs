@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Netcd.Rpc.Certificates;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Network.Tls;
@@ -19,6 +20,21 @@ internal static class SelfSignedCertificate
     private static readonly Oid ServerUse = new("1.3.6.1.5.5.7.3.1");
     private static readonly Oid ClientUse = new("1.3.6.1.5.5.7.3.2");
 
+    /// <summary>Returns the paths of the certificate and the key in a directory.</summary>
+    public static (string CertFile, string KeyFile) FilesIn(string directory) =>
+        (Path.GetFullPath(Path.Combine(directory, "cert.pem")), Path.GetFullPath(Path.Combine(directory, "key.pem")));
+
+    /// <summary>Returns whether both files have content. A power cut can leave one empty, or full of zeros.</summary>
+    /// <exception cref="InvalidDataException">A file cannot be read.</exception>
+    public static bool Exists(string directory)
+    {
+        (string certFile, string keyFile) = FilesIn(directory);
+        return HasContent(certFile) && HasContent(keyFile);
+
+        static bool HasContent(string path) =>
+            File.Exists(path) && PemFile.Read(path).Content.ContainsAnyExcept("\0\r\n "u8);
+    }
+
     /// <summary>Finds or makes a certificate.</summary>
     /// <param name="directory">Where <c>cert.pem</c> and <c>key.pem</c> are.</param>
     /// <param name="hosts">Names and addresses it is for, without ports.</param>
@@ -30,9 +46,8 @@ internal static class SelfSignedCertificate
     /// <exception cref="IOException">The files cannot be written.</exception>
     public static (string CertFile, string KeyFile) Ensure(string directory, IEnumerable<string> hosts, ulong years, bool alsoForClients, ILog log)
     {
-        string certFile = Path.GetFullPath(Path.Combine(directory, "cert.pem"));
-        string keyFile = Path.GetFullPath(Path.Combine(directory, "key.pem"));
-        if (File.Exists(certFile) && File.Exists(keyFile))
+        (string certFile, string keyFile) = FilesIn(directory);
+        if (Exists(directory))
         {
             return (certFile, keyFile);
         }
@@ -48,6 +63,9 @@ internal static class SelfSignedCertificate
         log.Warn("automatically generate certificates", [("certificate-validity-bound-not-after", end.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture))]);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP521);
         using X509Certificate2 certificate = RequestOf(key, hosts, alsoForClients).CreateSelfSigned(now, end);
+
+        // The key is written last, so a crash cannot leave the new certificate beside an old key.
+        File.Delete(keyFile);
         Write(certFile, certificate.ExportCertificatePem());
         log.Info("created cert file", [("path", certFile)]);
         Write(keyFile, key.ExportECPrivateKeyPem());

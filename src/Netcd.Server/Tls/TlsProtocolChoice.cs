@@ -53,6 +53,7 @@ internal static class TlsProtocolChoice
                 "--cipher-suites is not supported on Windows, where the operating system chooses the cipher suites");
         }
 
-        return new CipherSuitesPolicy([.. DefaultCipherSuites.Tls13, .. ByStrength.Intersect(chosen)]);
+        return new CipherSuitesPolicy(
+            [.. DefaultCipherSuites.AllowedBySystem(DefaultCipherSuites.Tls13), .. ByStrength.Intersect(chosen)]);
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Certificates;
 
 namespace Netcd.Etcd.Init;
 
@@ -60,7 +61,8 @@ internal sealed class Authority : IDisposable
 
         try
         {
-            var own = X509Certificate2.CreateFromPemFile(folder.PathOf(certificate), folder.PathOf(key));
+            X509Certificate2 own = PrivateKeyFile.Join(
+                PemFile.Read(folder.PathOf(certificate)).Certificates()[0], PemFile.Read(folder.PathOf(key)));
             if (folder.Find(name + ".crt").FirstOrDefault(copy => !Holds(copy, own)) is { } other)
             {
                 own.Dispose();
@@ -71,7 +73,8 @@ internal sealed class Authority : IDisposable
 
             return new Authority(name, own);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or CryptographicException or InvalidDataException)
         {
             throw new InitException($"cannot use {folder.PathOf(certificate)} with its key {folder.PathOf(key)}: {e.Message}. Put both back, or use another --dir for a new cluster");
         }
@@ -158,12 +161,8 @@ internal sealed class Authority : IDisposable
     public void Dispose() => _certificate.Dispose();
 
     /// <summary>Compares public keys, because a CA certificate that was extended still has its key.</summary>
-    private static bool Holds(string path, X509Certificate2 authority)
-    {
-        var trusted = new X509Certificate2Collection();
-        trusted.ImportFromPemFile(path);
-        return trusted.Any(certificate => certificate.GetPublicKeyString() == authority.GetPublicKeyString());
-    }
+    private static bool Holds(string path, X509Certificate2 authority) =>
+        PemFile.Read(path).Certificates().Any(each => each.GetPublicKeyString() == authority.GetPublicKeyString());
 
     private static X509Extension Alternatives(IEnumerable<string> names)
     {

@@ -24,7 +24,9 @@ internal sealed class ClassicClient : IDisposable
     {
         (_context, _flags, Endpoints, _credentials) = (context, flags, endpoints, credentials);
         string Setting(string flag) => flags.Text(flag) is { Length: > 0 } text ? text : context.Environment.GetValueOrDefault(FlagEnvironment.NameOf(flag), "");
-        EtcdTlsOptions? tls = ClientSettings.Tls(Setting("cert-file"), Setting("key-file"), Setting("ca-file"), null, isInsecure: true, skipVerify: false);
+        EtcdTlsOptions? tls = ClientSettings.Tls(
+            context, Setting("cert-file"), Setting("key-file"), Setting("ca-file"), null,
+            isInsecure: true, skipVerify: false);
         _hasCertificate = tls?.CertFile is not null;
         var handler = new SocketsHttpHandler { ConnectTimeout = flags.Duration("timeout") };
         handler.Proxy = EnvironmentProxy.ForEtcd(context.Environment);

@@ -108,6 +108,7 @@ internal static class MakeMirrorCommand
             Password = password,
             Token = null,
             Tls = ClientSettings.Tls(
+                context,
                 flags.Text("dest-cert"), flags.Text("dest-key"), flags.Text("dest-cacert"), null, flags.Bool("dest-insecure-transport"), skipVerify: false),
         };
     }

@@ -33,7 +33,7 @@ internal static class ClientSettings
             User = user,
             Password = password,
             Token = token.Length > 0 ? token : null,
-            Tls = Tls(flags, endpoints),
+            Tls = Tls(context, flags, endpoints),
             MaxSendBytes = Size(flags, GlobalFlags.MaxRequestBytes, 2 * 1024 * 1024),
             MaxReceiveBytes = Size(flags, GlobalFlags.MaxReceiveBytes, int.MaxValue),
             Proxy = EnvironmentProxy.ForEtcd(context.Environment),
@@ -42,7 +42,14 @@ internal static class ClientSettings
     }
 
     /// <summary>TLS settings of a set of flags; null: none are asked for.</summary>
-    public static EtcdTlsOptions? Tls(string cert, string key, string authorities, string? serverName, bool isInsecure, bool skipVerify)
+    public static EtcdTlsOptions? Tls(
+        CtlContext context,
+        string cert,
+        string key,
+        string authorities,
+        string? serverName,
+        bool isInsecure,
+        bool skipVerify)
     {
         bool isAsked = cert.Length > 0 || key.Length > 0 || authorities.Length > 0 || serverName is not null || !isInsecure;
         if ((cert.Length > 0) != (key.Length > 0))
@@ -50,11 +57,17 @@ internal static class ClientSettings
             throw CommandException.BadArguments($"KeyFile and CertFile must both be present[key: {key}, cert: {cert}]");
         }
 
-        foreach (string file in new[] { cert, key, authorities }.Where(static file => file.Length > 0))
+        foreach (string file in new[] { cert, key, authorities }.Where(static file => file.Length > 0).Distinct())
         {
             try
             {
-                PemFile.Read(file);
+                // A file without any usable part fails later, with the same details.
+                PemFile content = PemFile.Read(file);
+                bool isUsable = content.Parts.Any(static part => part.IsCertificate || part.IsPrivateKey);
+                foreach (string part in isUsable ? content.Ignored : [])
+                {
+                    context.Warn($"Warning: ignored a part of {file}: {part}.");
+                }
             }
             catch (InvalidDataException e)
             {
@@ -89,7 +102,7 @@ internal static class ClientSettings
         return colon >= 0 ? (user[..colon], user[(colon + 1)..]) : (user, PasswordPrompt.Ask(context, prompt));
     }
 
-    private static EtcdTlsOptions? Tls(FlagValues flags, IReadOnlyList<string> endpoints)
+    private static EtcdTlsOptions? Tls(CtlContext context, FlagValues flags, IReadOnlyList<string> endpoints)
     {
         foreach (string name in new[] { GlobalFlags.Cert, GlobalFlags.Key, GlobalFlags.CaCert })
         {
@@ -104,6 +117,7 @@ internal static class ClientSettings
             && endpoints.Any(static endpoint => endpoint.Contains("s://", StringComparison.OrdinalIgnoreCase));
         string domain = flags.Text(GlobalFlags.DiscoverySrv);
         return Tls(
+            context,
             flags.Text(GlobalFlags.Cert),
             flags.Text(GlobalFlags.Key),
             flags.Text(GlobalFlags.CaCert),

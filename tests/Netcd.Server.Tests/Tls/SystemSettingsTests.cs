@@ -48,13 +48,13 @@ public sealed class SystemSettingsTests : IDisposable
     [LinuxTheory]
     [InlineData("--trusted-ca-file=ca.crt")]
     [InlineData("--client-cert-auth")]
-    public async Task The_time_zone_and_openssl_cnf_have_no_effect(string trust)
+    public async Task Neither_the_time_zone_nor_openssl_cnf_weakens_TLS(string trust)
     {
         _files.Leaf.NotBefore = Der.Time(DateTimeOffset.UtcNow.AddMinutes(-5));
         TlsEndpointOptions files = _files.Write();
         File.WriteAllText(
             _files.Folder["openssl.cnf"],
-            "openssl_conf=a\n[a]\nssl_conf=b\n[b]\nsystem_default=c\n[c]\nCipherString=DEFAULT:@SECLEVEL=2\n");
+            "openssl_conf=a\n[a]\nssl_conf=b\n[b]\nsystem_default=c\n[c]\nCipherString=DEFAULT:!SHA1:@SECLEVEL=2\n");
         string[] flags =
         [
             "--listen-client-urls=unixs://localhost:1", "--advertise-client-urls=unixs://localhost:1",
@@ -76,6 +76,7 @@ public sealed class SystemSettingsTests : IDisposable
 
             Assert.StartsWith("HTTP/1.1 200", await AskAsync(files, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256));
             await Assert.ThrowsAnyAsync<SystemException>(() => AskAsync(files, TLS_RSA_WITH_AES_128_GCM_SHA256));
+            await Assert.ThrowsAnyAsync<SystemException>(() => AskAsync(files, TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA));
         }
         finally
         {

@@ -8,7 +8,7 @@ namespace Netcd.Rpc.Certificates.Verification;
 /// <summary>The public key of a certificate (RFC 5280, 4.1.2.7). Thread-safe.</summary>
 internal sealed class SubjectKey
 {
-    private const int MinRsaBits = 1024;
+    public const int MinRsaBits = 1024;
 
     private readonly Lock _gate = new();
     private readonly ReadOnlyMemory<byte> _encoded;
@@ -79,7 +79,8 @@ internal sealed class SubjectKey
         }
     }
 
-    private static int? CoordinateSize(string? curve) => curve switch
+    /// <summary>Returns the bytes of a number on a curve, or null if Go does not support the curve.</summary>
+    public static int? CoordinateSize(string? curve) => curve switch
     {
         "1.3.132.0.33" => 28,
         "1.2.840.10045.3.1.7" => 32,
