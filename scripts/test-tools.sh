@@ -20,6 +20,7 @@ readonly debian_packages=(
   chromium-headless-shell curl dnsmasq-base etcd-discovery fonts-dejavu-core fonts-liberation gcc git gpg gpg-agent
   haproxy iproute2 jq libc6-dev nginx openssl procps prometheus python3-etcd python3-etcd3 python3-etcd3gw
   python3-grpcio python3-protobuf rpm systemd golang-go golang-golang-x-net-dev golang-etcd-server-dev strace
+  default-jre-headless gnutls-bin libnss3-tools python3-fusepy
 )
 
 # require PROGRAM ADVICE
@@ -79,12 +80,27 @@ install_current_go() {
   export NETCD_GO=$test_tools/go-nocgo-1.26.3/bin/go
 }
 
+# Debian 12 has neither OpenSSL 4 nor the FIPS provider. The provider of Debian 13 also works with older libraries.
+install_other_openssl() {
+  install_conda_package openssl 4.0.1 || return
+  export NETCD_OPENSSL4=$test_tools/openssl-4.0.1 NETCD_FIPS_PROVIDER=$test_tools/fips.so
+  [[ -f $NETCD_FIPS_PROVIDER ]] || (
+    state=$(mktemp -d)
+    trap 'rm -rf "$state"' EXIT
+    # shellcheck source=/dev/null
+    source scripts/debian.sh
+    use_debian "$state" trixie && cd "$state" && apt-get -qq download openssl-provider-fips &&
+      dpkg-deb -x openssl-provider-fips_*.deb files && mv files/usr/lib/*/ossl-modules/fips.so "$NETCD_FIPS_PROVIDER"
+  )
+}
+
 install_test_tools() {
   install_debian_packages || return
   install_npm_packages tests/Netcd.Interop.Tests/Classic/Clients || return
   dotnet tool restore >/dev/null || return
   install_helm || return
   install_current_go || return
+  install_other_openssl || return
 
   export IMAGE_PACKAGES=$test_tools/image-packages
   packaging/image/packages.sh "$(dpkg --print-architecture)" "$IMAGE_PACKAGES" || return
