@@ -8,7 +8,8 @@
 # Stages:
 #   seeds      simulates seeds that have never been tried; add one that fails to KnownSeedsTests
 #   planted    plants known bugs in a copy of the sources and checks that the simulator finds each (needs Python 3)
-#   threads    pauses real threads at seeded points, and checks that planted races are caught (needs Python 3)
+#   threads    pauses real threads in the files that changed since the last release, runs the thread scenarios, and
+#              checks that planted races are caught (needs Python 3 and the git history)
 #   processes  kills, pauses and partitions real servers under load, and fills their disks (needs root)
 #   calibrate  checks that the same tests find published bugs in etcd, and nothing in netcd; BUGS="22376 18667"
 #              only looks for those bugs
@@ -80,7 +81,13 @@ soak_planted() {
 }
 
 soak_threads() {
-  tools/Netcd.Stress/stress.py --minutes "${MINUTES:-5}"
+  local release status=0 stress=(dotnet run --no-build --project tools/Netcd.Stress --)
+  release=$(sed -nE 's/^(readonly )?previous_release=([0-9a-f]+).*/\2/p' scripts/test-upgrade.sh)
+  locked dotnet build tools/Netcd.Stress -v quiet || return
+  "${stress[@]}" sweep --changed "$release" --minutes "${MINUTES:-5}" || status=1
+  "${stress[@]}" scenarios --minutes "${MINUTES:-5}" || status=1
+  tools/Netcd.Simulation/Planted/plant_races.py || status=1
+  return "$status"
 }
 
 soak_processes() {
@@ -184,7 +191,7 @@ size_of() {
   case $1 in
     seeds) grep -E '^[0-9]+ seeds, ' ;;
     planted) sed -nE 's/^([0-9]+ of [0-9]+) found$/\1 bugs found/p' ;;
-    threads) sed -n 's/^threads: //p' ;;
+    threads) sed -n 's/^threads: //p' | paste -sd ';' ;;
     space | undo | replay | vm) sed -n "s/^$1: //p" ;;
     certificates) sed -n 's/^certificates: //p; /removed checks noticed/p' | paste -sd ';' ;;
     processes)

@@ -9,7 +9,7 @@ import sys
 # while the bug is switched on.
 Edit = tuple[str, str, str]
 
-# A bug has a name, its effect, the profiles or the scenario that must find it, and its edits.
+# A bug has a name, its effect, the profiles or the command that must find it, and its edits.
 Bug = tuple[str, str, str, list[Edit]]
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]

@@ -1,4 +1,4 @@
-"""The races that tools/Netcd.Stress must catch. Each has a name, a pattern for its failure, a scenario and edits."""
+"""The races that tools/Netcd.Stress must catch. Each has a name, a pattern for its failure, a command and edits."""
 
 from planting import Bug
 
@@ -9,14 +9,14 @@ RACES: list[Bug] = [
     (
         "pool-wake-not-fenced",
         "a turn that sees the last write",
-        "loops",
+        "scenarios loops",
         [(WORLD + "PoolLoop.cs", "Interlocked.MemoryBarrier();", "if (!$BUG) Interlocked.MemoryBarrier();")],
     ),
     # A turn looks for work before it can be woken again. This reverts the other half.
     (
         "tool-turn-not-fenced",
         "a turn that sees the last write",
-        "tool-loops",
+        "scenarios tool-loops",
         [
             (
                 "Netcd.CommandLine/Offline/ToolWorld.cs",
@@ -29,14 +29,14 @@ RACES: list[Bug] = [
     (
         "apply-loop-runs-early",
         "NullReferenceException",
-        "startup",
+        "scenarios startup",
         [(CORE + "Apply/ApplyLoop.cs", "if (!_isStarted)", "if (!_isStarted && !$BUG)")],
     ),
     # A sole voter campaigns before Raft knows that its membership is applied, and so waits for the election timeout.
     (
         "campaign-before-applied",
         "the member to start",
-        "startup",
+        "scenarios startup",
         [
             (
                 CORE + "Consensus/RaftLoop.Turn.cs",
@@ -49,14 +49,14 @@ RACES: list[Bug] = [
     (
         "pool-stop-missed",
         "a loop to stop",
-        "loops",
+        "scenarios loops",
         [(WORLD + "PoolLoop.cs", "else if (_stopRequested &&", "else if (!$BUG && _stopRequested &&")],
     ),
     # A reader descends into a leaf that has just been split.
     (
         "index-parent-not-checked",
         "has a wrong",
-        "index",
+        "scenarios index",
         [
             (
                 CORE + "Mvcc/Index/KeyIndex.cs",
@@ -69,7 +69,7 @@ RACES: list[Bug] = [
     (
         "index-merge-not-noticed",
         "has a wrong count",
-        "index",
+        "scenarios index",
         [
             (
                 CORE + "Mvcc/Index/SubtreeSkipping.cs",
@@ -82,7 +82,7 @@ RACES: list[Bug] = [
     (
         "gate-worker-leaves-late",
         "a request that has room",
-        "gate",
+        "scenarios gate",
         [
             (CORE + "Scheduling/FairGate.cs", "_workers--;", "_workers -= $BUG ? 0 : 1;"),
             (
@@ -95,8 +95,8 @@ RACES: list[Bug] = [
     # A caller that arrives during a commit is completed by that commit, which does not contain its writes.
     (
         "commit-completes-early",
-        "a forced commit completed before its writes",
-        "backend",
+        r"BackendRequests\._commits is shared",
+        "lockset",
         [
             (
                 CORE + "Backend/BackendRequests.cs",
@@ -108,8 +108,8 @@ RACES: list[Bug] = [
     # A slice clears the flag of a job that the loop has not seen yet, so that job never becomes due.
     (
         "job-due-before-taken",
-        "a job to run",
-        "backend",
+        "(Compact|Defragment) on .* never answered",
+        "sweep Backend/BackendJobs.cs",
         [
             (CORE + "Backend/BackendJobs.cs", "            SetDue();", "            if (!$BUG) SetDue();"),
             (
@@ -123,7 +123,7 @@ RACES: list[Bug] = [
     (
         "watch-woken-early",
         "writes and their events",
-        "watch",
+        "scenarios watch",
         [
             (CORE + "Watch/WatchHub.cs", "bool isSynced;", "bool isSynced; if ($BUG) _loop.Wake();"),
             (CORE + "Watch/WatchHub.cs", "if (!isSynced)", "if (!isSynced && !$BUG)"),
@@ -133,7 +133,7 @@ RACES: list[Bug] = [
     (
         "watch-joins-after-gap",
         "writes and their events|missed or repeated",
-        "watch",
+        "scenarios watch",
         [
             (CORE + "Watch/WatchCatchUp.cs", "private long _rounds = -1;", "private long _rounds = -1, _newest;"),
             (CORE + "Watch/WatchCatchUp.cs", "newest = table.Revision;", "_newest = newest = table.Revision;"),

@@ -1,6 +1,6 @@
 using Netcd.Core.Lifecycle;
 using Netcd.Core.Scheduling;
-using Netcd.Stress.Pauses;
+using Netcd.Stress.Probes;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -46,11 +46,11 @@ internal static class GateScenario
     {
         private int _tokens;
 
-        protected override bool HasRoom => PausePoint.InScenario.Read(ref _tokens) > 0;
+        protected override bool HasRoom => ThenPause(Volatile.Read(ref _tokens)) > 0;
 
         public void AddToken()
         {
-            PausePoint.InScenario.Increment(ref _tokens);
+            ThenPause(Interlocked.Increment(ref _tokens));
             Wake();
         }
 
@@ -58,8 +58,14 @@ internal static class GateScenario
 
         protected override void Run(Ticket waiter)
         {
-            round.Check(PausePoint.InScenario.Decrement(ref _tokens) >= 0, "a request was admitted without room");
+            round.Check(ThenPause(Interlocked.Decrement(ref _tokens)) >= 0, "a request was admitted without room");
             base.Run(waiter);
+        }
+
+        private static int ThenPause(int tokens)
+        {
+            PauseSchedule.VisitScenario();
+            return tokens;
         }
 
         private static GateContext NewContext(Round round)

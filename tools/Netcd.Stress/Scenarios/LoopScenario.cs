@@ -2,7 +2,7 @@ using Netcd.CommandLine.Offline;
 using Netcd.Core.World;
 using Netcd.Server.World;
 using Netcd.Storage.Disk.Memory;
-using Netcd.Stress.Pauses;
+using Netcd.Stress.Probes;
 
 namespace Netcd.Stress.Scenarios;
 
@@ -60,7 +60,7 @@ internal sealed class LoopScenario
             {
                 ReorderedCell.WriteLate(++_written);
                 _first.Wake();
-                PausePoint.InScenario.Reach();
+                PauseSchedule.VisitScenario();
                 ReorderedCell.OnFence();
             }
 
@@ -90,7 +90,7 @@ internal sealed class LoopScenario
         _round.Check(Interlocked.Increment(ref _turns) == 1, "two turns of one loop overlap");
         Volatile.Write(ref _atFirst, number);
         _second.Wake();
-        PausePoint.InScenario.Reach();
+        PauseSchedule.VisitScenario();
         _round.Check(!_isStopped, "a turn runs after its loop was stopped");
         Interlocked.Decrement(ref _turns);
     }
@@ -107,7 +107,7 @@ internal sealed class LoopScenario
         {
             await _signal.WaitAsync();
             Volatile.Write(ref _atTask, Volatile.Read(ref _atSecond));
-            PausePoint.InScenario.Reach();
+            PauseSchedule.VisitScenario();
         }
     }
 }

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Netcd.Core.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
-using Netcd.Stress.Pauses;
+using Netcd.Stress.Probes;
 
 namespace Netcd.Stress.Scenarios;
 
@@ -34,7 +34,7 @@ internal static class WatchScenario
                 () => Write("b", second),
                 () => lasting.ReadThrough(last),
                 () => WatchBriefly(start, last),
-                maintains ? Maintain : PausePoint.InScenario.Reach));
+                maintains ? Maintain : PauseSchedule.VisitScenario));
         });
 
         void Write(string key, int times)

@@ -1,14 +1,14 @@
 using System.Diagnostics;
 
-namespace Netcd.Stress.Pauses;
+namespace Netcd.Stress.Probes;
 
 /// <summary>
-/// Decides where threads pause and for how long. Each decision depends only on the seed, the place and the number of
-/// earlier visits to it. The counters are deliberately not synchronized, because a fence would hide races.
+/// Decides where the threads of a scenario pause and for how long. Each decision depends only on the seed, the place
+/// and the number of earlier visits to it. The counters are not synchronized, because a fence would hide races.
 /// </summary>
 internal static class PauseSchedule
 {
-    private const int MaxPlaces = 1 << 13;
+    private const int MaxPlaces = 1 << 16;
     private const ulong MaxSpinMicroseconds = 100;
     private const ulong MaxLongMilliseconds = 30;
 
@@ -21,13 +21,20 @@ internal static class PauseSchedule
     /// <summary>The approximate number of pauses so far.</summary>
     public static long Pauses { get; private set; }
 
+    /// <summary>Whether this process runs scenarios.</summary>
+    public static bool IsActive { get; private set; }
+
     /// <summary>Starts the schedule of a seed.</summary>
     public static void Begin(int seed)
     {
         _seed = Mix(0, seed);
         _spacing = Spacings[_seed % (ulong)Spacings.Length];
         Array.Clear(Visits);
+        IsActive = true;
     }
+
+    /// <summary>May pause in the scenario's own code, which is not rewritten.</summary>
+    public static void VisitScenario() => Visit(MaxPlaces - 1);
 
     /// <summary>May spin briefly, or sleep so that other threads get ahead even without a second processor.</summary>
     public static void Visit(int place)
@@ -73,8 +80,8 @@ internal static class PauseSchedule
         return true;
     }
 
-    // This is the output function of SplitMix64.
-    private static ulong Mix(ulong state, int value)
+    /// <summary>Hashes a number into a state, with the output function of SplitMix64.</summary>
+    public static ulong Mix(ulong state, int value)
     {
         ulong bits = state + (((ulong)value + 1) * 0x9E3779B97F4A7C15);
         bits = (bits ^ (bits >> 30)) * 0xBF58476D1CE4E5B9;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Netcd.Stress.Pauses;
+using Netcd.Stress.Probes;
 
-namespace Netcd.Stress;
+namespace Netcd.Stress.Scenarios;
 
 /// <summary>One run of a scenario with one seed. A failure ends the process, because threads may be stuck.</summary>
 internal sealed class Round(string scenario, int seed)
@@ -97,7 +97,7 @@ internal sealed class Round(string scenario, int seed)
         lock (Reporting)
         {
             Console.WriteLine($"FAILED {scenario}, seed {seed}: {violation}");
-            Console.WriteLine($"To repeat its pauses: dotnet {typeof(Round).Assembly.Location} {scenario} 60 {seed}");
+            Console.WriteLine($"To repeat its pauses: tools/Netcd.Stress/run.sh scenarios {scenario} --seed {seed}");
             Environment.Exit(1);
         }
     }

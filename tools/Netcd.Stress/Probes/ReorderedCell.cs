@@ -1,4 +1,4 @@
-namespace Netcd.Stress.Pauses;
+namespace Netcd.Stress.Probes;
 
 /// <summary>
 /// A shared number that exposes missing fences. Even on x64, a read may take effect before an earlier write of the same
