@@ -153,6 +153,12 @@ public sealed class WalLoop
         {
             lock (_writing)
             {
+                // Stop may have written everything while this thread waited. It leaves the WAL marked as broken.
+                if (_written >= needed)
+                {
+                    break;
+                }
+
                 if (_isBroken && _wal.IsMissing)
                 {
                     // No member starts from these files again, and a snapshot needs the commit to rescue the data.
