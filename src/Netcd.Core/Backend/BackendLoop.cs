@@ -65,8 +65,15 @@ internal sealed class BackendLoop
         _loop.Wake();
     }
 
-    /// <summary>Abandons all jobs. Requires <see cref="DatabaseFile.WriteLock"/>.</summary>
-    public void AbandonJobs(Exception reason) => _jobs.Abandon(reason);
+    /// <summary>
+    /// Abandons all jobs, including those that only wait for their last commit. Requires
+    /// <see cref="DatabaseFile.WriteLock"/>.
+    /// </summary>
+    public void AbandonJobs(Exception reason)
+    {
+        _jobs.Abandon(reason);
+        _committer.JobWrites.Abandon(reason);
+    }
 
     /// <summary>Commits, and completes the callers that wait for it. Backend loop only.</summary>
     public void CommitPending()
@@ -204,7 +211,7 @@ internal sealed class BackendLoop
 
     private void FailWaiting(Exception fault)
     {
-        _jobs.Abandon(fault);
+        AbandonJobs(fault);
         _requests.Fail(fault);
     }
 }

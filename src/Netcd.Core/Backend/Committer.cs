@@ -65,8 +65,8 @@ internal sealed class Committer(
         long start = world.Clock.GetTimestamp();
         Volatile.Write(ref _startedAt, start);
         JobWrites jobWrites = JobWrites;
-        JobWrites = new JobWrites();
         Write(frozen, jobWrites, index, term, pace);
+        JobWrites = new JobWrites();
         Failpoint.Reach("beforeWritebackBuf");
         Publish();
         Failpoint.Reach("afterWritebackBuf");

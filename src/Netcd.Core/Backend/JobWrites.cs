@@ -5,7 +5,7 @@ internal sealed class JobWrites
 {
     private const int MaxDeletions = 20_000;
 
-    private List<Action>? _completions;
+    private readonly List<TaskCompletionSource> _waiters = [];
 
     /// <summary>Records of the <c>key</c> bucket to remove.</summary>
     public List<(Revision Revision, bool IsTombstone)> Deletions { get; } = [];
@@ -18,19 +18,12 @@ internal sealed class JobWrites
     /// <summary>Whether a commit is due, because a larger one would need more memory and delay others longer.</summary>
     public bool IsFull => Deletions.Count >= MaxDeletions;
 
-    /// <summary>Registers an action to run on the backend loop once these writes are durable.</summary>
-    public void WhenDurable(Action action) => (_completions ??= []).Add(action);
+    /// <summary>Registers a waiter that is completed once these writes are durable.</summary>
+    public void WhenDurable(TaskCompletionSource waiter) => _waiters.Add(waiter);
 
-    public void Complete()
-    {
-        if (_completions is null)
-        {
-            return;
-        }
+    /// <summary>Tells the waiters that these writes are durable.</summary>
+    public void Complete() => _waiters.ForEach(static waiter => waiter.TrySetResult());
 
-        foreach (var action in _completions)
-        {
-            action();
-        }
-    }
+    /// <summary>Tells the waiters that these writes will never be committed.</summary>
+    public void Abandon(Exception reason) => _waiters.ForEach(waiter => waiter.TrySetException(reason));
 }

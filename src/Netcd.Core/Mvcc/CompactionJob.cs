@@ -184,7 +184,7 @@ internal sealed class CompactionJob : IBackendJob
         Failpoint.Reach("compactBeforeSetFinishedCompact");
         writes.Meta.Add((CompactionMeta.Finished.ToArray(), CompactionMeta.Encode(_revision)));
         Failpoint.Reach("compactAfterSetFinishedCompact");
-        writes.WhenDurable(() => _finished.TrySetResult());
+        writes.WhenDurable(_finished);
         _store.Backend.RequestCommit();
         var took = _store.Clock.GetElapsedTime(_created);
         _store.Metrics.CompactionTotal.Observe(took.TotalMilliseconds);

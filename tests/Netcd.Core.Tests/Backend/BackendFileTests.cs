@@ -193,13 +193,20 @@ public class BackendFileTests
         Assert.Equal(["db"], fixture.Disk.List("/data/member/snap"));
     }
 
-    [Fact]
-    public void Waiters_of_a_compaction_hear_that_the_file_was_replaced()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Waiters_of_a_compaction_hear_that_the_file_was_replaced(bool lacksOnlyItsCommit)
     {
         using var fixture = new StoreFixture();
         fixture.Put("a", "1");
         using var image = Open(fixture);
         using var compaction = fixture.Compact(2);
+        while (lacksOnlyItsCommit && fixture.Backend.JobWrites.Meta.Count == 0)
+        {
+            Assert.True(fixture.World.Step());
+        }
+
         using (var file = fixture.Disk.Open("/data/member/snap/received", OpenMode.CreateNew))
         {
             byte[] bytes = new byte[image.Size];
