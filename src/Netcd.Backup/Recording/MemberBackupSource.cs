@@ -23,6 +23,12 @@ public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
 
         lock (member.Backend.Gate)
         {
+            // The backend has the snapshot's index already, but the store still has the revision from before it.
+            if (member.Store.IsReplacing)
+            {
+                throw new IOException("this member is installing a snapshot from its leader");
+            }
+
             (changes.Fingerprint, changes.Continuity) = (() => member.Store.AppliedFingerprint, member.Store.Reloads);
             changes.Begin((long)member.Backend.ConsistentIndex, member.Store.AppliedRevision);
             member.Backend.SetJournal(changes);
