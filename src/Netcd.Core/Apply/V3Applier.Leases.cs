@@ -30,6 +30,12 @@ public sealed partial class V3Applier
         }
 
         _kv.DeleteKeys(sortedKeys);
+        if (sortedKeys.Length > 0)
+        {
+            // The lease disappears now, but its keys only when the batch is published. Reads must wait for that.
+            Applied?.Overtake();
+        }
+
         _lessor.CompleteRevoke(request.ID, _backend);
         LeaseOwners?.OnRevoked(request.ID);
         return new(EtcdError.None, Revision);

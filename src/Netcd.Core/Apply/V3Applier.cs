@@ -57,6 +57,9 @@ public sealed partial class V3Applier
     /// <summary>Learns which user has each lease. It has no effect on how entries are applied.</summary>
     internal Quotas.LeaseOwners? LeaseOwners { get; init; }
 
+    /// <summary>The index that linearizable reads wait for, or null if nothing is served.</summary>
+    internal Consensus.AppliedIndex? Applied { get; init; }
+
     /// <summary>The store revision after the last applied request, which may not be visible to readers yet.</summary>
     public long Revision => Store.AppliedRevision;
 

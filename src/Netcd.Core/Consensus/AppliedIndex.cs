@@ -10,12 +10,19 @@ public sealed class AppliedIndex
     private readonly Lock _gate = new();
     private readonly PriorityQueue<Action, ulong> _waiting = new();
     private ulong _value;
+    private volatile bool _isOvertaken;
 
     /// <summary>Creates the index at the position of the snapshot the member starts from.</summary>
     public AppliedIndex(ulong value) => _value = value;
 
     /// <summary>Index of the last applied entry.</summary>
     public ulong Value => Volatile.Read(ref _value);
+
+    /// <summary>Whether clients can already see a part of an entry after <see cref="Value"/>, but not its keys.</summary>
+    internal bool IsOvertaken => _isOvertaken;
+
+    /// <summary>Sets <see cref="IsOvertaken"/> until the index advances. Apply loop only.</summary>
+    internal void Overtake() => _isOvertaken = true;
 
     /// <summary>
     /// Runs an action once <paramref name="index"/> is applied. It runs immediately if that is already the case, and
@@ -45,6 +52,7 @@ public sealed class AppliedIndex
         {
             Invariant.That(index >= _value, "the applied index has decreased");
             Volatile.Write(ref _value, index);
+            _isOvertaken = false;
         }
 
         while (TryTakeReached(index, out Action? action))

@@ -12,6 +12,9 @@ namespace Netcd.Core.Consensus;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LeaderTransfer(RaftLoop raft, ClusterMembership membership, PeerConnections connections, TimeProvider clock, RaftLoopOptions options, ILog log)
 {
+    // Raft holds writes back during each attempt, so a target that never campaigns must not get many.
+    private const int MaxAttempts = 3;
+
     private LogField LocalId => ("local-member-id", MemberIds.ToText(membership.LocalId));
 
     /// <summary>Transfers leadership to a voter and waits until that voter is the leader.</summary>
@@ -43,7 +46,9 @@ public sealed class LeaderTransfer(RaftLoop raft, ClusterMembership membership, 
             raft.Run(node => node.TransferLeader(target));
             // If the target is already the leader, no change will be reported, so check once now.
             OnViewChanged(raft.View);
-            await leads.Task.WaitOrCancelAsync(cancellation);
+            Task moved = leads.Task.WaitOrCancelAsync(cancellation);
+            await RepeatIfIgnoredAsync(target, moved);
+            await moved;
         }
         finally
         {
@@ -96,6 +101,32 @@ public sealed class LeaderTransfer(RaftLoop raft, ClusterMembership membership, 
         }
 
         log.Warn("leadership transfer failed", [LocalId, ("error", "etcdserver: request timed out, leader transfer took too long")]);
+    }
+
+    /// <summary>
+    /// A member ignores the request to campaign until it has applied all membership changes, such as its own promotion.
+    /// Raft asks only once, and ends the transfer after an election timeout.
+    /// </summary>
+    private async Task RepeatIfIgnoredAsync(ulong target, Task moved)
+    {
+        ulong term = raft.View.Term;
+        for (int attempt = 1; attempt < MaxAttempts; attempt++)
+        {
+            if (await moved.WaitAtMostAsync(options.ElectionTimeout + (2 * options.TickInterval), clock)
+                || !connections.IsConnected(target))
+            {
+                return;
+            }
+
+            raft.Run(node =>
+            {
+                // A follower would forward the request, and so undo an election that has happened meanwhile.
+                if (node.BasicStatus.HardState.Term == term)
+                {
+                    node.TransferLeader(target);
+                }
+            });
+        }
     }
 
     /// <summary>A voter with a hung disk is still connected, but it falls behind and could not take over.</summary>

@@ -36,6 +36,7 @@ public sealed class ReadIndexQueue
     private readonly RaftMetrics _metrics;
     private ulong _lastRequest;
     private long _sentAt;
+    private bool _isStopped;
 
     /// <summary>Creates an empty queue.</summary>
     /// <param name="raftLoop">Woken when a read waits.</param>
@@ -73,6 +74,13 @@ public sealed class ReadIndexQueue
         ValueTask<EtcdError> task = read.Task;
         _waiting.Enqueue(read);
         _raftLoop.Wake();
+
+        // Wake is a fence, so either Stop finds this read in the queue or this thread sees the flag.
+        if (Volatile.Read(ref _isStopped))
+        {
+            FailWaiting(EtcdError.Stopped);
+        }
+
         return task;
     }
 
@@ -149,6 +157,7 @@ public sealed class ReadIndexQueue
     internal void Stop()
     {
         _alone.End();
+        Interlocked.Exchange(ref _isStopped, true);
         FailAll(EtcdError.Stopped);
     }
 
@@ -175,6 +184,11 @@ public sealed class ReadIndexQueue
             round.Complete(error);
         }
 
+        FailWaiting(error);
+    }
+
+    private void FailWaiting(EtcdError error)
+    {
         while (_waiting.TryDequeue(out Completion<EtcdError>? read))
         {
             read.Complete(error);

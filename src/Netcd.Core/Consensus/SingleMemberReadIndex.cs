@@ -22,8 +22,8 @@ internal sealed class SingleMemberReadIndex(AppliedIndex applied)
     /// </summary>
     private ulong _index;
 
-    /// <summary>Whether a local read that starts now sees every acknowledged write. Thread-safe.</summary>
-    public bool Holds => Volatile.Read(ref _holds);
+    /// <summary>Whether a local read that starts now sees every write that a client knows of. Thread-safe.</summary>
+    public bool Holds => Volatile.Read(ref _holds) && !applied.IsOvertaken;
 
     /// <summary>
     /// Updates the shortcut from Raft's state. The Raft loop must call this before it sends the messages of a changed

@@ -52,6 +52,7 @@ public sealed partial class EtcdMember
         SpaceAlarm = spaceAlarm,
         Switch = _rules,
         LeaseOwners = Kv.Quotas.Owners,
+        Applied = AppliedIndex,
     };
 
     private ApplyLoop NewApplyLoop(

@@ -73,7 +73,7 @@ public sealed class SingleMemberReadIndexTests
         TestCluster one = new TestCluster(24, 1).Start();
         Assert.True(ReadsAtOnce(one, one.Members[0]));
         one.Members[0].Stop();
-        Assert.False(one.Members[0].Member!.Kv.ReadBarrierAsync().IsCompletedSuccessfully);
+        Assert.Equal(EtcdError.Stopped, one.Do(async () => await one.Members[0].Member!.Kv.ReadBarrierAsync()));
     }
 
     private static bool ReadsAtOnce(TestCluster cluster, TestMember member) =>
