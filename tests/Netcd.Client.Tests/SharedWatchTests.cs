@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
+using Netcd.Client.Watch;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -74,6 +75,27 @@ public sealed class SharedWatchTests
         await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = [member.Endpoint], User = "ann", Password = "secret" });
         Assert.Equal(11, (await FirstAsync(client, "k")).ModRevision);
         Assert.Equal(2, tokens);
+    }
+
+    [Fact]
+    public async Task Watch_ends_when_a_signed_token_that_cannot_be_renewed_is_outdated()
+    {
+        const string Reason = "rpc error: code = InvalidArgument desc = etcdserver: revision of auth store is old";
+        int attempts = 0;
+        await using FakeMember member = await FakeMember.StartAsync(table => Serve(table, (_, _, _, writer) =>
+            writer.WriteAsync(new WatchResponse
+            {
+                Header = FakeMember.Header(10),
+                WatchId = -1,
+                Created = true,
+                Canceled = true,
+                CancelReason = ++attempts == 1 ? Reason : "the client tried again",
+            })));
+        var options = new EtcdClientOptions { Endpoints = [member.Endpoint], Token = "header.claims.signature" };
+        await using var client = new EtcdClient(options);
+
+        var ended = await Assert.ThrowsAsync<WatchCanceledException>(() => FirstAsync(client, "k"));
+        Assert.Equal(Reason, ended.Response.CancelReason);
     }
 
     [Fact]

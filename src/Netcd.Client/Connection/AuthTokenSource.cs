@@ -20,11 +20,13 @@ internal sealed class AuthTokenSource(Func<Task<string>> authenticate, bool canR
 
     /// <summary>Somebody whose token was made elsewhere.</summary>
     public AuthTokenSource(string token)
-        : this(() => Task.FromResult(token), canRenew: false)
-    {
-    }
+        : this(() => Task.FromResult(token), canRenew: false) =>
+        IsFixedJwt = token.Count(static character => character == '.') == 2;
 
     private bool CanRenew => canRenew;
+
+    /// <summary>A JSON Web Token contains the auth revision of its login, so an outdated one stays so.</summary>
+    private bool IsFixedJwt { get; }
 
     private bool HasRotatingPassword { get; init; }
 
@@ -98,7 +100,7 @@ internal sealed class AuthTokenSource(Func<Task<string>> authenticate, bool canR
     /// <param name="tokens">The client's tokens; null: it has none, or shows a certificate.</param>
     /// <param name="e">The failure.</param>
     public static bool CanRetry(AuthTokenSource? tokens, RpcException e) =>
-        IsOutdated(e) || (tokens is { CanRenew: true } && IsUnknown(e));
+        IsOutdated(e) ? tokens is not { IsFixedJwt: true } : tokens is { CanRenew: true } && IsUnknown(e);
 
     /// <summary>Whether a call failed because users or roles changed meanwhile; those who show a certificate instead of a token meet that too.</summary>
     public static bool IsOutdated(RpcException e) => e.Code == RpcStatusCode.InvalidArgument && e.Message == Outdated;
