@@ -16,9 +16,17 @@ if (RewrittenCopy.ReadOwnMap() is not { } map)
 
 // Pauses put the threads of the pool to sleep, and it would add more only slowly.
 ThreadPool.SetMinThreads(Environment.ProcessorCount + 8, 1);
-return options.Command switch
+try
 {
-    "lockset" => await LocksetCheck.RunAsync(map, options.Time ?? TimeSpan.FromMinutes(2.5)),
-    "sweep" => await Sweep.RunAsync(map, options),
-    _ => ScenarioRunner.Run(options),
-};
+    return options.Command switch
+    {
+        "lockset" => await LocksetCheck.RunAsync(map, options.Time ?? TimeSpan.FromMinutes(2.5)),
+        "sweep" => await Sweep.RunAsync(map, options),
+        _ => ScenarioRunner.Run(options),
+    };
+}
+catch (OperationCanceledException)
+{
+    Console.WriteLine("FAILED A cluster did not start or recover in time, so the run cannot continue.");
+    return 1;
+}

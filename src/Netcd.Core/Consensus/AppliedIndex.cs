@@ -18,7 +18,7 @@ public sealed class AppliedIndex
     /// <summary>Index of the last applied entry.</summary>
     public ulong Value => Volatile.Read(ref _value);
 
-    /// <summary>Whether clients can already see a part of an entry after <see cref="Value"/>, but not its keys.</summary>
+    /// <summary>Whether clients can see a part of an entry after <see cref="Value"/>, but not its keys.</summary>
     internal bool IsOvertaken => _isOvertaken;
 
     /// <summary>Sets <see cref="IsOvertaken"/> until the index advances. Apply loop only.</summary>

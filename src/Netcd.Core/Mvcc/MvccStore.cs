@@ -59,7 +59,7 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     /// <summary>How often a received database has replaced the store's own. Requires the backend's gate.</summary>
     internal int Reloads { get; private set; }
 
-    /// <summary>Whether the backend has a received database that is not loaded yet. Requires the backend's gate.</summary>
+    /// <summary>Whether a received database is installed but not loaded yet. Requires the backend's gate.</summary>
     internal bool IsReplacing => _isReplacing;
 
     internal MvccMetrics Metrics => _metrics;

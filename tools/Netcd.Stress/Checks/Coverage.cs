@@ -4,7 +4,7 @@ using Netcd.Stress.Workload;
 
 namespace Netcd.Stress.Checks;
 
-/// <summary>Learns which activities reach each pause site, so that a sweep can aim at a file without knowing it.</summary>
+/// <summary>Learns which activities reach each pause site, so that a sweep can aim at any file.</summary>
 internal sealed class Coverage(ProgramMap map)
 {
     private readonly HashSet<Activity>[] _visitors = [.. map.Pauses.Select(static _ => new HashSet<Activity>())];

@@ -3,7 +3,7 @@ using Netcd.Stress.Workload;
 
 namespace Netcd.Stress.Checks;
 
-/// <summary>Applies the lockset rule to the workload without pauses. Slowness is not a failure, so CI can run it.</summary>
+/// <summary>Applies the lockset rule to the workload without pauses. It tolerates a slow machine.</summary>
 internal static class LocksetCheck
 {
     // A conflict on a path that few runs take would fail unrelated changes. It is a warning here, and fails a sweep.

@@ -134,7 +134,8 @@ internal sealed class Session : IDisposable
     private static string? Judge(Exception error, bool expectsSpeed) => error switch
     {
         WrongResultException => error.Message,
-        EtcdException { Code: RpcStatusCode.Internal } or RpcException { Code: RpcStatusCode.Internal } => error.Message,
+        EtcdException { Code: RpcStatusCode.Internal } or RpcException { Code: RpcStatusCode.Internal } =>
+            error.Message,
         EtcdException or RpcException or HttpRequestException or IOException or OperationCanceledException =>
             expectsSpeed && error.Message.Contains("timed out", StringComparison.Ordinal) ? error.Message : null,
         _ => error.ToString(),

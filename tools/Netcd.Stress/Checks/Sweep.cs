@@ -38,8 +38,8 @@ internal sealed class Sweep(ProgramMap map, Session session)
         int swept = await new Sweep(map, session).RunAsync(files, options.Time / files.Length ?? DefaultTimeOfFile);
         string reached = session.Coverage.PrintUnreachedTypes();
         int failures = session.Failures + session.Conflicts.Print(occasionsToFail: 1);
-        Console.WriteLine(
-            $"threads: {swept} of {files.Length} files swept in {session.Rounds} rounds, {reached}, {failures} failures");
+        string size = $"{swept} of {files.Length} files swept in {session.Rounds} rounds";
+        Console.WriteLine($"threads: {size}, {reached}, {failures} failures");
         return failures == 0 ? 0 : 1;
     }
 
@@ -118,8 +118,9 @@ internal sealed class Sweep(ProgramMap map, Session session)
         List<Activity> round = [first];
         for (int count = Random.Shared.Next(1, 4); count > 0; count--)
         {
-            Activity? aimed = Choose(weights.Where(it => companions.Contains(it.Key)));
-            round.Add(aimed is not null && Random.Shared.Next(4) > 0 ? aimed : Random.Shared.GetItems(companions, 1)[0]);
+            bool aims = Random.Shared.Next(4) > 0;
+            Activity? aimed = Choose(weights.Where(it => aims && companions.Contains(it.Key)));
+            round.Add(aimed ?? Random.Shared.GetItems(companions, 1)[0]);
         }
 
         Board.Seed = Random.Shared.Next();

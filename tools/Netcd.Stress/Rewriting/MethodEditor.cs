@@ -5,7 +5,7 @@ using Netcd.Stress.Probes;
 
 namespace Netcd.Stress.Rewriting;
 
-/// <summary>Collects the code to insert into one method, which keeps its instructions until <see cref="Apply"/>.</summary>
+/// <summary>Collects the code to insert into one method, which is unchanged until <see cref="Apply"/>.</summary>
 internal sealed class MethodEditor(MethodDefinition method)
 {
     private readonly Dictionary<Instruction, (List<Instruction> Before, List<Instruction> After)> _insertions = [];
@@ -23,7 +23,7 @@ internal sealed class MethodEditor(MethodDefinition method)
     public Instruction[] CallWithTop(string probe, params int[] arguments) =>
         [Instruction.Create(OpCodes.Dup), .. Call(probe, arguments)];
 
-    /// <summary>Inserts code before an instruction and its prefix. Jumps to the instruction run that code too.</summary>
+    /// <summary>Inserts code before an instruction and its prefix. Jumps to it run that code too.</summary>
     public void Before(Instruction instruction, params Instruction[] code) =>
         At(instruction.Previous?.OpCode.OpCodeType == OpCodeType.Prefix ? instruction.Previous : instruction)
             .Before.AddRange(code);
@@ -64,7 +64,8 @@ internal sealed class MethodEditor(MethodDefinition method)
     public bool IsInLockStatement(Instruction instruction) => method.Body.ExceptionHandlers.Any(handler =>
         handler.HandlerType == ExceptionHandlerType.Finally
         && handler.TryStart.Offset <= instruction.Offset && instruction.Offset < handler.TryEnd.Offset
-        && method.Body.Instructions.SkipWhile(it => it != handler.HandlerStart).TakeWhile(it => it != handler.HandlerEnd)
+        && method.Body.Instructions.SkipWhile(it => it != handler.HandlerStart)
+            .TakeWhile(it => it != handler.HandlerEnd)
             .Any(static it => it.Operand is MethodReference callee && KnownCalls.LockOperationOf(callee) is not null));
 
     public void Apply()

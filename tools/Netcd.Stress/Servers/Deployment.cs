@@ -1,5 +1,7 @@
 using Netcd.Client;
+using Netcd.Client.Auth;
 using Netcd.Processes;
+using Netcd.Protocol.Rpc;
 using Netcd.Stress.Probes;
 
 namespace Netcd.Stress.Servers;
@@ -67,9 +69,7 @@ internal sealed class Deployment : IDisposable
     public async Task SetUpAsync(Cluster cluster, CancellationToken cancellation)
     {
         await cluster.StartAsync(cancellation);
-        await cluster.Client.Auth.AddUserAsync("root", Cluster.Password, cancellation);
-        await cluster.Client.Auth.GrantRoleAsync("root", "root", cancellation);
-        await cluster.Client.Auth.EnableAsync(cancellation);
+        await Cluster.RetryAsync(() => EnableAuthenticationAsync(cluster.Client.Auth, cancellation), cancellation);
         cluster.Others.AddRange(cluster == Single ? [GrpcProxy, V2Proxy] : []);
         await cluster.StartAsync(cancellation);
     }
@@ -78,6 +78,18 @@ internal sealed class Deployment : IDisposable
     {
         Single.Dispose();
         Trio.Dispose();
+    }
+
+    private static async Task<AuthEnableResponse> EnableAuthenticationAsync(
+        AuthClient auth, CancellationToken cancellation)
+    {
+        if ((await auth.ListUsersAsync(cancellation)).Users.Count == 0)
+        {
+            await auth.AddUserAsync("root", Cluster.Password, cancellation);
+        }
+
+        await auth.GrantRoleAsync("root", "root", cancellation);
+        return await auth.EnableAsync(cancellation);
     }
 
     private static string[] TlsFlags(KeyFiles keys, string prefix) =>

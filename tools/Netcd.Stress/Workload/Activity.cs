@@ -3,7 +3,7 @@ using Netcd.Stress.Servers;
 
 namespace Netcd.Stress.Workload;
 
-/// <summary>A short, ordinary use of one feature. Several activities, also of the same kind, may run together.</summary>
+/// <summary>A short, ordinary use of one feature. It may run together with others, also of its kind.</summary>
 internal sealed class Activity(Cluster cluster, Func<CancellationToken, Task> run)
 {
     private static int _names;

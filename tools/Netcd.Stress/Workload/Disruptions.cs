@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.Offline;
 using Netcd.Protocol.Rpc;
 using Netcd.Storage.Disk.Local;
+using Netcd.Stress.Probes;
 using Netcd.Stress.Servers;
 using Netcd.Telemetry.Logging;
 using static Netcd.Stress.Workload.Activity;
@@ -22,11 +23,15 @@ internal sealed class Disruptions(Cluster cluster)
     /// <summary>Stops a member while it receives writes. Its database must have all that it has served.</summary>
     private async Task StopAsync(ServerProcess member, EtcdClient client, CancellationToken cancellation)
     {
+        // A stop has few syncs, so they can be much slower than usual.
+        int usualDelay = Board.SyncDelay;
+        Board.SyncDelay = 10 * usualDelay;
         Task[] writes = [.. Enumerable.Range(0, 4).Select(WriteSoonAsync)];
         await writes[1];
         var read = new RangeRequest { Key = (EtcdBytes)"/stopping" };
         long served = (await client.Kv.GetAsync(read, cancellation)).Header.Revision;
         int status = await member.TerminateAsync(cancellation);
+        Board.SyncDelay = usualDelay;
         Check(status is 0 or 143, $"{member.Name} exited with status {status} when it was stopped");
         long stored = CheckDatabase(member);
         Check(stored >= served, $"{member.Name} served revision {served}, but its database ends at {stored}");

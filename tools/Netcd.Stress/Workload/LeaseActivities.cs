@@ -25,8 +25,8 @@ internal sealed class LeaseActivities(Cluster cluster)
         await client.Kv.PutAsync(key, "", lease, cancellation);
         await cluster.AnyClient.Leases.KeepAliveOnceAsync(lease, cancellation);
         Task revoking = cluster.AnyClient.Leases.RevokeAsync(lease, cancellation);
-        while (!revoking.IsFaulted
-            && (await client.Leases.TimeToLiveAsync(lease, cancellation: cancellation)).TTL >= 0)
+        bool usesList = Random.Shared.Next(2) == 0;
+        while (!revoking.IsFaulted && await ExistsAsync())
         {
             await Task.Delay(2, cancellation);
         }
@@ -34,6 +34,10 @@ internal sealed class LeaseActivities(Cluster cluster)
         bool hasKey = !revoking.IsFaulted && await client.GetAsync(key, cancellation) is not null;
         await revoking;
         Check(!hasKey, "a key was read after its lease was gone");
+
+        async Task<bool> ExistsAsync() => usesList
+            ? (await client.Leases.ListAsync(cancellation)).Leases.Any(listed => listed.ID == lease)
+            : (await client.Leases.TimeToLiveAsync(lease, cancellation: cancellation)).TTL >= 0;
     }
 
     private async Task ListAttachedKeysAsync(CancellationToken cancellation)

@@ -33,7 +33,7 @@ internal sealed class OperatorActivities(Cluster cluster)
             return await client.Maintenance.HashKvAsync(revision, cancellation);
         }));
         Check(
-            hashes.GroupBy(static it => it.CompactRevision).All(static same => same.All(it => it.Hash == same.First().Hash)),
+            hashes.All(a => hashes.All(b => a.CompactRevision != b.CompactRevision || a.Hash == b.Hash)),
             "the members have different keys");
     }
 
