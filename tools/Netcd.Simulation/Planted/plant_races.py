@@ -37,7 +37,8 @@ def catch(program: pathlib.Path, race: Bug) -> bool:
             failure = next((line.strip() for line in tool.stdout or [] if re.search(symptom, line)), None)
             took = time.monotonic() - began
             tool.terminate()
-    is_caught = failure is not None and took <= minutes * 60
+    # The other commands stop when their time is over, but this one first finishes its workload.
+    is_caught = failure is not None and (arguments != "lockset" or took <= minutes * 60)
     verdict = "caught" if is_caught else "NOT CAUGHT"
     print(f"{name:26} {verdict} in {took:5.1f} s: {failure or 'its symptom did not appear'}", flush=True)
     return is_caught

@@ -32,7 +32,8 @@ internal sealed class Coverage(ProgramMap map)
 
     /// <summary>
     /// Weighs the activities that reach a file. Each site has the same weight, which its visitors share, so a rare path
-    /// gets as many rounds as a common one. Among the disruptions, the quick ones are preferred.
+    /// gets as many rounds as a common one. Quick disruptions are preferred, and so is a single member, because it has
+    /// no peers whose messages would hide a lost wake-up.
     /// </summary>
     public Dictionary<Activity, double> WeighVisitors(string file)
     {
@@ -42,14 +43,18 @@ internal sealed class Coverage(ProgramMap map)
             // A disruption is slow, so it counts only for the sites that nothing else reaches.
             bool isOrdinary = visitors.Any(static it => !it.IsDisruptive);
             Activity[] useful = [.. visitors.Where(it => !isOrdinary || !it.IsDisruptive)];
+            double total = useful.Sum(Preference);
             foreach (Activity activity in useful)
             {
-                double share = 1.0 / useful.Length / (isOrdinary ? 1 : 1 + _seconds.GetValueOrDefault(activity));
+                double share = Preference(activity) / total;
                 weights[activity] = weights.GetValueOrDefault(activity) + share;
             }
         }
 
         return weights;
+
+        double Preference(Activity activity) =>
+            1 / (activity.IsDisruptive ? 1 + _seconds.GetValueOrDefault(activity) : activity.Cluster.Members.Count);
     }
 
     /// <summary>Prints the types with pause sites of which none was visited, and returns a summary.</summary>

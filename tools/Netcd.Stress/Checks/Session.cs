@@ -16,8 +16,8 @@ namespace Netcd.Stress.Checks;
 internal sealed class Session : IDisposable
 {
     private const int SurveyAttempts = 5;
-    private const int MaxStartDelayMilliseconds = 80;
 
+    private static readonly TimeSpan MaxStartDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan HangLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan GenerousLimit = TimeSpan.FromMinutes(3);
 
@@ -25,6 +25,7 @@ internal sealed class Session : IDisposable
     private readonly Deployment _deployment = new();
     private readonly PosixSignalRegistration[] _signals;
     private readonly List<Activity> _activities = [];
+    private TimeSpan _lastDuration;
 
     public Session(ProgramMap map)
     {
@@ -78,7 +79,11 @@ internal sealed class Session : IDisposable
         Rounds++;
         long start = Stopwatch.GetTimestamp();
         using var limit = new CancellationTokenSource(expectsSpeed ? HangLimit : GenerousLimit);
-        Exception?[] errors = await Task.WhenAll(activities.Select(it => TryRunAsync(it, limit.Token)));
+
+        // An activity must be able to meet any phase of another, however much the pauses have stretched that one.
+        TimeSpan spread = _lastDuration < MaxStartDelay ? _lastDuration : MaxStartDelay;
+        Exception?[] errors = await Task.WhenAll(activities.Select((activity, position) =>
+            TryRunAsync(activity, position == 0 ? default : spread * Random.Shared.NextDouble(), limit.Token)));
         bool isWrong = false;
         foreach ((Activity activity, Exception? error) in activities.Zip(errors))
         {
@@ -113,15 +118,17 @@ internal sealed class Session : IDisposable
         Array.ForEach(_signals, static signal => signal.Dispose());
     }
 
-    private static async Task<Exception?> TryRunAsync(Activity activity, CancellationToken limit)
+    private async Task<Exception?> TryRunAsync(Activity activity, TimeSpan delay, CancellationToken limit)
     {
         try
         {
-            await Task.Delay(Random.Shared.Next(MaxStartDelayMilliseconds), limit);
+            await Task.Delay(delay, limit);
+            long start = Stopwatch.GetTimestamp();
 
             // A call that ignores its cancellation must not stop the run. A disruption has to clean up first.
             Task running = activity.RunAsync(limit);
             await (activity.IsDisruptive ? running : running.WaitAsync(limit));
+            _lastDuration = Stopwatch.GetElapsedTime(start);
             return null;
         }
         catch (Exception e)

@@ -10,6 +10,7 @@ internal sealed class Sweep(ProgramMap map, Session session)
 {
     private static readonly TimeSpan DefaultTimeOfFile = TimeSpan.FromSeconds(3);
     private static readonly int[] SyncDelays = [0, 0, 10, 10, 40, 100];
+    private static readonly int[] CompanionCounts = [1, 1, 1, 2, 3];
     private static readonly string ProgressFile = Path.Join(RepositoryPaths.Root, "artifacts/stress/swept.txt");
 
     private TimeSpan _ordinaryTime;
@@ -116,10 +117,15 @@ internal sealed class Sweep(ProgramMap map, Session session)
         Activity first = Choose(weights.Where(it => it.Key.IsDisruptive == mayDisrupt)) ?? Choose(weights)!;
         Activity[] companions = [.. session.Activities.Where(it => it.Cluster == first.Cluster && !it.IsDisruptive)];
         List<Activity> round = [first];
-        for (int count = Random.Shared.Next(1, 4); count > 0; count--)
+        for (int count = Random.Shared.GetItems(CompanionCounts, 1)[0]; count > 0; count--)
         {
-            bool aims = Random.Shared.Next(4) > 0;
-            Activity? aimed = Choose(weights.Where(it => aims && companions.Contains(it.Key)));
+            // An activity may race with itself, with another one that uses the file, or with anything.
+            Activity? aimed = Random.Shared.Next(5) switch
+            {
+                0 or 1 when !first.IsDisruptive => first,
+                < 4 => Choose(weights.Where(it => companions.Contains(it.Key))),
+                _ => null,
+            };
             round.Add(aimed ?? Random.Shared.GetItems(companions, 1)[0]);
         }
 

@@ -6,7 +6,8 @@ namespace Netcd.Stress.Probes;
 /// </summary>
 internal static class FocusPauses
 {
-    private const int MaxMilliseconds = 40;
+    // The fewer places a round uses, the longer each of them may pause.
+    private const int MillisecondsPerSpacing = 20;
 
     // These limits keep a busy place from delaying a request until it times out.
     private const int MaxPausesOfPlace = 8;
@@ -43,7 +44,7 @@ internal static class FocusPauses
             && _milliseconds < MaxMillisecondsOfRound
             && Random.Shared.Next(3) > 0)
         {
-            int pause = 1 + Random.Shared.Next(MaxMilliseconds);
+            int pause = 1 + Random.Shared.Next(MillisecondsPerSpacing * (int)spacing);
             Pauses[place]++;
             _milliseconds += pause;
             Thread.Sleep(pause);

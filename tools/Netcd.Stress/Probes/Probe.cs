@@ -6,13 +6,13 @@ public enum Ordering
     /// <summary>It is a pause site that the scenarios do not use.</summary>
     Ignored,
 
-    /// <summary>It guarantees no order.</summary>
+    /// <summary>Its order is not emulated.</summary>
     None,
 
-    /// <summary>It is a volatile read.</summary>
+    /// <summary>It is a call of <c>Volatile.Read</c>.</summary>
     Read,
 
-    /// <summary>It is a volatile write.</summary>
+    /// <summary>It is a call of <c>Volatile.Write</c>.</summary>
     Write,
 
     /// <summary>It is a full fence.</summary>

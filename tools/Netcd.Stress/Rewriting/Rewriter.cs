@@ -87,14 +87,15 @@ internal sealed class Rewriter
 
     private void RewriteAccess(MethodEditor editor, Instruction access, FieldReference field)
     {
-        bool isLoad = access.OpCode.Code is Code.Ldfld or Code.Ldsfld;
         if (access.Previous?.OpCode.Code == Code.Volatile)
         {
-            AddPause(editor, access, field.Name, isLoad ? Ordering.Read : Ordering.Write);
+            AddPause(editor, access, field.Name, Ordering.None);
         }
 
         // The fields of generated types are the locals of async methods and lambdas.
-        if (!isLoad || field.DeclaringType.Name.StartsWith('<') || !KnownCalls.IsPlainCollection(field.FieldType))
+        if (access.OpCode.Code is not (Code.Ldfld or Code.Ldsfld)
+            || field.DeclaringType.Name.StartsWith('<')
+            || !KnownCalls.IsPlainCollection(field.FieldType))
         {
             return;
         }
