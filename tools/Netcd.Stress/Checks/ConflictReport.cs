@@ -4,11 +4,10 @@ using Netcd.Stress.Rewriting;
 namespace Netcd.Stress.Checks;
 
 /// <summary>Collects the lockset conflicts of all processes, apart from the listed handovers.</summary>
-internal sealed class ConflictReport(ProgramMap map)
+internal sealed class ConflictReport(ProgramMap map, Handovers handovers)
 {
     private const int MaxExamples = 3;
 
-    private readonly Handovers _handovers = new();
     private readonly Dictionary<string, long> _sizes = [];
     private readonly Dictionary<string, HashSet<Conflict>> _byField = [];
 
@@ -26,7 +25,7 @@ internal sealed class ConflictReport(ProgramMap map)
             foreach (Conflict conflict in lines.Select(Conflict.Parse))
             {
                 string field = map.Fields[conflict.Field].Name;
-                if (_handovers.Contains(field))
+                if (handovers.Contains(field))
                 {
                     continue;
                 }
@@ -41,7 +40,7 @@ internal sealed class ConflictReport(ProgramMap map)
         }
     }
 
-    /// <summary>Prints the conflicts and the mistakes in the list of handovers, with their remedies.</summary>
+    /// <summary>Prints the conflicts and their remedies.</summary>
     /// <param name="occasionsToFail">On how many occasions a field must have had a conflict to be a failure.</param>
     /// <returns>The number of failures.</returns>
     public int Print(int occasionsToFail)
@@ -73,12 +72,6 @@ internal sealed class ConflictReport(ProgramMap map)
             {
                 Console.WriteLine($"{field}\n    REASON\n");
             }
-        }
-
-        foreach (string mistake in _handovers.FindMistakes(map))
-        {
-            failures++;
-            Console.WriteLine("FAILED " + mistake);
         }
 
         return failures;

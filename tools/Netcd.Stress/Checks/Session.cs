@@ -29,7 +29,13 @@ internal sealed class Session : IDisposable
 
     public Session(ProgramMap map)
     {
-        (Coverage, Conflicts) = (new Coverage(map), new ConflictReport(map));
+        var handovers = new Handovers();
+        (Coverage, Conflicts) = (new Coverage(map), new ConflictReport(map, handovers));
+        foreach (string mistake in handovers.FindMistakes(map))
+        {
+            Fail(mistake);
+        }
+
         _signals = [.. new[] { PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP }.Select(signal =>
             PosixSignalRegistration.Create(signal, _ =>
             {
@@ -48,7 +54,7 @@ internal sealed class Session : IDisposable
 
     public int Rounds { get; private set; }
 
-    /// <summary>The number of wrong results, hangs and crashes so far.</summary>
+    /// <summary>The number of wrong results, hangs, crashes and outdated handovers so far.</summary>
     public int Failures { get; private set; }
 
     public void Say(string text) => Console.WriteLine($"{Elapsed.TotalSeconds,5:F0} s  {text}");
@@ -106,12 +112,6 @@ internal sealed class Session : IDisposable
         return isWrong ? null : errors.FirstOrDefault(static error => error is not null);
     }
 
-    public void Fail(string text)
-    {
-        Failures++;
-        Say("FAILED " + text);
-    }
-
     public void Dispose()
     {
         _deployment.Dispose();
@@ -161,6 +161,12 @@ internal sealed class Session : IDisposable
 
             await Task.Delay(TimeSpan.FromSeconds(attempt));
         }
+    }
+
+    private void Fail(string text)
+    {
+        Failures++;
+        Say("FAILED " + text);
     }
 
     private bool ReportCrashes()
