@@ -16,6 +16,7 @@ namespace Netcd.Stress.Checks;
 internal sealed class Session : IDisposable
 {
     private const int SurveyAttempts = 5;
+    private const int InterruptedStatus = 130;
 
     private static readonly TimeSpan MaxStartDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan HangLimit = TimeSpan.FromSeconds(30);
@@ -40,7 +41,7 @@ internal sealed class Session : IDisposable
             PosixSignalRegistration.Create(signal, _ =>
             {
                 _deployment.Dispose();
-                Environment.Exit(128 - (int)signal);
+                Environment.Exit(InterruptedStatus);
             }))];
     }
 
