@@ -8,6 +8,8 @@ namespace Netcd.Server.Metrics;
 /// <summary>What runs out around a member: disk space and certificates.</summary>
 internal static class MachineMetrics
 {
+    private static readonly TimeSpan FreeSpaceLimit = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Registers the series.</summary>
     /// <param name="registry">Gets them.</param>
     /// <param name="options">How the server was started.</param>
@@ -15,9 +17,10 @@ internal static class MachineMetrics
     /// <param name="peer">TLS of the peer port; null for none.</param>
     public static void Register(MetricRegistry registry, EtcdOptions options, TlsEndpoint? client, TlsEndpoint? peer)
     {
+        var space = new FreeSpaceGauge(() => new LocalDisk().FreeBytes(options.DataDir), FreeSpaceLimit);
         registry.GaugesFrom("netcd_disk_free_bytes",
             "Free space in bytes on the disk that holds the data directory.",
-            [], () => new LocalDisk().FreeBytes(options.DataDir) is { } free ? [new([], free)] : []);
+            [], () => space.Read() is { } free ? [new([], free)] : []);
         registry.GaugesFrom("netcd_certificate_expiry_timestamp_seconds",
             "Expiry time of each port's certificate, in seconds since the Unix epoch.", ["port"], () =>
         [

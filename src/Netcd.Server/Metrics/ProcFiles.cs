@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Server.Native;
 
 namespace Netcd.Server.Metrics;
 
@@ -6,7 +7,7 @@ namespace Netcd.Server.Metrics;
 internal static class ProcFiles
 {
     /// <summary>Open file descriptors.</summary>
-    public static double OpenFiles() => Directory.Exists("/proc/self/fd") ? Directory.EnumerateFileSystemEntries("/proc/self/fd").Count() : 0;
+    public static double OpenFiles() => OperatingSystem.IsLinux() ? DirectoryEntries.Count("/proc/self/fd") : 0;
 
     /// <summary>Most file descriptors that may be open.</summary>
     public static double FileLimit() => Limit("Max open files");
