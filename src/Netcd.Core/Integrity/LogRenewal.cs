@@ -12,7 +12,8 @@ namespace Netcd.Core.Integrity;
 
 /// <summary>
 /// Replaces a damaged or deleted WAL or snapshot file of a running member. Only a restart reads those files, so the
-/// member starts a new segment and takes a snapshot in it, after which nothing older is needed.
+/// member starts a new segment and takes a snapshot in it, after which nothing older is needed. One renewal runs at a
+/// time.
 /// </summary>
 internal sealed class LogRenewal(
     BootstrappedMember files, WalLoop wal, SnapshotTaker snapshots, Proposer proposer, IWorld world, ILog log)
@@ -20,17 +21,22 @@ internal sealed class LogRenewal(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private volatile Action? _wake;
-    private volatile bool _isRunning;
     private volatile bool _isMissing;
     private ulong _seenSnapshot;
+
+    // This grows at the start and at the end of each renewal, so it is odd while one runs.
+    private int _version;
 
     /// <summary>Shows whether a renewal is in progress.</summary>
     public required IntegrityMetrics Metrics { get; init; }
 
-    /// <summary>Looks for a deleted file, which <see cref="WaitAsync"/> then replaces. It blocks on the disk.</summary>
+    /// <summary>Changes whenever a renewal starts or ends.</summary>
+    public int Version => Volatile.Read(ref _version);
+
+    /// <summary>Looks for a deleted file, which <see cref="WatchAsync"/> replaces. It blocks on the disk.</summary>
     public void CheckFiles()
     {
-        if (!_isRunning && (_isMissing || FindMissing() is not null))
+        if (int.IsEvenInteger(Version) && (_isMissing || FindMissing() is not null))
         {
             _isMissing = true;
             Metrics.DamagedLog.Set(1);
@@ -38,26 +44,28 @@ internal sealed class LogRenewal(
         }
     }
 
-    /// <summary>Waits for some time, and meanwhile replaces any file that <see cref="CheckFiles"/> reports.</summary>
-    public async Task WaitAsync(TimeSpan time, CancellationToken cancellation)
+    /// <summary>Replaces each file that <see cref="CheckFiles"/> reports, until it is canceled.</summary>
+    public async Task WatchAsync(CancellationToken cancellation)
     {
-        long began = world.Clock.GetTimestamp();
         while (true)
         {
-            // It has no timer, so it needs no disposal, with which a late wakeup could race.
-            var woken = new CancellationTokenSource();
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(woken.Token, cancellation);
-            _wake = woken.Cancel;
-            try
-            {
-                await world.Clock.DelayAsync(time - world.Clock.GetElapsedTime(began), either.Token);
-                return;
-            }
-            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-            {
-                await ReplaceMissingAsync(cancellation);
-            }
+            var woken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _wake = () => woken.TrySetResult();
+            await woken.Task.WaitOrCancelAsync(cancellation);
+            await ReplaceMissingAsync(cancellation);
         }
+    }
+
+    /// <summary>Waits until no renewal runs, and returns the <see cref="Version"/>.</summary>
+    public async Task<int> WaitUntilIdleAsync(CancellationToken cancellation)
+    {
+        int version;
+        while (int.IsOddInteger(version = Version))
+        {
+            await world.Clock.DelayAsync(Pause, cancellation);
+        }
+
+        return version;
     }
 
     /// <summary>Takes the snapshot, which needs a quorum, and renames the damaged files to <c>.broken</c>.</summary>
@@ -69,14 +77,20 @@ internal sealed class LogRenewal(
     public async Task RunAsync(
         string problem, bool isWalDamaged, string[] snapshotFiles, CancellationToken cancellation)
     {
-        _isRunning = true;
+        int idle;
+        do
+        {
+            idle = await WaitUntilIdleAsync(cancellation);
+        }
+        while (Interlocked.CompareExchange(ref _version, idle + 1, idle) != idle);
+
         try
         {
             await RenewAsync(problem, isWalDamaged, snapshotFiles, cancellation);
         }
         finally
         {
-            _isRunning = false;
+            Interlocked.Increment(ref _version);
         }
     }
 
@@ -92,7 +106,7 @@ internal sealed class LogRenewal(
             }
 
             _isMissing = false;
-            Metrics.DamagedLog.Set(0);
+            Metrics.DamagedLog.Set(int.IsOddInteger(Version) ? 1 : 0);
         }
         catch (IOException e)
         {

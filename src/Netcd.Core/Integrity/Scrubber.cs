@@ -34,13 +34,13 @@ internal sealed class Scrubber(
     /// <summary>Saves the key index, without which a member cannot start on a damaged database after a crash.</summary>
     public required Action SaveKeyIndex { get; init; }
 
-    /// <summary>Scrubs at the configured interval, and replaces deleted files in between, until canceled.</summary>
+    /// <summary>Scrubs at the configured interval, if there is one, until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         TimeSpan pause = options.ScrubInterval < FirstPause ? options.ScrubInterval : FirstPause;
-        while (true)
+        while (options.ScrubInterval > TimeSpan.Zero)
         {
-            await Renewal.WaitAsync(options.ScrubInterval > TimeSpan.Zero ? pause : TimeSpan.MaxValue, cancellation);
+            await world.Clock.DelayAsync(pause, cancellation);
             long began = world.Clock.GetTimestamp();
             try
             {
@@ -108,6 +108,20 @@ internal sealed class Scrubber(
 
     private async Task<string?> ScrubWalAsync(CancellationToken cancellation)
     {
+        while (true)
+        {
+            // A deleted segment looks like damage too. A finding counts only if no renewal has replaced it meanwhile.
+            int version = await Renewal.WaitUntilIdleAsync(cancellation);
+            string? problem = await ReadWalAsync(cancellation);
+            if (problem is null || Renewal.Version == version)
+            {
+                return problem;
+            }
+        }
+    }
+
+    private async Task<string?> ReadWalAsync(CancellationToken cancellation)
+    {
         WalPosition end = await wal.SyncToEndAsync(startsSegment: false, cancellation);
         using WalScrub scrub = await world.RunAsync("scrub", () => new WalScrub(world.Disk, files.WalPath, end));
         try
@@ -128,7 +142,9 @@ internal sealed class Scrubber(
     private async Task<List<(string, string)>> ScrubSnapshotsAsync(CancellationToken cancellation)
     {
         var damaged = new List<(string, string)>();
-        foreach (string path in SnapshotDirectory.PathsIn(world.Disk, files.SnapshotPath))
+        List<string> paths =
+            await world.RunAsync("scrub", () => SnapshotDirectory.PathsIn(world.Disk, files.SnapshotPath).ToList());
+        foreach (string path in paths)
         {
             long bytes = 0;
             try

@@ -109,6 +109,7 @@ internal sealed class IntegrityTasks
         TimeSpan scrubs = _environment.Options.ScrubInterval;
         TimeSpan interval = scrubs > TimeSpan.Zero && scrubs < DivergenceInterval ? scrubs : DivergenceInterval;
         tasks.Run("scrubber", _scrubber.RunAsync);
+        tasks.Run("log renewal", _scrubber.Renewal.WatchAsync);
         tasks.Run("divergence check", stopping => _divergence.RunAsync(interval, stopping));
         tasks.Run("dispute check", stopping => _divergence.DecideDisputesAsync(_agreement, stopping));
         tasks.RunVital("damage response", async stopping => throw await _response.RunAsync(stopping));

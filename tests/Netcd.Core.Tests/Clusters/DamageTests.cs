@@ -142,6 +142,23 @@ public sealed class DamageTests
         Assert.Equal("amount=1", member.Local("balance"));
     }
 
+    [Fact]
+    public void A_deleted_file_is_replaced_once_while_a_long_scrub_runs()
+    {
+        TestCluster cluster = Filled(
+            1, static o => o with { ScrubInterval = Second, ScrubRate = 1500, WalSegmentBytes = 4000, MaxWals = 0 });
+        TestMember member = cluster.Members[0];
+        cluster.RunFor(6 * Second);
+
+        member.Disk.Delete("/data/member/wal/0000000000000000-0000000000000000.wal");
+        cluster.RunFor(7 * Second);
+
+        Assert.True(member.Log.Has("replaced the damaged files"));
+        Assert.False(member.Log.Has("scrubbed the data directory"));
+        cluster.Run(() => member.Log.Has("scrubbed the data directory"));
+        Assert.Single(member.Log.Texts, static line => line.Contains("replaced the damaged files"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
