@@ -34,6 +34,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 source scripts/test-tools.sh
 export DOTNET_CLI_UI_LANGUAGE=en
+export NETCD_CHECK_DISK_WAITS=1
 readonly logs=artifacts/soak
 
 # locked COMMAND ...: installs and builds take turns, so that several invocations can share a clone.

@@ -26,6 +26,8 @@ if (Environment.GetEnvironmentVariable("DOTNET_PROCESSOR_COUNT") is null or "")
     Processors.Count = Math.Min(Processors.Count, CgroupLimit.ReadProcessors() ?? int.MaxValue);
 }
 
+ServingThreads.OfProcess.FitInto(CgroupLimit.ReadTasks() ?? long.MaxValue);
+
 // Handle a request on the thread that polled its socket, which saves a thread switch per request. Only half of the
 // processors get such a thread, because all of its connections stall whenever it waits for a processor. The runtime
 // reads these variables once, before the first socket is created.

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Netcd.Core.Auth;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Requests;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -61,6 +62,7 @@ public sealed partial class KvApi
         ApplyResult part;
         do
         {
+            await DiskWait.LeaveServingThread();
             part = ReadPart(parts, caller);
             yield return part;
         }

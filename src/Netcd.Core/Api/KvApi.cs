@@ -126,10 +126,7 @@ public sealed partial class KvApi : KvRequests
             return Reader.RangeLaterAsync(barrier, reader, bytes, credentials, arrived, origin);
         }
 
-        using (bytes)
-        {
-            return new(Reader.Range(range, credentials, barrier.Result, arrived, arrived));
-        }
+        return Reader.RangeNowAsync(range, bytes, credentials, barrier.Result, arrived, origin);
     }
 
     /// <summary>Proposes a put and completes when it is applied or has failed.</summary>

@@ -6,6 +6,7 @@ using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Storage;
@@ -15,6 +16,10 @@ namespace Netcd.Core.Api;
 /// <summary>
 /// Runs validated ranges and read-only transactions. Permissions are checked when a read begins, after its waits,
 /// and it fails if they change before its keys are found. Thread-safe.
+/// <para>
+/// A light read is first tried with the pages that are in memory. If it needs another, it begins again on a thread of
+/// its own, so that it delays neither its connection nor the other reads behind the same barrier.
+/// </para>
 /// </summary>
 internal sealed class KvReader(
     AuthApi auth, MvccStore store, Lessor lessor, ClusterMembership membership, RequestDurations durations,
@@ -23,6 +28,13 @@ internal sealed class KvReader(
     // Most single keys fit without growing the buffer. Their response then also needs an array of another size, which
     // matters because the shared pool gives a thread only one array of each size without taking a lock.
     private const int UsualBody = 8 << 10;
+
+    // This many reads keep the queue of a fast disk busy.
+    private const int MaxDiskReads = 64;
+
+    // Each of them occupies a thread. Half of those are left for watches and long scans.
+    private readonly SemaphoreSlim _diskReads =
+        new(Math.Clamp(DiskWait.Threads?.MaxSubstitutes / 2 ?? MaxDiskReads, 1, MaxDiskReads));
 
     /// <summary>A larger response is streamed to the client instead of being buffered whole.</summary>
     public int LargeBody => scheduler?.InlineResponseBytes ?? (64 << 10);
@@ -39,8 +51,8 @@ internal sealed class KvReader(
         {
             EtcdError error = await barrier;
             await (reader ?? origin.WaitForReader() ?? Task.CompletedTask);
-            RangeRequestView.TryParse(bytes.Span, out RangeRequestView range);
-            return Range(range, credentials, error, started, durations.Now);
+            return TryReadCached(bytes.Span, credentials, error, started, origin, isTxn: false)
+                ?? await ReadFromDiskAsync(bytes, credentials, started, origin, isTxn: false);
         }
     }
 
@@ -80,7 +92,8 @@ internal sealed class KvReader(
                 }
 
                 ApplyResult result = !isSliced || error != EtcdError.None
-                    ? Read(bytes.Span, credentials, error, started, origin, isTxn)
+                    ? TryReadCached(bytes.Span, credentials, error, started, origin, isTxn)
+                        ?? await ReadFromDiskAsync(bytes, credentials, started, origin, isTxn)
                     : await ReadInSlicesAsync(bytes, credentials, started, origin, flow, isTxn);
                 if (result.Response is RangeRest rest)
                 {
@@ -97,8 +110,72 @@ internal sealed class KvReader(
         }
     }
 
+    /// <summary>Reads a light range whose waits are over, and disposes its bytes.</summary>
+    public ValueTask<ApplyResult> RangeNowAsync(
+        in RangeRequestView request, in RequestBytes bytes, in Credentials credentials, EtcdError error, long started,
+        in RequestOrigin origin)
+    {
+        ApplyResult result;
+        try
+        {
+            using (CachedReads.Require())
+            {
+                result = Range(request, credentials, error, started, started);
+            }
+        }
+        catch (PageNotCachedException)
+        {
+            return RangeFromDiskAsync(bytes, credentials, started, origin);
+        }
+
+        bytes.Dispose();
+        return new(result);
+    }
+
+    private async ValueTask<ApplyResult> RangeFromDiskAsync(
+        RequestBytes bytes, Credentials credentials, long started, RequestOrigin origin)
+    {
+        using (bytes)
+        {
+            return await ReadFromDiskAsync(bytes, credentials, started, origin, isTxn: false);
+        }
+    }
+
+    private ApplyResult? TryReadCached(
+        ReadOnlySpan<byte> request, in Credentials credentials, EtcdError error, long started, in RequestOrigin origin,
+        bool isTxn)
+    {
+        try
+        {
+            using (CachedReads.Require())
+            {
+                return Read(request, credentials, error, started, origin, isTxn);
+            }
+        }
+        catch (PageNotCachedException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<ApplyResult> ReadFromDiskAsync(
+        RequestBytes bytes, Credentials credentials, long started, RequestOrigin origin, bool isTxn)
+    {
+        await _diskReads.WaitAsync();
+        try
+        {
+            await Task.Yield();
+            EtcdError error = origin.IsGone ? EtcdError.RequestCanceled : EtcdError.None;
+            return Read(bytes.Span, credentials, error, started, origin, isTxn);
+        }
+        finally
+        {
+            _diskReads.Release();
+        }
+    }
+
     /// <summary>Reads a range on this thread, unless <paramref name="error"/> says that its wait has failed.</summary>
-    public ApplyResult Range(
+    private ApplyResult Range(
         in RangeRequestView request, in Credentials credentials, EtcdError error, long started, long reading)
     {
         ApplyResult result;
@@ -250,18 +327,25 @@ internal sealed class KvReader(
     /// <remarks>With a <c>scan</c>, a sorted or large result has a rest that the caller must prepare.</remarks>
     private ApplyResult Range(in RangeRequestView request, in AuthCaller caller, RangeScan? scan)
     {
-        using RangeRead read = store.Range(request, scan);
+        using var read = new RangeRead(store, request, scan: scan);
         EtcdError error = auth.IsStale(caller) ? EtcdError.AuthOldRevision : read.Error;
-        if (error != EtcdError.None)
+        PooledBuffer? body = error == EtcdError.None ? new(UsualBody) : null;
+        try
         {
-            return ApplyResult.Failed(error, read.Revision);
-        }
+            RangeRest? rest = body is null ? null
+                : scan is not null && !RangeOrder.IsKeyOrder(request) ? read.Defer(new RangeOrder(request))
+                : read.TryWriteAll(body, LargeBody) ? null
+                : scan is not null ? read.Defer(default) : read.DetachRest();
 
-        var body = new PooledBuffer(UsualBody);
-        RangeRest? rest = scan is not null && !RangeOrder.IsKeyOrder(request) ? read.Defer(new RangeOrder(request))
-            : read.TryWriteAll(body, LargeBody) ? null
-            : scan is not null ? read.Defer(default) : read.DetachRest();
-        return new(EtcdError.None, read.Revision, body, rest);
+            // A range is counted last, because an attempt that needs the disk is repeated.
+            store.Metrics.CountTxn(ranges: 1, changes: 0);
+            return new(error, read.Revision, body, rest);
+        }
+        catch
+        {
+            body?.Dispose();
+            throw;
+        }
     }
 
     private ApplyResult Txn(ReadOnlySpan<byte> request, in Credentials credentials, in RequestOrigin origin)

@@ -65,13 +65,27 @@ internal sealed class QuotaCheck(
     /// <param name="kind">The type of the request.</param>
     /// <param name="request">The encoded request.</param>
     /// <param name="caller">The authenticated user.</param>
-    /// <param name="demand">What it takes from its quotas, or null if the database is damaged.</param>
+    /// <param name="demand">What it takes from its quotas, or null if a page is damaged or not cached.</param>
     public bool Covers(
         InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, out QuotaDemand? demand)
     {
         demand = null;
-        return _table is { } table && kind != InternalRequestKind.DeleteRange
-            && (demand = DemandOf(table, kind, request, caller)) is not { Accounts.Count: 0 };
+        if (_table is not { } table || kind == InternalRequestKind.DeleteRange)
+        {
+            return false;
+        }
+
+        try
+        {
+            using (CachedReads.Require())
+            {
+                return (demand = DemandOf(table, kind, request, caller)) is not { Accounts.Count: 0 };
+            }
+        }
+        catch (PageNotCachedException)
+        {
+            return true;
+        }
     }
 
     /// <summary>Runs a write if it is within its quotas, and keeps its room reserved meanwhile.</summary>
@@ -79,7 +93,7 @@ internal sealed class QuotaCheck(
         QuotaDemand? demand, InternalRequestKind kind, byte[] request, AuthCaller caller,
         Func<ValueTask<ApplyResult>> propose) =>
         demand is null
-            ? new(ApplyResult.Failed(DatabaseRules.DamageError(membership)))
+            ? AdmitFromDiskAsync(kind, request, caller, propose)
             : ReserveAndProposeAsync(demand, kind, request, caller, propose);
 
     /// <summary>Returns the account that limits the lease grants of a user, or null.</summary>
@@ -174,6 +188,18 @@ internal sealed class QuotaCheck(
         }
     }
 
+    private async ValueTask<ApplyResult> AdmitFromDiskAsync(
+        InternalRequestKind kind, byte[] request, AuthCaller caller, Func<ValueTask<ApplyResult>> propose)
+    {
+        await Task.Yield();
+        return DemandOf(_table!, kind, request, caller) switch
+        {
+            null => ApplyResult.Failed(DatabaseRules.DamageError(membership)),
+            { Accounts.Count: 0 } => await propose(),
+            var demand => await ReserveAndProposeAsync(demand, kind, request, caller, propose),
+        };
+    }
+
     private async ValueTask<ApplyResult> ReserveAndProposeAsync(
         QuotaDemand demand, InternalRequestKind kind, byte[] request, AuthCaller caller,
         Func<ValueTask<ApplyResult>> propose)
@@ -223,6 +249,7 @@ internal sealed class QuotaCheck(
             {
                 bool isCrowded = queue.AddWaiting(memory) - memory > scheduler!.World.BytesOf(MemoryPlan.Queues);
                 EtcdError error = isCrowded ? EtcdError.TooManyRequests : await raft.Reads.WaitAsync();
+                await DiskWait.LeaveServingThread();
 
                 // A forbidden write must neither reveal nor use up another tenant's quota.
                 error = error == EtcdError.None ? Permission() : error;

@@ -202,6 +202,7 @@ internal sealed class ApplyLoop : IApplier
         Flush();
         Invariant.That(snapshot.Metadata.Index > _index, "a received snapshot is older than the applied index");
         Failpoint.Reach("raftBeforeApplySnap");
+        DiskWait.HandOver();
         Installer.Install(snapshot);
         Storage.Restore();
         Rules.Restore();

@@ -27,7 +27,15 @@ internal sealed class BufferedState
     public BufferedState(CommittedPages pages) => _snapshot = new BackendSnapshot(pages, frozen: null, _current.Revisions);
 
     /// <summary>The lock that must be held to change the buffers or the snapshot.</summary>
-    public Lock Gate { get; } = new();
+    /// <remarks>An entry holds it while it reads a page that is not cached.</remarks>
+    public Lock Gate
+    {
+        get
+        {
+            DiskWait.AssertPossible("the gate of the backend");
+            return field;
+        }
+    } = new();
 
     /// <summary>The index of the last completed entry.</summary>
     public ulong Index => Volatile.Read(ref _index);

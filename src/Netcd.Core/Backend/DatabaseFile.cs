@@ -55,7 +55,14 @@ internal sealed class DatabaseFile : IDisposable
     /// Held while the database is written or replaced: by the backend loop, or by the apply loop when it installs a
     /// received file.
     /// </summary>
-    public Lock WriteLock { get; } = new();
+    public Lock WriteLock
+    {
+        get
+        {
+            DiskWait.AssertAllowed("the write lock of the database");
+            return field;
+        }
+    } = new();
 
     /// <summary>The current database, which defragmentation and received files replace.</summary>
     public BoltDatabase Database => Volatile.Read(ref _database);

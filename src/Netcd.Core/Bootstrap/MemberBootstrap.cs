@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -86,7 +87,15 @@ public sealed class MemberBootstrap
         FormedCluster? rejoined = _options.AutoJoin ? await peers.AutoJoinAsync(known, cancellation)
             : _options.AutoRejoin ? await peers.RejoinAsync(known, cancellation)
             : null;
-        return rejoined ?? await peers.FormAsync(cancellation);
+        try
+        {
+            return rejoined ?? await peers.FormAsync(cancellation);
+        }
+        finally
+        {
+            // A discovery service responds on a socket thread.
+            await DiskWait.LeaveServingThread();
+        }
     }
 
     /// <returns>The member, or null if the plan leads to a new inspection.</returns>

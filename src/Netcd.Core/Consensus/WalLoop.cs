@@ -220,10 +220,20 @@ public sealed class WalLoop
             // A snapshot mark counts only after the commit index that covers it, which was queued before it. So a
             // command that arrives later than the appends of this turn has to wait for the next turn.
             int commands = _commands.Count;
+            bool hasAppends = !_appends.IsEmpty;
             commands = WriteGroup() ? commands : 0;
+
+            // Reporting a group or finishing a command can wake a loop, which is then parked on this thread.
             for (; commands > 0 && _commands.TryDequeue(out Action<WriteAheadLog>? command); commands--)
             {
+                DiskWait.HandOver();
                 command(_wal);
+            }
+
+            if (hasAppends && _wal.NeedsZeros)
+            {
+                DiskWait.HandOver();
+                _wal.WriteZerosAhead();
             }
 
             PrepareNextSegment();

@@ -8,6 +8,7 @@ using Netcd.Core.Quotas;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
 using Netcd.Core.Watch;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -51,6 +52,11 @@ internal sealed class CoordinationClient(
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request)
     {
         ApplyResult result = await kv.RangeAsync(credentials, Encode(request));
+        if (result.Response is RangeRest)
+        {
+            await DiskWait.LeaveServingThread();
+        }
+
         RangeResponse response = Decode(result, RangeResponse.Parser);
         response.Header = new ResponseHeader { Revision = result.Revision };
         return response;

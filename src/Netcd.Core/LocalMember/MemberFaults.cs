@@ -1,3 +1,5 @@
+using Netcd.Primitives;
+
 namespace Netcd.Core.LocalMember;
 
 /// <summary>Keeps the first failure of a member, which can come before the member exists. Thread-safe.</summary>
@@ -17,9 +19,27 @@ internal sealed class MemberFaults
     /// <summary>Reports a failure.</summary>
     public void Report(Exception reason)
     {
-        if (!HoldsLastCopy())
+        // Judging a failure can take a look at the files, and the disk may be its cause.
+        if (DiskWait.DelaysOthers)
+        {
+            _ = ReportElsewhereAsync(reason);
+        }
+        else if (!HoldsLastCopy())
         {
             _first.TrySetResult(Explain(reason));
+        }
+    }
+
+    private async Task ReportElsewhereAsync(Exception reason)
+    {
+        await Task.Yield();
+        try
+        {
+            Report(reason);
+        }
+        catch (Exception e)
+        {
+            _first.TrySetResult(new AggregateException(reason, e));
         }
     }
 }

@@ -91,6 +91,7 @@ internal sealed class SnapshotInstaller(BackendStore backend, SnapshotDirectory 
         });
         ConnectPeers();
         Watches.OnRestored();
+        DiskWait.HandOver();
         files.ReleaseDatabases(metadata.Index);
         Snapshots.OnInstalled(metadata.Term, metadata.Index);
         _inProgress.Set(0);
@@ -101,6 +102,7 @@ internal sealed class SnapshotInstaller(BackendStore backend, SnapshotDirectory 
     private void Restore(string what, Action restore)
     {
         log.Info("restoring " + what);
+        DiskWait.HandOver();
         restore();
         log.Info("restored " + what);
     }

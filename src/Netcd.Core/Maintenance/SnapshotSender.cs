@@ -119,6 +119,7 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
             ("to", MemberIds.ToText(message.To)),
             ("bytes", image.Size + _tree.Length)]);
         image.Transfer.HoldsLog = true;
+        DiskWait.HandOver();
         peers.SendSnapshot(new OutgoingSnapshot(message, image) { KeyIndex = image.Read.Stamp == 0 ? null : store.TryOpenCheckpoint() });
     }
 }

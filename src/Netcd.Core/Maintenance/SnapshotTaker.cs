@@ -162,6 +162,9 @@ internal sealed class SnapshotTaker
         try
         {
             await _backend.ForceCommitAsync();
+
+            // If the commit is complete already, this is still the turn of the apply loop.
+            await Task.Yield();
             stopping.ThrowIfCancellationRequested();
             byte[] encodedConfState = RaftCodec.Encode(confState);
             _files.Save(new RaftSnapshot(term, index, encodedConfState, default), content.WriteTo);

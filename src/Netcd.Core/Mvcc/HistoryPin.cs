@@ -32,10 +32,21 @@ internal sealed class HistoryPin : IDisposable
     /// <param name="writer">Copies the part of the pair that it needs.</param>
     public bool TryWrite(Revision change, ref PieceWriter writer)
     {
+        // The read may wait for the disk, so it must not hold the lock that closing a watch stream needs.
+        MvccView? view;
         lock (_lock)
         {
-            writer.Raw(_view is null ? default : _view.State.Pair(change));
-            return _view is not null;
+            view = _view?.Share();
+        }
+
+        try
+        {
+            writer.Raw(view is null ? default : view.State.Pair(change));
+            return view is not null;
+        }
+        finally
+        {
+            view?.Release();
         }
     }
 

@@ -131,12 +131,10 @@ public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     }
 
     /// <summary>Starts a range read on the published state. The caller must dispose the result. Thread-safe.</summary>
-    public RangeRead Range(in RangeRequestView request) => Range(request, scan: null);
-
-    internal RangeRead Range(in RangeRequestView request, RangeScan? scan)
+    public RangeRead Range(in RangeRequestView request)
     {
         _metrics.CountTxn(ranges: 1, changes: 0);
-        return new RangeRead(this, request, scan: scan);
+        return new RangeRead(this, request);
     }
 
     /// <summary>

@@ -108,7 +108,23 @@ public sealed class RangeRest : IDisposable, ILargeBody
         }
     }
 
-    bool ILargeBody.IsInTheWay() => !TryMoveToNewestState() || (_view is not null && Memory is { IsContended: true });
+    bool ILargeBody.IsInTheWay()
+    {
+        // A timer asks this, and the writer may hold the lock while it waits for the disk. The client is not to blame.
+        if (!_lock.TryEnter())
+        {
+            return false;
+        }
+
+        try
+        {
+            return !TryMoveToNewestState() || (_view is not null && Memory is { IsContended: true });
+        }
+        finally
+        {
+            _lock.Exit();
+        }
+    }
 
     /// <summary>Takes over a list of pairs, and returns the number for its placeholder.</summary>
     internal int Add(ref RangePairs pairs, in RangeOrder order)

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
+using Netcd.Storage.Bolt;
 
 namespace Netcd.Core.Mvcc;
 
@@ -42,7 +43,8 @@ internal static class SingleKeyRead
                 return false;
             }
 
-            ReadOnlySpan<byte> pair = key.Exists ? view.State.Pair(key.Revision) : default;
+            var position = new LeafPosition { IsForOneKey = true };
+            ReadOnlySpan<byte> pair = key.Exists ? view.State.Pair(key.Revision, ref position) : default;
             if (pair.Length > maxBytes)
             {
                 return false;

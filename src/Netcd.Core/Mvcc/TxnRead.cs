@@ -35,6 +35,11 @@ internal static class TxnRead
                     return new KvResult(error, view.Revision, body) { Rest = pairs.Take() };
                 }
             }
+            catch
+            {
+                body.Dispose();
+                throw;
+            }
             finally
             {
                 pairs.Take()?.Dispose();

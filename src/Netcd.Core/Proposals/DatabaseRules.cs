@@ -14,6 +14,9 @@ internal sealed class DatabaseRules(MvccStore store, ClusterMembership membershi
     /// <summary>Raised when a request is refused because it would exceed the quota.</summary>
     public event Action? QuotaExceeded;
 
+    /// <summary>Whether <see cref="CheckDamage"/> reads pages, which may need the disk.</summary>
+    public bool ReadsPages => store.Backend.Damage.IsFound;
+
     /// <summary>Clients retry "server stopped" at another member, but give up on "corrupt cluster".</summary>
     public static EtcdError DamageError(ClusterMembership membership) =>
         membership.HasOtherVoters ? EtcdError.Stopped : EtcdError.Corrupt;

@@ -8,6 +8,7 @@ using Netcd.Core.Mvcc;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
 using Netcd.Core.V2;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
@@ -152,6 +153,11 @@ public sealed class Proposer
         InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, bool isCaughtUp,
         in ProposalTerms terms)
     {
+        if (Rules.Database is { ReadsPages: true } && DiskWait.MustLeaveThread)
+        {
+            return CheckElsewhereAsync(kind, terms.Origin.Keep(body), caller, isCaughtUp, terms);
+        }
+
         ulong id = _ids.Next();
         ReadOnlySpan<byte> user = NameOf(caller, stackalloc byte[ShortName]);
 
@@ -161,6 +167,13 @@ public sealed class Proposer
         return !isFinal && !isCaughtUp ? CatchUpAndProposeAsync(kind, terms.Origin.Keep(body), caller, terms)
             : error != EtcdError.None ? new(ApplyResult.Failed(error))
             : Propose(id, InternalRequestWriter.Encode(kind, body, id, user, caller.Revision), kind, terms);
+    }
+
+    private async ValueTask<ApplyResult> CheckElsewhereAsync(
+        InternalRequestKind kind, ReadOnlyMemory<byte> body, AuthCaller caller, bool isCaughtUp, ProposalTerms terms)
+    {
+        await Task.Yield();
+        return await CheckAndPropose(kind, body.Span, caller, isCaughtUp, terms);
     }
 
     private async ValueTask<ApplyResult> CatchUpAndProposeAsync(

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Primitives;
 using Netcd.Rpc.Wire;
 
 namespace Netcd.Rpc.Calls;
@@ -41,6 +42,8 @@ internal sealed partial class ResponseWriter
                 await Task.Yield();
             }
 
+            // A piece may have to be read from the disk.
+            await DiskWait.LeaveServingThread();
             if (!TryWritePiece(pieces, size, ref left))
             {
                 return;

@@ -15,6 +15,9 @@ public sealed class BurstLane(int threads) : IThreadPoolWorkItem
     // A lane that is never empty must still let the other work of a small pool run.
     private const int PiecesPerRun = 8;
 
+    [ThreadStatic]
+    private static BurstLane? _current;
+
     private readonly Lock _lock = new();
     private readonly Queue<IThreadPoolWorkItem> _pieces = new();
     private int _workers;
@@ -50,10 +53,27 @@ public sealed class BurstLane(int threads) : IThreadPoolWorkItem
                 }
             }
 
+            _current = this;
             piece.Execute();
+            if (_current is null)
+            {
+                return;
+            }
+
+            _current = null;
         }
 
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
+    /// <summary>Gives this thread's place in its lane to another thread, because its piece is about to wait.</summary>
+    internal static void HandOver()
+    {
+        if (_current is { } lane)
+        {
+            _current = null;
+            ThreadPool.UnsafeQueueUserWorkItem(lane, preferLocal: false);
+        }
     }
 
     /// <summary>Returns an awaitable that makes the code up to the next wait a piece of this lane.</summary>

@@ -21,6 +21,9 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
     private const int MaxRoom = 63 << 10;
     private const int HandlersPerRun = 16;
 
+    [ThreadStatic]
+    private static OutputBacklog? _current;
+
     private readonly Queue<TaskCompletionSource> _pieces = new();
     private readonly Queue<TaskCompletionSource> _calls = new();
     private long _bytes;
@@ -86,11 +89,28 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
         }
     }
 
+    /// <summary>Lets another thread resume the next handlers, because the current one is about to wait.</summary>
+    public static void HandOver()
+    {
+        if (_current is { } backlog)
+        {
+            _current = null;
+            ThreadPool.UnsafeQueueUserWorkItem(backlog, preferLocal: false);
+        }
+    }
+
     void IThreadPoolWorkItem.Execute()
     {
         for (int i = 0; i < HandlersPerRun && TakeNext() is { } waiter; i++)
         {
+            _current = this;
             waiter.SetResult();
+            if (_current is null)
+            {
+                return;
+            }
+
+            _current = null;
         }
 
         lock (gate)

@@ -4,7 +4,7 @@ namespace Netcd.Rpc.Http2;
 
 /// <summary>
 /// Collects the output of calls on this thread between <see cref="Begin"/> and <see cref="End"/>, so that many small
-/// responses on one connection share a write. The code in between must not block.
+/// responses on one connection share a write. The code in between must call <see cref="HandOver"/> before it blocks.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SendBatch
@@ -41,6 +41,16 @@ public static class SendBatch
         }
 
         _connections!.Clear();
+    }
+
+    /// <summary>Lets the thread pool send what was collected, because this thread is about to wait.</summary>
+    internal static void HandOver()
+    {
+        if (_isOpen)
+        {
+            _connections!.ForEach(static waiting => ThreadPool.UnsafeQueueUserWorkItem(waiting, preferLocal: false));
+            _connections.Clear();
+        }
     }
 
     /// <summary>

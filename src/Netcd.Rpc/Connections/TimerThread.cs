@@ -11,10 +11,16 @@ internal sealed class TimerThread(string name, Action<TimerCallback, object?> in
 {
     private static readonly TimerThread Polls = new("polls", static (callback, state) => callback(state));
 
+    [ThreadStatic]
+    private static bool _isCurrent;
+
     private readonly long _origin = System.GetTimestamp();
     private readonly List<Entry> _entries = [];
     private readonly ThreadSignal _changed = new();
     private bool _hasThread;
+
+    /// <summary>Whether the caller runs on the thread of such a clock.</summary>
+    public static bool IsCurrent => _isCurrent;
 
     private TimeSpan Now => GetElapsedTime(_origin);
 
@@ -55,6 +61,7 @@ internal sealed class TimerThread(string name, Action<TimerCallback, object?> in
 
     private void Run()
     {
+        _isCurrent = true;
         while (WaitForNext() is { } entry)
         {
             invoke(entry.Callback, entry.State);

@@ -9,6 +9,7 @@ using Netcd.Network.Discovery;
 using Netcd.Network.Settings;
 using Netcd.Network.Startup;
 using Netcd.Network.Tls;
+using Netcd.Primitives;
 using Netcd.Rpc.Server;
 using Netcd.Server.Events;
 using Netcd.Server.Grpc;
@@ -95,6 +96,8 @@ public sealed class EtcdServer : IAsyncDisposable
     /// <param name="cancellation">Cancels the wait for other members.</param>
     internal static async Task<EtcdServer> OpenAsync(EtcdOptions options, ServerDependencies dependencies, CancellationToken cancellation)
     {
+        // Here and below, the step before may have ended with a request to another server.
+        await DiskWait.LeaveServingThread();
         ILog log = dependencies.Log;
         MetricRegistry metrics = dependencies.Metrics;
         if (MemberSettings.FirstConflict(options) is { Length: > 0 } overwritten)
@@ -128,6 +131,7 @@ public sealed class EtcdServer : IAsyncDisposable
             // Ports come before data, so that a port conflict changes nothing and /health responds during startup.
             await listeners.OpenAsync(cancellation);
             options = await dependencies.PrepareAsync(BoundPorts.Fill(options, listeners.Clients.Listeners, listeners.Peers.Listeners));
+            await DiskWait.LeaveServingThread();
             MemberOptions settings = MemberSettings.Of(options) with
             {
                 AuthTokens = AuthTokenSettings.Build(options.Auth, dependencies.ExpiryClock, log),

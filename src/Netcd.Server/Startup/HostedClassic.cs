@@ -4,6 +4,7 @@ using Netcd.Classic.Standby;
 using Netcd.Core.Bootstrap;
 using Netcd.Network.Peers;
 using Netcd.Network.Tls;
+using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Server.Hosting;
 using Netcd.Server.Standby;
@@ -130,6 +131,7 @@ public sealed class HostedClassic(EtcdOptions options, IDisk disk, ILog log, Met
                 Machine[] cluster = _member.LastMachines;
                 _member = null;
                 log.Warn("this member was removed and is now a standby");
+                await DiskWait.LeaveServingThread();
                 ClassicStart.SetDataAside(options, disk, log);
                 await StandByAsync(cluster, new SizeConfig().SyncInterval);
             }

@@ -16,9 +16,25 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
     // A turn of a flood fills many batches. One processor is left for the loops and for small calls.
     private static readonly BurstLane Lane = new(Math.Max(1, Processors.Count - 1));
 
+    [ThreadStatic]
+    private static CompletionBatch? _current;
+
     private readonly ICompletion?[] _completions = new ICompletion?[Capacity];
+    private int _begun;
 
     public int Count { get; private set; }
+
+    /// <summary>Whether this thread is delivering a batch.</summary>
+    public static bool IsDelivering => _current is not null;
+
+    /// <summary>Lets another thread deliver the rest of this thread's batch, whose caller has to wait.</summary>
+    public static void HandOver()
+    {
+        if (_current is { } batch && batch._begun < batch.Count)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(batch.SplitAt(batch._begun), preferLocal: false);
+        }
+    }
 
     public bool TryAdd(ICompletion completion)
     {
@@ -41,6 +57,7 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
     public void Deliver()
     {
         SendBatch.Begin();
+        _current = this;
         try
         {
             bool isShared = false;
@@ -54,6 +71,7 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
 
                 ICompletion completion = _completions[i]!;
                 _completions[i] = null;
+                _begun = i + 1;
                 completion.Deliver(onThisThread: true);
             }
 
@@ -61,6 +79,7 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
         }
         finally
         {
+            _current = null;
             SendBatch.End();
         }
     }

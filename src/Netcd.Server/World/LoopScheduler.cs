@@ -21,6 +21,32 @@ internal static class LoopScheduler
     [ThreadStatic]
     private static Queue<IThreadPoolWorkItem>? _afterTurn;
 
+    // The loop whose turn runs, if it was scheduled as one that does not wait and has not announced a wait since.
+    [ThreadStatic]
+    private static PoolLoop? _nonBlocking;
+
+    /// <summary>Describes why this thread must not wait for the disk now, or is null if it may.</summary>
+    public static string? Obstacle => _next is { } parked ? $"a thread on which the {parked.Name} loop is parked"
+        : _nonBlocking is { } loop ? $"the {loop.Name} loop"
+        : null;
+
+    /// <summary>Moves everything that would follow the current turn to other threads.</summary>
+    public static void HandOver()
+    {
+        _nonBlocking = null;
+        Interlocked.Exchange(ref _next, null)?.RunElsewhere();
+        while (_afterTurn?.TryDequeue(out IThreadPoolWorkItem? work) == true)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+        }
+
+        if (!CompletionBatch.IsDelivering && _completions is { Count: > 0 } waiting)
+        {
+            _completions = null;
+            Hand(waiting);
+        }
+    }
+
     /// <summary>Runs short work on this thread when its current turn ends, or on the pool outside of a turn.</summary>
     public static void RunAfterTurn(IThreadPoolWorkItem work)
     {
@@ -113,9 +139,25 @@ internal static class LoopScheduler
         return turn;
     }
 
+    /// <summary>Runs the body of a turn that waits repeatedly, so that nothing is parked on its thread.</summary>
+    public static void RunAlone(Action turn)
+    {
+        _running = false;
+        try
+        {
+            turn();
+        }
+        finally
+        {
+            _running = true;
+        }
+    }
+
     private static void RunTurn(PoolLoop? loop)
     {
+        _nonBlocking = loop is { Blocks: false } ? loop : null;
         loop?.RunTurn();
+        _nonBlocking = null;
         while (_afterTurn?.TryDequeue(out IThreadPoolWorkItem? work) == true)
         {
             work.Execute();

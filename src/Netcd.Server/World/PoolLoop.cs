@@ -30,6 +30,8 @@ internal sealed class PoolLoop(string name, Action turn, Action<Exception> onFau
         }
     }
 
+    public string Name => _activity.Name;
+
     /// <summary>Whether a turn may wait for the disk.</summary>
     public bool Blocks => blocks;
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Security.Cryptography;
 using Netcd.Core.World;
+using Netcd.Primitives;
 using Netcd.Rpc.Connections;
 using Netcd.Storage.Disk;
 
@@ -31,6 +32,7 @@ public sealed class RealWorld : IWorld, IDisposable
     /// <param name="hasOwnThreads">Whether loops have threads that wait for them; else the thread pool runs them all.</param>
     internal RealWorld(IDisk disk, TimeProvider expiryClock, bool hasOwnThreads)
     {
+        DiskWait.Threads = ServingThreads.OfProcess;
         Disk = disk;
         ExpiryClock = expiryClock;
         _threads = hasOwnThreads ? new LoopThreads() : null;
@@ -80,9 +82,9 @@ public sealed class RealWorld : IWorld, IDisposable
 
     /// <inheritdoc/>
     public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) =>
-        waits == LoopWaits.Long && _threads is not null
-            ? new ThreadLoop(name, turn, onFault)
-            : new PoolLoop(name, turn, onFault, blocks: waits != LoopWaits.Never, _threads);
+        waits != LoopWaits.Long ? new PoolLoop(name, turn, onFault, blocks: waits != LoopWaits.Never, _threads)
+        : _threads is not null ? new ThreadLoop(name, turn, onFault)
+        : new PoolLoop(name, () => LoopScheduler.RunAlone(turn), onFault, blocks: true, threads: null);
 
     /// <inheritdoc/>
     public void Deliver(ICompletion completion) => LoopScheduler.Deliver(completion);

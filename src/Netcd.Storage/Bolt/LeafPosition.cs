@@ -21,6 +21,9 @@ public ref struct LeafPosition
     private long _ahead;
     private int _share;
 
+    /// <summary>Whether the series has only one lookup, so that the other values of its leaf are not needed.</summary>
+    internal bool IsForOneKey { get; init; }
+
     /// <summary>The depth of the leaves below the root, or 0 until it is known.</summary>
     internal int LeafLevel { get; set; }
 

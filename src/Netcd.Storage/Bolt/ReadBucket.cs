@@ -126,7 +126,8 @@ public readonly struct ReadBucket
     {
         Snapshot snapshot = _transaction.Snapshot;
         PageView page = _root.Open(snapshot);
-        if (!TreeSearch.TryFind(snapshot, ref page, key, out int index, out PageView branch, out int child))
+        if (!TreeSearch.TryFind(
+            snapshot, ref page, key, out int index, out PageView branch, out int child, position.IsForOneKey))
         {
             stored = default;
             return false;

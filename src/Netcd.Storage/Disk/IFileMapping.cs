@@ -15,6 +15,9 @@ public interface IFileMapping : IDisposable
     /// </summary>
     nint Address => 0;
 
+    /// <summary>Tells which bytes are in memory, or is null if the system does not say.</summary>
+    internal IPageCache? Cache => null;
+
     /// <summary>
     /// Returns a range of bytes without copying. The range must be inside the file, because a real mapping faults past
     /// its end.

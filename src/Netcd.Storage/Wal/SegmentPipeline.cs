@@ -7,20 +7,12 @@ namespace Netcd.Storage.Wal;
 internal sealed class SegmentPipeline(IDisk disk, string directory, long size, ILog log) : IDisposable
 {
     private readonly Lock _gate = new();
-    private IDiskFile? _ready;
+    private volatile IDiskFile? _ready;
     private int _made;
     private bool _disposed;
 
-    public bool HasReady
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _ready is not null;
-            }
-        }
-    }
+    /// <summary>Whether a file is ready. It takes no lock, because that is held while a file is allocated.</summary>
+    public bool HasReady => _ready is not null;
 
     /// <summary>
     /// Preallocates the next file if none is ready. A failure is only logged, because <see cref="Take"/> tries again.

@@ -17,9 +17,10 @@ public sealed class WalOptions
     /// <summary>
     /// The number of zero bytes to write ahead of the data in each step, or 0 to disable this. The first write to a
     /// preallocated block makes the file system update its journal, which adds a second flush to the sync. Writing
-    /// zeros ahead pays that cost once per step instead of in every sync.
+    /// zeros ahead pays that cost once per step instead of in every sync. A step is small, because a sync that follows
+    /// it closely has to wait for it.
     /// </summary>
-    public int ZeroAheadBytes { get; init; } = 1 << 20;
+    public int ZeroAheadBytes { get; init; } = 128 << 10;
 
     /// <summary>
     /// Whether to skip all syncs (<c>--unsafe-no-fsync</c>). A crash then loses acknowledged writes, so use this only

@@ -91,6 +91,10 @@ public sealed partial class WriteAheadLog : IDisposable
     /// <summary>Whether the next segment is preallocated. Thread-safe.</summary>
     public bool NextSegmentReady => _pipeline.HasReady;
 
+    /// <summary>Whether the records have come so close to the end of the zeros that more should be written.</summary>
+    internal bool NeedsZeros => _batchesUntilZeros == 0 && _zeros.Length > 0 && !_options.UnsafeNoSync && IsUsable
+        && _offset + (_options.ZeroAheadBytes / 4) > _zeroedTo && Math.Max(_offset, _zeroedTo) < _options.SegmentBytes;
+
     private WalSegment Tail => _segments[^1];
 
     /// <summary>
@@ -173,6 +177,20 @@ public sealed partial class WriteAheadLog : IDisposable
         Guarded(sync ? FlushAndSync : FlushOnly);
     }
 
+    /// <summary>
+    /// Writes zeros over space that already reads as zeros, if <see cref="NeedsZeros"/>, and does not wait for them.
+    /// Call it after a batch is acknowledged, so that they reach the disk before the next sync instead of within it.
+    /// See <see cref="WalOptions.ZeroAheadBytes"/> for their purpose.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed, and the WAL is now unusable.</exception>
+    internal void WriteZerosAhead()
+    {
+        if (NeedsZeros)
+        {
+            Guarded(static wal => wal.ExtendZeros());
+        }
+    }
+
     /// <summary>Writes and syncs any pending records, and closes all files.</summary>
     /// <exception cref="IOException">The disk failed. The files are still closed.</exception>
     public void Close()
@@ -243,26 +261,20 @@ public sealed partial class WriteAheadLog : IDisposable
         // For a large batch, writing every byte twice costs more than the flush that it saves. More large batches
         // are likely to follow it, so the small ones in between do not write zeros either.
         _batchesUntilZeros = pending.Length >= LargeBatchBytes ? ZeroPauseBatches : Math.Max(0, _batchesUntilZeros - 1);
-        if (_offset > _zeroedTo && _batchesUntilZeros == 0)
-        {
-            WriteZerosAhead();
-        }
     }
 
-    /// <summary>
-    /// Writes zeros over space that already reads as zeros. See <see cref="WalOptions.ZeroAheadBytes"/> for the reason.
-    /// </summary>
-    private void WriteZerosAhead()
+    private void ExtendZeros()
     {
-        long end = Math.Min(_offset + _options.ZeroAheadBytes, _options.SegmentBytes);
+        long start = Math.Max(_offset, _zeroedTo);
+        _zeroedTo = Math.Min(start + _options.ZeroAheadBytes, _options.SegmentBytes);
 
         // Linux caches a large write in one large folio, which would make each small write into it expensive.
-        for (long at = _offset; at < end && !_options.UnsafeNoSync; at += _zeros.Length)
+        for (long at = start; at < _zeroedTo; at += _zeros.Length)
         {
-            Tail.File.Write(_zeros.AsSpan(0, (int)Math.Min(_zeros.Length, end - at)), at);
+            Tail.File.Write(_zeros.AsSpan(0, (int)Math.Min(_zeros.Length, _zeroedTo - at)), at);
         }
 
-        _zeroedTo = _zeros.Length > 0 ? end : long.MaxValue;
+        Tail.File.StartWriteBack(start, _zeroedTo - start);
     }
 
     private void Sync()

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Netcd.Etcd.Heap;
 
-/// <summary>Reads the memory and CPU limits of this process's container or service.</summary>
+/// <summary>Reads the memory, CPU and task limits of this process's container or service.</summary>
 internal static class CgroupLimit
 {
     /// <summary>Returns the lowest memory limit of the cgroup and its ancestors, or null if none can be read.</summary>
@@ -16,6 +16,10 @@ internal static class CgroupLimit
         Array.ConvertAll(text.Split(' '), Parse) is [> 0 and long quota, > 0 and long period]
             ? int.CreateSaturating(Math.Ceiling((double)quota / period))
             : (int?)null);
+
+    /// <summary>Returns the lowest limit on the number of threads, or null for none.</summary>
+    public static long? ReadTasks(string root = "/") =>
+        ValuesOf(root, "", "pids.max").Concat(ValuesOf(root, "pids", "pids.max")).Min(Parse);
 
     private static long? Parse(string text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;

@@ -24,8 +24,9 @@ public sealed class QuietCostTests
 
     private Core.LocalMember.EtcdMember Member => _cluster.Members[0].Member!;
 
+    // The calls include one step of the WAL's zeros, which the simulated disk copies.
     [Fact]
-    public void Put_allocates_a_bounded_number_of_bytes() => Assert.InRange(BytesPerCall(PutAsync), 0, 4200);
+    public void Put_allocates_a_bounded_number_of_bytes() => Assert.InRange(BytesPerCall(PutAsync), 0, 5200);
 
     [Fact]
     public void Get_allocates_a_bounded_number_of_bytes()

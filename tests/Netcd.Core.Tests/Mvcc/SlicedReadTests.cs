@@ -111,7 +111,7 @@ public sealed class SlicedReadTests : IDisposable
                 {
                 }
 
-                using RangeRead read = _store.Store.Range(view, scan);
+                using RangeRead read = new(_store.Store, view, scan: scan);
                 using RangeRest rest = read.Defer(RangeOrder.IsKeyOrder(view) ? default : new RangeOrder(view));
                 rest.Prepare([], isTxn: false);
                 rest.WriteNext(body, 1000);

@@ -1,6 +1,8 @@
 using System.Net;
+using Netcd.Core.LocalMember;
 using Netcd.Rpc.Client;
 using Netcd.Server.Hosting;
+using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
@@ -24,6 +26,9 @@ internal sealed class RunningServer : IAsyncDisposable
         Http = new HttpClient { BaseAddress = new Uri($"http://{port}") };
     }
 
+    /// <summary>The member behind its ports.</summary>
+    public EtcdMember Member => _server.Member;
+
     /// <summary>The queues of the member.</summary>
     public Core.Scheduling.RequestScheduler Scheduler => _server.Member.Scheduler;
 
@@ -42,7 +47,9 @@ internal sealed class RunningServer : IAsyncDisposable
     /// <summary>Starts one whose cluster has decided on its version.</summary>
     /// <param name="release">What it stands for.</param>
     /// <param name="change">Changes its options.</param>
-    public static async Task<RunningServer> StartAsync(EtcdRelease release, Func<EtcdOptions, EtcdOptions>? change = null)
+    /// <param name="disk">Its disk, or null for the real one.</param>
+    public static async Task<RunningServer> StartAsync(
+        EtcdRelease release, Func<EtcdOptions, EtcdOptions>? change = null, IDisk? disk = null)
     {
         var directory = new TempFolder();
         EtcdUrl[] urls = [new("http", "127.0.0.1:0", "", AnyPort)];
@@ -55,7 +62,8 @@ internal sealed class RunningServer : IAsyncDisposable
         options = options with { Member = options.Member with { Release = release } };
         var metrics = new MetricRegistry();
         var log = new RecordingLog();
-        EtcdServer server = await EtcdServer.OpenAsync(change?.Invoke(options) ?? options, new LocalDisk(), log, metrics, default);
+        EtcdServer server = await EtcdServer.OpenAsync(
+            change?.Invoke(options) ?? options, disk ?? new LocalDisk(), log, metrics, default);
         await server.StartAsync(default);
 
         // The leader settles the version of the cluster, and each member then that of its database.

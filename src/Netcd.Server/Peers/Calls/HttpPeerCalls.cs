@@ -9,6 +9,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
+using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Member = Netcd.Core.Membership.Member;
@@ -25,6 +26,7 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
     /// <summary>Path that asks for the replacement of a member that has lost its data, without its id.</summary>
     internal const string RejoinPrefix = "/members/rejoin/";
 
+    private const string RenewalPath = "/leases";
     private const int MaxInlineBytes = 4 << 10;
     private const int MaxAnswerBytes = 100 << 20;
     private static readonly MediaTypeHeaderValue Json = new("application/json");
@@ -102,7 +104,7 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
 
     /// <inheritdoc/>
     public Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation) =>
-        AskAsync(url, "/leases", HttpMethod.Post, Message(new LeaseKeepAliveRequest { ID = leaseId }.ToByteArray()), timeout, cancellation, answer =>
+        AskAsync(url, RenewalPath, HttpMethod.Post, Message(new LeaseKeepAliveRequest { ID = leaseId }.ToByteArray()), timeout, cancellation, answer =>
         {
             if (answer.Status != HttpStatusCode.OK)
             {
@@ -219,6 +221,14 @@ public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
         catch (Exception e) when (e is HttpRequestException or IOException or SocketException or UriFormatException or JsonException or FormatException or InvalidOperationException or InvalidDataException or InvalidProtocolBufferException)
         {
             return PeerResult<T>.NoAnswer(FailureText.Of(e));
+        }
+        finally
+        {
+            // Many callers use the disk next. Forwarded renewals do not, and are too frequent for a change of threads.
+            if (path != RenewalPath)
+            {
+                await DiskWait.LeaveServingThread();
+            }
         }
     }
 }

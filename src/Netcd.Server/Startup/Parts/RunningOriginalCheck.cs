@@ -5,6 +5,7 @@ using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Network.Peers;
+using Netcd.Primitives;
 using Netcd.Telemetry.Logging;
 using EtcdOptions = Netcd.Server.Hosting.EtcdOptions;
 
@@ -42,6 +43,7 @@ internal sealed class RunningOriginalCheck(EtcdOptions options, EtcdMember membe
             && !MemberUrls.SameSet(self.ClientUrls, [.. options.Urls.AdvertiseClient.Select(static url => url.Text)]);
         await asked.WaitAsync(hasMoved ? WaitWithOtherSettings : WaitWithSameSettings, cancellation)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await DiskWait.LeaveServingThread();
         cancellation.ThrowIfCancellationRequested();
         if (member.Faulted.IsCompleted && await member.Faulted is BootstrapException refusal)
         {
@@ -57,6 +59,7 @@ internal sealed class RunningOriginalCheck(EtcdOptions options, EtcdMember membe
         {
             if (await RespondsAsThisMemberAsync(url))
             {
+                await DiskWait.LeaveServingThread();
                 member.Fault(new BootstrapException(
                     $"member {member.MemberId:x} of cluster {member.ClusterId:x} is already running at {url}, so "
                     + $"{options.DataDir} is a copy of its data directory. Two processes with one ID would damage the "

@@ -16,7 +16,9 @@ internal sealed class LookupReads(IDiskFile file, int pageSize)
     public void Announce(ulong first, uint pages)
     {
         ref uint recent = ref _recent[(ushort)first];
-        if (recent != (uint)first)
+
+        // Starting a read can wait too, for the file system's metadata or for room in the device's queue.
+        if (recent != (uint)first && !CachedReads.AreRequired)
         {
             file.Prefetch((long)first * pageSize, (long)pages * pageSize);
             recent = (uint)first;

@@ -12,6 +12,7 @@ namespace Netcd.Storage.Bolt.Paging;
 internal sealed class PageChecksums(int pageSize)
 {
     private readonly int _shift = BitOperations.Log2((uint)pageSize);
+    private readonly PageLoader _loader = new(pageSize);
     private uint[] _sums = [];
 
     // The period in which each page last passed. Verifying every access would cost more than the rest of a lookup.
@@ -96,7 +97,7 @@ internal sealed class PageChecksums(int pageSize)
         {
             if (verifiedIn[page] != period)
             {
-                if (Probe?.IsReadable(page) == false)
+                if (!_loader.TryLoad(snapshot, page, last, period, Probe))
                 {
                     throw Report((ulong)page, PageProbe.Problem);
                 }

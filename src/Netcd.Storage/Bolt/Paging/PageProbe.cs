@@ -40,11 +40,13 @@ internal sealed class PageProbe(IDiskFile file, Meta meta)
     /// <summary>Probes pages on every call from now on, because the disk has begun to fail.</summary>
     public void Distrust() => _isDistrusted = true;
 
+    /// <summary>Returns whether <see cref="IsReadable"/> has to ask the disk about a page.</summary>
+    public bool IsNeeded(long page) => _isDistrusted || (page < _hasPassed.Length && !_hasPassed[page]);
+
     /// <summary>Returns whether a page may be read through the memory map.</summary>
     public bool IsReadable(long page)
     {
-        bool isOld = page < _hasPassed.Length;
-        if (!_isDistrusted && (!isOld || _hasPassed[page]))
+        if (!IsNeeded(page))
         {
             return true;
         }
@@ -58,7 +60,7 @@ internal sealed class PageProbe(IDiskFile file, Meta meta)
             }
         }
 
-        if (isOld)
+        if (page < _hasPassed.Length)
         {
             _hasPassed[page] = true;
         }

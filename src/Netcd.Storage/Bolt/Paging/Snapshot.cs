@@ -14,6 +14,9 @@ internal sealed unsafe class Snapshot
 {
     public const int CacheLine = 64;
 
+    // A smaller leaf is read whole, which takes fewer requests to the disk than finding its keys first.
+    private const int MaxWholeLeafBytes = 64 << 10;
+
     private readonly RefCounted<IDiskFile> _file;
     private readonly RefCounted<IFileMapping> _sharedMapping;
     private readonly IFileMapping _mapping;
@@ -49,6 +52,9 @@ internal sealed unsafe class Snapshot
     public PageProbe? Probe { get; init; }
 
     public IDiskFile File => _file.Value;
+
+    /// <inheritdoc cref="IFileMapping.Cache"/>
+    public IPageCache? Cache => _mapping.Cache;
 
     /// <summary>Whether the state has no users left. Once true, it stays true.</summary>
     public bool IsDead => Volatile.Read(ref _users) == 0;
@@ -128,11 +134,16 @@ internal sealed unsafe class Snapshot
     public PageView Page(ulong id) => new(RawPage(id), (long)id * PageSize, id);
 
     /// <summary>Like <see cref="Page"/>, but avoids reading the neighboring pages from disk.</summary>
-    public PageView LonePage(ulong id)
+    /// <param name="id">The page.</param>
+    /// <param name="skipsValues">
+    /// Whether the values of a large leaf may stay unread. The caller must get a value through <see cref="Bytes"/>.
+    /// </param>
+    public PageView LonePage(ulong id, bool skipsValues = false)
     {
-        if (Lookups is null)
+        // Where the cache is known, the PageLoader reads exactly the missing pages anyway.
+        if (Lookups is null || Cache is not null)
         {
-            return Page(id);
+            return new(RawPage(id, skipsValues), (long)id * PageSize, id);
         }
 
         Lookups.Announce(id, 1);
@@ -147,7 +158,7 @@ internal sealed unsafe class Snapshot
 
     /// <summary>The bytes of any page but a meta, with its overflow pages.</summary>
     /// <exception cref="InvalidDatabaseException">The page extends beyond the database.</exception>
-    public ReadOnlySpan<byte> RawPage(ulong id)
+    public ReadOnlySpan<byte> RawPage(ulong id, bool skipsValues = false)
     {
         ulong highWater = Meta.HighWater;
         if (id < PageLayout.FirstDataPage || id >= highWater)
@@ -159,10 +170,10 @@ internal sealed unsafe class Snapshot
         long offset = (long)id * pageSize;
         ReadOnlySpan<byte> bytes = Bytes(offset, pageSize);
         uint overflow = BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]);
-        return overflow == 0 ? bytes : WithOverflow(id, offset, overflow);
+        return overflow == 0 ? bytes : WithOverflow(id, offset, overflow, skipsValues);
     }
 
-    private ReadOnlySpan<byte> WithOverflow(ulong id, long offset, uint overflow)
+    private ReadOnlySpan<byte> WithOverflow(ulong id, long offset, uint overflow, bool skipsValues)
     {
         if (id + overflow >= Meta.HighWater)
         {
@@ -171,9 +182,28 @@ internal sealed unsafe class Snapshot
         }
 
         long length = ((long)overflow + 1) * PageSize;
+        if (skipsValues && length is > MaxWholeLeafBytes and <= int.MaxValue && _address != null)
+        {
+            return WithoutValues(id, offset, (int)length);
+        }
+
         return length <= int.MaxValue
             ? Bytes(offset, (int)length)
             : throw new InvalidDatabaseException($"page {id} with {overflow} overflow pages is larger than 2 GiB, which is not supported");
+    }
+
+    // A leaf has at least two values, so a lookup would otherwise load and verify a large one that it does not need.
+    private ReadOnlySpan<byte> WithoutValues(ulong id, long offset, int length)
+    {
+        var page = new PageView(UnverifiedBytes(offset, length), offset, id);
+        Bytes(offset, PageLayout.HeaderSize + (page.Count * PageLayout.ElementSize));
+        for (int i = 0; i < page.Count; i++)
+        {
+            Entry entry = page.Entry(i);
+            Bytes(entry.At, entry.KeySize);
+        }
+
+        return UnverifiedBytes(offset, length);
     }
 
     private InvalidDatabaseException OutOfRange(long offset, int length) =>

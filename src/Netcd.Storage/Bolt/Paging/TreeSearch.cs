@@ -18,7 +18,10 @@ internal static class TreeSearch
     /// <param name="index">The index in the leaf.</param>
     /// <param name="branch">The leaf's parent, if it has one.</param>
     /// <param name="child">The index of the leaf in its parent.</param>
-    public static bool TryFind(Snapshot snapshot, scoped ref PageView page, scoped ReadOnlySpan<byte> key, out int index, out PageView branch, out int child)
+    /// <param name="skipsValues">See <see cref="Snapshot.LonePage"/>.</param>
+    public static bool TryFind(
+        Snapshot snapshot, scoped ref PageView page, scoped ReadOnlySpan<byte> key, out int index, out PageView branch,
+        out int child, bool skipsValues = false)
     {
         var wanted = new SearchKey(key);
         branch = default;
@@ -41,7 +44,7 @@ internal static class TreeSearch
             high = index + 1 < page.Count ? SearchKey.PrefixOf(page.Key(index + 1)) : high;
             branch = page;
             child = index;
-            page = snapshot.LonePage(page.Child(index));
+            page = snapshot.LonePage(page.Child(index), skipsValues);
         }
 
         throw TooDeep(page.Id);

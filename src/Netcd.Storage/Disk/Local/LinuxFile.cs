@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Netcd.Primitives;
 
 namespace Netcd.Storage.Disk.Local;
 
@@ -24,12 +25,22 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     {
         get
         {
-            long length = Libc.Seek(handle, 0, SeekEnd);
+            long length = Libc.Seek(Blocking, 0, SeekEnd);
             return length >= 0 ? length : throw LinuxError.Last("seek", Path);
         }
     }
 
-    public bool IsMissingAt(string location) => LinuxInode.IsMissingAt(handle, location);
+    /// <summary>The handle, for a call that may wait for the disk.</summary>
+    private SafeFileHandle Blocking
+    {
+        get
+        {
+            DiskWait.AssertAllowed(Path);
+            return handle;
+        }
+    }
+
+    public bool IsMissingAt(string location) => LinuxInode.IsMissingAt(Blocking, location);
 
     public int Read(Span<byte> buffer, long offset)
     {
@@ -43,7 +54,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
         {
             while (done < buffer.Length)
             {
-                nint count = Libc.Read(handle, start + done, buffer.Length - done, offset + done);
+                nint count = Libc.Read(Blocking, start + done, buffer.Length - done, offset + done);
                 if (count == 0)
                 {
                     break;
@@ -63,7 +74,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
         {
             while (done < data.Length)
             {
-                nint count = Libc.Write(handle, start + done, data.Length - done, offset + done);
+                nint count = Libc.Write(Blocking, start + done, data.Length - done, offset + done);
                 done += count >= 0 ? (int)count : RetryOrThrow("write");
             }
         }
@@ -72,11 +83,12 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     public void Prefetch(long offset, long length) => _ = Libc.Advise(handle, offset, length, Libc.AdviceWillNeed);
 
     // It does not wait, so a failed write is still reported by the next sync.
-    public void StartWriteBack(long offset, long length) => _ = Libc.SyncRange(handle, offset, length, Libc.SyncRangeWrite);
+    public void StartWriteBack(long offset, long length) =>
+        _ = Libc.SyncRange(Blocking, offset, length, Libc.SyncRangeWrite);
 
     public void SetLength(long length)
     {
-        while (Libc.Truncate(handle, length) != 0)
+        while (Libc.Truncate(Blocking, length) != 0)
         {
             RetryOrThrow("truncate");
         }
@@ -89,7 +101,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
             return;
         }
 
-        while (Libc.Allocate(handle, 0, 0, length) != 0)
+        while (Libc.Allocate(Blocking, 0, 0, length) != 0)
         {
             if (Marshal.GetLastPInvokeError() is Libc.ErrorNotSupported or Libc.ErrorNotImplemented)
             {
@@ -108,7 +120,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     // A sync is never retried: after a failure the kernel has forgotten which pages were dirty.
     public void SyncData()
     {
-        if (Libc.SyncData(handle) != 0)
+        if (Libc.SyncData(Blocking) != 0)
         {
             throw LinuxError.Last("fdatasync", Path);
         }
@@ -116,7 +128,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public void Sync()
     {
-        if (Libc.Sync(handle) != 0)
+        if (Libc.Sync(Blocking) != 0)
         {
             throw LinuxError.Last("fsync", Path);
         }
@@ -152,7 +164,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     public IFileMapping Map(long reserve)
     {
         nint address = Libc.Map(0, (nint)reserve, Libc.ProtectionRead, Libc.MapShared | Libc.MapNoReserve, handle, 0);
-        return address != -1 ? new LinuxMapping(address, reserve) : throw LinuxError.Last("mmap", Path);
+        return address != -1 ? new LinuxMapping(handle, address, reserve) : throw LinuxError.Last("mmap", Path);
     }
 
     // Closing is not enough to unlock. A child process shares every open file until it calls exec, so a host that
@@ -184,7 +196,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
                 int skipped = (int)((offset + done) % DirectBlock);
                 int wanted = Math.Min(buffer.Length - done, DirectBytes - skipped);
                 int length = (skipped + wanted + DirectBlock - 1) / DirectBlock * DirectBlock;
-                nint count = Libc.Read(handle, aligned, length, offset + done - skipped);
+                nint count = Libc.Read(Blocking, aligned, length, offset + done - skipped);
                 if (count < 0)
                 {
                     RetryOrThrow("read");

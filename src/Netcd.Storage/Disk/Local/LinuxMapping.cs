@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Netcd.Storage.Disk.Local;
 
 /// <summary>A read-only shared mapping of a reserved range of address space.</summary>
@@ -5,13 +7,15 @@ namespace Netcd.Storage.Disk.Local;
 /// There is deliberately no finalizer. A span does not keep the mapping alive, and a leak is better than reading
 /// unmapped memory.
 /// </remarks>
-internal sealed unsafe class LinuxMapping(nint address, long reserved) : IFileMapping
+internal sealed unsafe class LinuxMapping(SafeHandle file, nint address, long reserved) : IFileMapping
 {
     private nint _address = address;
 
     public long Reserved => reserved;
 
     public nint Address => _address;
+
+    IPageCache? IFileMapping.Cache { get; } = new LinuxPageCache(file, address, !LinuxPageCache.IsFilteredService);
 
     public ReadOnlySpan<byte> Slice(long offset, int length)
     {

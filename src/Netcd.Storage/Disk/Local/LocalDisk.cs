@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Primitives;
 
 namespace Netcd.Storage.Disk.Local;
 
@@ -12,43 +13,44 @@ public sealed class LocalDisk : IDisk
             : PortableDisk.Create();
 
     /// <inheritdoc/>
-    public bool FileExists(string path) => _system.FileExists(path);
+    public bool FileExists(string path) => SystemFor(path).FileExists(path);
 
     /// <inheritdoc/>
-    public bool DirectoryExists(string path) => _system.DirectoryExists(path);
+    public bool DirectoryExists(string path) => SystemFor(path).DirectoryExists(path);
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> List(string directory) => _system.List(directory);
+    public IReadOnlyList<string> List(string directory) => SystemFor(directory).List(directory);
 
     /// <inheritdoc/>
-    public void CreateDirectory(string path) => _system.CreateDirectory(path);
+    public void CreateDirectory(string path) => SystemFor(path).CreateDirectory(path);
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => _system.Rename(from, to);
+    public void Rename(string from, string to) => SystemFor(from).Rename(from, to);
 
     /// <inheritdoc/>
-    public void Delete(string path) => _system.Delete(path);
+    public void Delete(string path) => SystemFor(path).Delete(path);
 
     /// <inheritdoc/>
-    public void DeleteDirectory(string path) => _system.DeleteDirectory(path);
+    public void DeleteDirectory(string path) => SystemFor(path).DeleteDirectory(path);
 
     /// <inheritdoc/>
-    public void SyncDirectory(string path) => _system.SyncDirectory(path);
+    public void SyncDirectory(string path) => SystemFor(path).SyncDirectory(path);
 
     /// <inheritdoc/>
-    public IDiskFile Open(string path, OpenMode mode) => _system.Open(path, mode);
+    public IDiskFile Open(string path, OpenMode mode) => SystemFor(path).Open(path, mode);
 
     /// <inheritdoc/>
-    public IDiskFile OpenUncached(string path) => _system.OpenUncached(path);
+    public IDiskFile OpenUncached(string path) => SystemFor(path).OpenUncached(path);
 
     /// <inheritdoc/>
-    public string? DescribeUser(string path) => _system.DescribeUser(path);
+    public string? DescribeUser(string path) => SystemFor(path).DescribeUser(path);
 
-    bool IDisk.IsLocked(string path) => _system.IsLocked(path);
+    bool IDisk.IsLocked(string path) => SystemFor(path).IsLocked(path);
 
     /// <inheritdoc/>
     public long? FreeBytes(string directory)
     {
+        DiskWait.AssertAllowed(directory);
         try
         {
             // Some network file systems report no size at all.
@@ -58,5 +60,11 @@ public sealed class LocalDisk : IDisk
         {
             return null;
         }
+    }
+
+    private IDisk SystemFor(string path)
+    {
+        DiskWait.AssertAllowed(path);
+        return _system;
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Netcd.Primitives;
 
 namespace Netcd.Storage.Disk.Local;
 
@@ -32,7 +33,14 @@ internal sealed class PortableFile : IDiskFile
 
     public long Length => RandomAccess.GetLength(Handle);
 
-    private SafeFileHandle Handle => _stream.SafeFileHandle;
+    private SafeFileHandle Handle
+    {
+        get
+        {
+            DiskWait.AssertAllowed(Path);
+            return _stream.SafeFileHandle;
+        }
+    }
 
     public bool IsMissingAt(string location) => !File.Exists(location);
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Netcd.Primitives;
 
 namespace Netcd.Storage.Disk.Memory;
 
@@ -105,6 +106,7 @@ public sealed partial class MemoryDisk : IDisk
     /// <summary>Counts an operation and injects its fault, if any.</summary>
     internal DiskFault Before(DiskOperation operation)
     {
+        DiskWait.AssertAllowed(operation.Path);
         ThrowIfOff();
         if (operation.IsEffect && ++Effects >= CrashAtEffect)
         {
