@@ -23,7 +23,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 import grpc  # type: ignore
 from etcd3 import etcdrpc  # type: ignore
@@ -43,8 +43,8 @@ def issue(name: str, *options: str) -> None:
 
 
 @contextlib.contextmanager
-def cluster(programs: str, scheme: str = "https") -> Iterator[list[int]]:
-    """Runs three members, and yields their process IDs."""
+def cluster(programs: str, scheme: str = "https", first_flags: Sequence[str] = ()) -> Iterator[list[int]]:
+    """Runs three members, and yields their process IDs. The first one gets the extra flags."""
     tls = ["cert-file=member.crt", "key-file=member.key", "trusted-ca-file=ca.crt", "client-cert-auth"]
     shared = [prefix + flag for prefix in ("--", "--peer-") for flag in tls if scheme == "https"]
     shared.append("--initial-cluster=" + ",".join(f"{host}={scheme}://{host}:{PEER_PORT}" for host in HOSTS))
@@ -56,6 +56,7 @@ def cluster(programs: str, scheme: str = "https") -> Iterator[list[int]]:
             flags = [f"--name={host}", f"--data-dir={data}/{host}", *shared]
             flags += [f"--{kind}-client-urls={scheme}://{host}:{CLIENT_PORT}" for kind in ("listen", "advertise")]
             flags += [f"--{kind}-peer-urls={scheme}://{host}:{PEER_PORT}" for kind in ("listen", "initial-advertise")]
+            flags += first_flags if host == HOSTS[0] else ()
             member = subprocess.Popen([f"{programs}/etcd", *flags], env=ENVIRONMENT, stderr=subprocess.DEVNULL)
             stack.enter_context(member)
             stack.callback(member.kill)
