@@ -7,12 +7,15 @@ namespace Netcd.Storage.Bolt.Paging;
 /// <remarks>
 /// A page fault cannot be moved to another thread, and a garbage collection has to wait for it, so it can stop the
 /// whole process. The loader is asked about a page once in each period of <see cref="PageChecksums"/>. A page that the
-/// kernel evicts within such a period still causes a fault.
+/// kernel evicts within such a period, or soon after a survey, still causes a fault.
 /// </remarks>
 internal sealed class PageLoader(int pageSize)
 {
     private const int GroupPages = 32;
     private const int MaxReadBytes = 256 << 10;
+
+    // Random reads seldom meet a group twice in one period, and would each pay for a system call.
+    private const uint SurveyPeriods = 5;
 
     // For each group of pages, the period of its last survey in the upper half, and the result in the lower half.
     private ulong[] _surveys = [];
@@ -57,7 +60,7 @@ internal sealed class PageLoader(int pageSize)
             return true;
         }
 
-        _surveysResumeIn = period + 2;
+        _surveysResumeIn = period + (2 * SurveyPeriods);
         return false;
     }
 
@@ -72,7 +75,7 @@ internal sealed class PageLoader(int pageSize)
         }
 
         ulong survey = Volatile.Read(ref surveys[group]);
-        if (survey >> 32 != period)
+        if (survey == 0 || period - (uint)(survey >> 32) >= SurveyPeriods)
         {
             long first = group * GroupPages;
             uint cached = cache.Survey(first * pageSize, pageSize, (int)Math.Min(GroupPages, pages - first));
