@@ -85,6 +85,75 @@ public sealed class HistoryTests
         Assert.Null(_member.Status.Abandoned);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_unproven_timeline_keeps_only_its_end_from_its_last_readable_copy_on(bool isLastDamaged)
+    {
+        Chain[] before = RecordUntilGap();
+        TimelineId first = before[0].Timeline;
+        if (isLastDamaged)
+        {
+            _archive.Store.Write(first.PathOf(before[^1].Copy.Name), [new byte[200]]);
+        }
+
+        _member.Record(Hasty);
+        _member.Pass(20);
+
+        Chain[] left = [.. _member.Chains.Where(chain => chain.Timeline == first)];
+        Assert.Equal(
+            before.TakeLast(isLastDamaged ? 2 : 1).Select(static chain => (chain.Copy, chain.Segments.Count)),
+            left.Select(static chain => (chain.Copy, chain.Segments.Count)));
+        Assert.Equal(
+            (first, _archive.Store.SizeOf(first.Folder)),
+            LastingTimelines.Of(BackupCatalog.Read(_archive.Store), _archive)
+                .Select(static it => (it.Key, it.Value)).Single());
+    }
+
+    [Theory]
+    [InlineData(60, 0)]
+    [InlineData(3, 1)]
+    public void An_unproven_timeline_respects_the_retention_whatever_the_date(int keepSeconds, int weeks)
+    {
+        Chain oldest = RecordUntilGap()[0];
+        var later = new RecordedMember(_archive.Store, TimeSpan.FromDays(100));
+
+        later.Record(Hasty with { Keep = TimeSpan.FromSeconds(keepSeconds), KeepWeekly = weeks });
+        later.Pass(20);
+
+        Assert.Equal(oldest.Copy, later.Chains[0].Copy);
+    }
+
+    [Fact]
+    public void A_timeline_can_be_deleted_without_loss_only_if_a_readable_one_contains_it()
+    {
+        RecordUntilGap();
+        _member.Record(new BackupSchedule());
+        _member.Save("second");
+        _member.StopRecording();
+        _member.Record(new BackupSchedule());
+        _member.Save("third");
+        _member.StopRecording();
+        Chain newest = _member.Chains[^1];
+
+        Assert.Equal([null, newest.Timeline, null], Enumerable.Range(0, 3).Select(ContainerOf));
+
+        // Without the right key, only the names can tell that the second timeline is contained.
+        _disk.WriteFile("/key", "another-key-of-more-than-thirty-two-characters"u8);
+        var locked = new BackupArchive(_archive.Store, BackupKey.Read(_disk, "/key"));
+        Assert.Equal(1, Assert.Single(LastingTimelines.Of(BackupCatalog.Read(_archive.Store), locked)).Key.Number);
+
+        _archive.Store.Write(newest.Timeline.PathOf(newest.Copy.Name), [new byte[200]]);
+        Assert.Null(ContainerOf(1));
+
+        TimelineId? ContainerOf(int index)
+        {
+            var catalog = BackupCatalog.Read(_archive.Store);
+            return new TimelineDeletion(catalog, _archive, catalog.Timelines[index])
+                .FindContainer(static (_, _) => { });
+        }
+    }
+
     [Fact]
     public void A_replaced_location_is_a_warning_until_it_is_back()
     {
@@ -135,6 +204,23 @@ public sealed class HistoryTests
 
     private Chain Choose(RestoreTarget target) => target.Choose(
         BackupCatalog.Read(_archive.Store), _archive, static c => $"timeline {c.Timeline.Number} at {c.LastRevision}");
+
+    /// <summary>Records several copies, and then compacts a write that was not recorded.</summary>
+    private Chain[] RecordUntilGap()
+    {
+        _member.Record(Hasty with { Keep = TimeSpan.FromMinutes(1) });
+        for (int i = 0; i < 8; i++)
+        {
+            _member.Save($"value {i}");
+            _member.Pass(1);
+        }
+
+        _member.StopRecording();
+        _member.Put("unrecorded");
+        _member.Compact();
+        Assert.True(_member.Chains.Length > 3);
+        return _member.Chains;
+    }
 
     private IEnumerable<TimelineExtent> Rivals()
     {

@@ -12,6 +12,15 @@ internal sealed class Comparison(BackupCatalog catalog, BackupArchive? archive)
 {
     private readonly Dictionary<TimelineId, Lineage> _stored = [];
 
+    /// <summary>Fails if the key does not fit the newest copy, in which case every proof would seem lost.</summary>
+    public void RequireKey()
+    {
+        if (catalog.Chains is [.., var last] && archive?.HasOtherKey(last.Timeline.PathOf(last.Copy.Name)) == true)
+        {
+            throw new IOException("the backup was written with another --key-file");
+        }
+    }
+
     /// <summary>Returns all that can be proven about the relations of a stored timeline.</summary>
     public Lineage Of(TimelineId id)
     {

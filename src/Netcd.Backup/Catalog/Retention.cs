@@ -34,8 +34,41 @@ internal sealed class Retention(TimeSpan? keep, int? weeks)
                 .Take(MaxChainsPerPass).SelectMany(static group => group.Files),
         ];
 
-        long AgeOf(TimelineId id, DateTimeOffset time) => now.UtcTicks - time.UtcTicks - lineage.Of(id).Offset;
+        long AgeOf(TimelineId id, DateTimeOffset time) => Age(lineage, id, time, now);
     }
+
+    /// <summary>
+    /// Returns the expired files of a timeline that a later copy of the same timeline contains, in order of deletion.
+    /// This needs no proof about other timelines, so one that nothing else contains shrinks to its end.
+    /// </summary>
+    /// <param name="catalog">The backups.</param>
+    /// <param name="lineage">What the running timeline has proven. Only its offsets of time are used.</param>
+    /// <param name="timeline">The timeline to thin.</param>
+    /// <param name="last">One of its copies, which the caller must verify before it deletes anything.</param>
+    /// <param name="now">The time of the running timeline.</param>
+    public string[] ExpiredBefore(
+        BackupCatalog catalog, Lineage lineage, Timeline timeline, FullCopy last, DateTimeOffset now)
+    {
+        RetentionPeriod period =
+            PeriodOf(timeline, [.. catalog.Timelines.Where(other => other.Id.ClusterId == timeline.Id.ClusterId)]);
+        HashSet<FullCopy> kept =
+        [
+            .. timeline.Copies.DistinctBy(static copy => WeekOf(copy.Time)).Where(copy =>
+                Math.Max(0, Math.Min(AgeOf(copy.Time), (now - copy.Time).Ticks)) / TimeSpan.TicksPerDay
+                < 7L * period.Weeks),
+        ];
+        return
+        [
+            .. Expired(timeline, kept, last, (_, time, _) => AgeOf(time) > period.Keep.Ticks)
+                .Where(static group => group.Files.Length > 0).Take(MaxChainsPerPass)
+                .SelectMany(static group => group.Files),
+        ];
+
+        long AgeOf(DateTimeOffset time) => Age(lineage, timeline.Id, time, now);
+    }
+
+    private static long Age(Lineage lineage, TimelineId id, DateTimeOffset time, DateTimeOffset now) =>
+        now.UtcTicks - time.UtcTicks - lineage.Of(id).Offset;
 
     private static long WeekOf(DateTimeOffset time) => time.UtcTicks / (7 * TimeSpan.TicksPerDay);
 

@@ -142,11 +142,12 @@ internal sealed class TimelineFiles(
             lock (_deleting)
             {
                 // The proofs must be stored before the files that they were made from are deleted.
-                BackupCatalog catalog = CompareWithAll();
+                (BackupCatalog catalog, TimelineExtent[] rivals) = CompareWithAll();
                 if (catalog.Chains.FirstOrDefault(c => c.Timeline == timeline && c.Copy == verified) is { } chain)
                 {
                     StoreLineage(catalog.Timelines.Select(static listed => listed.Id));
-                    Delete(catalog, _retention.Expired(catalog, lineage, chain, changes.Now));
+                    string[] contained = _retention.Expired(catalog, lineage, chain, changes.Now);
+                    Delete(catalog, [.. contained.Union(ExpiredInRival(catalog, rivals))]);
                 }
             }
         }
@@ -169,15 +170,41 @@ internal sealed class TimelineFiles(
         }
     }
 
-    private BackupCatalog CompareWithAll()
+    private (BackupCatalog Catalog, TimelineExtent[] Rivals) CompareWithAll()
     {
         var catalog = BackupCatalog.Read(Store);
         var comparison = new Comparison(catalog, context.Archive);
         TimelineExtent? own = Array.Find(catalog.Extents, extent => extent.Id == timeline);
         Compare(context, catalog, comparison, lineage, changes, own);
         long last = Math.Max(changes.StartRevision, own?.Revision ?? 0);
-        context.Status.ReportRivals(Store, [.. comparison.RivalsOf(timeline, lineage, last)], lineage);
-        return catalog;
+        TimelineExtent[] rivals = [.. comparison.RivalsOf(timeline, lineage, last)];
+        context.Status.ReportRivals(Store, rivals, lineage);
+        return (catalog, rivals);
+    }
+
+    /// <summary>Returns files of one unproven timeline that its own last readable copy replaces.</summary>
+    private string[] ExpiredInRival(BackupCatalog catalog, TimelineExtent[] rivals)
+    {
+        // Release 0.1, whose timelines have no generation, did not check the structure of its copies.
+        foreach (Timeline other in catalog.Timelines.Where(other => other.Id is { Generation: not null } id
+            && id.ClusterId == timeline.ClusterId && rivals.Any(rival => rival.Id == id)))
+        {
+            foreach (FullCopy last in other.Copies.Reverse())
+            {
+                string[] files = _retention.ExpiredBefore(catalog, lineage, other, last, changes.Now);
+                if (files.Length == 0)
+                {
+                    break;
+                }
+
+                if (IsReadable(other.Id.PathOf(last.Name), null, default))
+                {
+                    return files;
+                }
+            }
+        }
+
+        return [];
     }
 
     private void StoreLineage(IEnumerable<TimelineId> existing)
@@ -201,7 +228,7 @@ internal sealed class TimelineFiles(
             }
 
             _nextSearchForRoom = changes.Now + context.Schedule.CheckInterval;
-            BackupCatalog catalog = CompareWithAll();
+            (BackupCatalog catalog, TimelineExtent[] rivals) = CompareWithAll();
             string[] files = [];
 
             // Release 0.1, whose timelines have no generation, did not check the structure of its copies.
@@ -218,7 +245,7 @@ internal sealed class TimelineFiles(
                 files = [];
             }
 
-            Delete(catalog, files);
+            Delete(catalog, files.Length > 0 ? files : ExpiredInRival(catalog, rivals));
         }
     }
 

@@ -99,7 +99,8 @@ internal static class BackupRisks
                 + $"{Amounts.OfBytes(kept.Sum(static it => it.Bytes))} will never expire",
                 $"The current backup is not proven to contain {Amounts.List([.. named, .. rest])}. This follows a "
                 + "split, a rollback, a restore, or a compaction while nothing recorded. They may have the only copy "
-                + "of some writes, and a restore asks or warns about them. Move their directories to another location.",
+                + "of some writes, and a restore asks or warns about them. If you do not need those writes, remove "
+                + "each timeline with `etcdutl backup delete`.",
                 "etcdutl backup list LOCATION");
         }
     }

@@ -39,10 +39,10 @@ internal static class BackupCommand
 
     private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
     {
-        if (invocation.Arguments is ["list" or "verify" or "restore", ..])
+        if (invocation.Arguments is ["list" or "verify" or "delete" or "restore", ..])
         {
             throw CommandException.BadArguments(
-                "to read a backup, use `etcdutl backup list`, `etcdutl backup verify` or `etcdutl restore`; "
+                "to manage a backup, use `etcdutl backup list`, `verify` or `delete`, or `etcdutl restore`; "
                 + "to back up to a directory of that name, prefix it with ./");
         }
 

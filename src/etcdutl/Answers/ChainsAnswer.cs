@@ -5,7 +5,9 @@ using Netcd.CommandLine.Output;
 namespace Netcd.Etcdutl.Answers;
 
 /// <summary>Answer of backup list.</summary>
-internal sealed class ChainsAnswer(IReadOnlyList<Chain> chains) : Answer
+/// <param name="chains">The rows.</param>
+/// <param name="lasting">The bytes of each timeline that will never expire.</param>
+internal sealed class ChainsAnswer(IReadOnlyList<Chain> chains, Dictionary<TimelineId, long> lasting) : Answer
 {
     private static readonly string[] Titles = ["timeline", "cluster", "member", "from", "to", "revisions", "db size"];
 
@@ -30,13 +32,26 @@ internal sealed class ChainsAnswer(IReadOnlyList<Chain> chains) : Answer
                 output.Line($"Timeline {chain.Timeline.Name} lacks a file with the changes after revision {chain.LastRevision}.");
             }
         }
+
+        TimelineId[] kept = [.. chains.Select(static chain => chain.Timeline).Distinct().Where(lasting.ContainsKey)];
+        foreach (TimelineId id in kept)
+        {
+            output.Line($"Timeline {id.Name} ({HumanBytes.Format((ulong)lasting[id])}) will never expire completely.");
+        }
+
+        if (kept.Length > 0)
+        {
+            output.Line("The newest timeline is not proven to contain that data. `etcdutl backup delete` removes it.");
+        }
     }
 
     /// <inheritdoc/>
-    public override void WriteJson(TextOutput output, PrintStyle style) => output.Line(new JsonText().List(chains, static (json, chain) => json
+    public override void WriteJson(TextOutput output, PrintStyle style) => output.Line(new JsonText().List(chains, (json, chain) => json
         .Raw("{\"timeline\":").Text(chain.Timeline.Name).Raw(",\"clusterID\":").Text($"{chain.Timeline.ClusterId:x}").Raw(",\"memberID\":").Text($"{chain.Timeline.MemberId:x}")
         .Raw(",\"firstRevision\":").Number(chain.Copy.Revision).Raw(",\"lastRevision\":").Number(chain.LastRevision)
         .Raw(",\"dbSize\":").Number(chain.Copy.Size).Raw(",\"lacksFile\":").Bool(chain.LacksSegment)
+        .Raw(",\"neverExpires\":").Bool(lasting.ContainsKey(chain.Timeline))
+        .Raw(",\"keptBytes\":").Number(lasting.GetValueOrDefault(chain.Timeline))
         .Raw(",\"periods\":").List(chain.Periods(), static (list, period) => list.Raw($"{{\"from\":\"{period.From.UtcDateTime:O}\",\"to\":\"{period.To.UtcDateTime:O}\"}}"))
         .Raw("}")).Utf8);
 

@@ -27,9 +27,10 @@ internal static class BackupCommands
         Usage = "list <location>",
         NeedsFullName = true,
         Summary = "Shows the times and revisions that a continuous backup can restore",
-        Description = "Prints one row for each full copy and the changes that follow it. "
+        Description = "Prints one row for each full copy and the changes that follow it, and names the timelines "
+            + "that will never expire. For an encrypted backup, --key-file makes that more exact. "
             + $"{ArchiveFlags.LocationHelp}\n\nExample: etcdutl backup list /backup/etcd",
-        Flags = [Timeline],
+        Flags = [ArchiveFlags.KeyFile, BackupSelection.Timeline],
         Run = ListAsync,
     };
 
@@ -42,7 +43,7 @@ internal static class BackupCommands
         Description = "Restores into TMPDIR, and exits with status 1 if any part cannot be restored. "
             + $"{ArchiveFlags.LocationHelp}\n\n"
             + "Example: etcdutl backup verify s3://backups/etcd --key-file backup.key",
-        Flags = [ArchiveFlags.KeyFile, Timeline],
+        Flags = [ArchiveFlags.KeyFile, BackupSelection.Timeline],
         Run = VerifyAsync,
     };
 
@@ -60,7 +61,7 @@ internal static class BackupCommands
               etcdutl restore /backup/etcd --at "10 minutes ago" --data-dir restored
               etcdutl restore s3://backups/etcd --revision 41233 --key-file backup.key --data-dir restored
             """,
-        Flags = [At, Revision, ArchiveFlags.KeyFile, Timeline, .. SnapshotRestoreFlags.NewMember],
+        Flags = [At, Revision, ArchiveFlags.KeyFile, BackupSelection.Timeline, .. SnapshotRestoreFlags.NewMember],
         Run = RestoreAsync,
     };
 
@@ -68,9 +69,13 @@ internal static class BackupCommands
     {
         Printer printer = Printer.From(context, invocation.Flags);
         BackupArchive archive = ArchiveFlags.Open(context, invocation);
-        BackupCatalog catalog = await GlobalFlags.Work(context, invocation.Flags)
-            .RunAsync(() => Selected(CatalogOf(archive), archive, invocation.Flags));
-        printer.Print(new ChainsAnswer(catalog.Chains));
+        (BackupCatalog catalog, Dictionary<TimelineId, long> lasting) =
+            await GlobalFlags.Work(context, invocation.Flags).RunAsync(() =>
+            {
+                BackupCatalog all = CatalogOf(archive);
+                return (Selected(all, archive, invocation.Flags), LastingTimelines.Of(all, archive));
+            });
+        printer.Print(new ChainsAnswer(catalog.Chains, lasting));
         foreach (string loss in catalog.Losses())
         {
             context.Complain($"Warning: {loss}.\n");

@@ -30,7 +30,7 @@ internal static class DirectoryCommands
         UsedArguments = 0,
         Summary = "Copies a data directory for a new cluster; start the copy with --force-new-cluster",
         Flags = BackupFlags.WithRequired,
-        Commands = [BackupCommands.List, BackupCommands.Verify],
+        Commands = [BackupCommands.List, BackupCommands.Verify, BackupDeleteCommand.Delete],
         Run = static (c, i) => Shared.BackupAsync(c, BackupFlags.ToOptions(i.Flags), GlobalFlags.LockTimeout(i.Flags)),
     };
 

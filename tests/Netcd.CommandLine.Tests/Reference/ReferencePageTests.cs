@@ -67,8 +67,8 @@ public sealed class ReferencePageTests
         IDs are hexadecimal strings, and sizes are bytes.
 
         - **`backup list`** prints a list with an entry for each full copy: `timeline`, `clusterID`, `memberID`,
-          `firstRevision`, `lastRevision`, `dbSize`, `lacksFile`, and `periods`, a list of the times that you can
-          restore (`from` and `to`, in RFC 3339).
+          `firstRevision`, `lastRevision`, `dbSize`, `lacksFile`, `neverExpires`, `keptBytes` (the size of a timeline
+          that never expires), and `periods`, a list of the times that you can restore (`from` and `to`, in RFC 3339).
         - **`du`** prints `total`, `entries`, `mostHistory`, `omitted` and `isEstimate`. `total` and each element of the
           two lists have `name` (base64), `isPrefix`, `keys`, `liveBytes`, `historyBytes` and `revisions`.
         - **`recover`** prints `best` (a path), `complete`, and `directories`, a list of `path`, `memberID`, `name`,

@@ -37,6 +37,7 @@ internal static class CommandSamples
         "v2 user revoke: --roles=r x", "v2 user passwd: x", "v2 role add: r", "v2 role get: r", "v2 role remove: x",
         "v2 role grant: --path=/k --read r", "v2 role revoke: --path=/k --read r",
         "etcdutl backup: --data-dir=DATA --backup-dir=NEW", "etcdutl backup list: NEW", "etcdutl backup verify: NEW",
+        "etcdutl backup delete: NEW --timeline=1",
         "etcdutl restore: NEW --data-dir=NEW", "etcdutl recover: DATA", "etcdutl du: DB k", "etcdutl hashkv: DB",
         "etcdutl replay: DB DB --data-dir=DATA",
         "etcdutl check v2store: --data-dir=DATA", "etcdutl defrag: --data-dir=DATA", "etcdutl verify: --data-dir=DATA",

@@ -36,6 +36,20 @@ public sealed class RestoreTests : IDisposable
     public async Task A_file_in_the_place_of_a_folder_is_named_as_the_cause() =>
         Assert.Contains("key: file exists", await UtlRun.FailureOfAsync(1, "restore", _folder + "/backup", "--data-dir", _folder + "/key/new"));
 
+    [Fact]
+    public async Task The_only_timeline_is_deleted_only_with_force()
+    {
+        string location = _folder + "/backup";
+        string name = string.Join('-', Path.GetFileName(Directory.GetDirectories(location).Single()).Split('-')[..2]);
+        string[] delete = ["backup", "delete", location, "--timeline", name];
+
+        Assert.Contains("there is no timeline 9", await UtlRun.FailureOfAsync(1, [.. delete[..^1], "9", "--force"]));
+        Assert.Matches("has revisions 1 to 5.*add --force", await UtlRun.FailureOfAsync(1, delete));
+        await RestoreAsync("still-there", 5);
+        Assert.Matches("(?s)revisions 1 to 5.*lost.*Deleted", await UtlRun.OutputOfAsync([.. delete, "--force"]));
+        Assert.Empty(Directory.GetFileSystemEntries(location));
+    }
+
     /// <returns>What verify says of the directory.</returns>
     private async Task<string> RestoreAsync(string name, int revision)
     {

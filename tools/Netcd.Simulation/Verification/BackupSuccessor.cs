@@ -17,8 +17,8 @@ namespace Netcd.Simulation.Verification;
 
 /// <summary>
 /// Starts the cluster again with the same IDs and backup location, either empty or restored to an earlier revision.
-/// Its calendar may make the old files look expired, or lie before them. The old history must stay, and a restore must
-/// not confuse the two.
+/// Its calendar may make the old files look expired, or lie before them. The end of each old timeline must stay, and a
+/// restore must not confuse the two histories.
 /// </summary>
 internal sealed class BackupSuccessor(SimCluster old, Random random, string location)
 {
@@ -103,8 +103,9 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         var catalog = BackupCatalog.Read(_archive.Store);
         ILookup<bool, Chain> chains = catalog.Chains.ToLookup(chain => before.Any(b => b.Timeline == chain.Timeline));
 
-        // A chain that ends before the histories part is contained in the new one, so it may expire.
-        if (before.Where(c => EndOf(c) > shared).Select(Content).Except(chains[true].Select(Content)).Any())
+        // A timeline that ends before the histories part is contained in the new one, so all of it may expire.
+        if (before.Reverse().DistinctBy(static chain => chain.Timeline).Where(end => end.LastRevision > shared)
+            .Select(Content).Except(chains[true].Select(Content)).Any())
         {
             old.Violations.Add("lost history is kept", "the cluster that started over has deleted earlier backups");
         }
@@ -118,18 +119,13 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         foreach (Chain chain in chains[false].Where(chain => chain.LastRevision > shared))
         {
             long revision = chain.LastRevision;
-            bool isShared = before.Any(other => other.Copy.Revision <= revision && revision <= other.LastRevision);
+            bool isShared = chains[true].Any(c => c.Copy.Revision <= revision && revision <= c.LastRevision);
             if (IsRefused(new RestoreTarget(Revision: revision), catalog) != isShared)
             {
                 string wrong = isShared ? "is in both histories, but is restored" : "is unique, but is refused";
                 old.Violations.Add("histories stay apart", $"revision {revision} {wrong}");
             }
         }
-
-        // The last segment can reach beyond the next copy, but then it also belongs to that copy's chain.
-        long EndOf(Chain chain) =>
-            Array.Find(before, next => next.Timeline == chain.Timeline && next.Copy.Time > chain.Copy.Time)
-                ?.Copy.Revision ?? chain.LastRevision;
 
         static (FullCopy, int) Content(Chain chain) => (chain.Copy, chain.Segments.Count);
     }
