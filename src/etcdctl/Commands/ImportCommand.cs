@@ -129,6 +129,10 @@ internal static class ImportCommand
         if (undone is not null)
         {
             await desired.LoadPastAsync(kv, undone, options.UndoRevision);
+            if (await ImportUndo.CheckKeysAsync(kv, desired, options.UndoRevision) is { } warning)
+            {
+                context.Warn(warning);
+            }
         }
         else if (options.Prunes)
         {

@@ -2,6 +2,8 @@ using Google.Protobuf;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Output;
+using Netcd.Protocol.Rpc;
+using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Transfer;
 
@@ -62,6 +64,39 @@ internal static class ImportUndo
             throw new CommandException(
                 ExitCode.InvalidInput, $"{path} must have one key in base64 on each line. Nothing was imported");
         }
+    }
+
+    /// <summary>
+    /// Looks for keys that exist neither at the revision nor now. Some are normal if an undo is repeated, or if the
+    /// import was interrupted, so they fail the command only if there are no others or if one looks like a mistake.
+    /// </summary>
+    /// <returns>A warning, or null if there are none.</returns>
+    /// <exception cref="CommandException">The arguments are probably not the keys of an import.</exception>
+    public static async Task<string?> CheckKeysAsync(BulkKv kv, DesiredKeys past, long revision)
+    {
+        List<ByteString> unknown = [];
+        IEnumerable<ByteString> absent = Enumerable.Range(0, past.Count).Where(past.IsDeletion).Select(past.KeyAt);
+        foreach (ByteString[] batch in kv.Batches(absent, static key => key.Length))
+        {
+            var now = await kv.ReadAsync([.. batch.Select(static k => new RangeRequest { Key = k, KeysOnly = true })]);
+            unknown.AddRange(batch.Where((_, i) => now[i] is null));
+        }
+
+        if (unknown.Count == 0)
+        {
+            return null;
+        }
+
+        ByteString? mistake = unknown.Find(static key => key.Span is [.., (byte)'/'] or [(byte)'-']
+            || File.Exists(key.ToStringUtf8()));
+        string problem = $"the key {KeyArgument.Quote((mistake ?? unknown[0]).Span)} exists neither at revision "
+            + $"{revision} nor now";
+        return mistake is null && unknown.Count < past.Count
+            ? $"Warning: {problem}{(unknown.Count > 1 ? $", nor do {unknown.Count - 1} others" : "")}."
+            : throw new CommandException(
+                ExitCode.InvalidInput,
+                $"{problem}. --{RevisionFlag} takes the keys that the import printed, and not its file or a prefix. "
+                + "Nothing was undone");
     }
 
     /// <summary>Writes the keys to a file that only the user can read, and returns its path.</summary>

@@ -15,6 +15,23 @@ public sealed class ImportUndoTests(TransferServer server)
 {
     private static readonly string[] Pieces = ["a", "b", "/", "'", "; ", "$x", "\n", "é", "è", "-", "\udcff", "\0"];
 
+    [LinuxTheory]
+    [InlineData("a", "shop.jsonl", false)]
+    [InlineData("b", "slip-b/", false)]
+    [InlineData("c", "slip-c/open slip-c/", false)]
+    [InlineData("d", "slip-d/open slip-d/already-undone", true)]
+    public async Task An_undo_fails_if_its_arguments_are_not_keys(string name, string arguments, bool isUndone)
+    {
+        long revision = (await server.Client.Kv.PutAsync($"slip-{name}/open", "yes")).Header.Revision;
+        await server.Client.Kv.PutAsync($"slip-{name}/open", "no");
+
+        ToolRun run = await server.RunAsync(new ToolRun(), ["import", $"--undo={revision}", .. arguments.Split(' ')]);
+
+        Assert.Contains($"exists neither at revision {revision} nor now", run.Error);
+        Assert.Equal(isUndone, run.ExitCode == 0);
+        Assert.Equal(isUndone ? "open=yes" : "open=no", await server.ContentAsync($"slip-{name}/"));
+    }
+
     [LinuxFact]
     public async Task The_printed_command_undoes_a_random_import_but_no_write_of_another_client()
     {
