@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.CommandLine.Output;
 using Netcd.Etcd.Configuration;
 using Netcd.Etcd.Flags;
+using Netcd.Etcd.Heap;
 using Netcd.Server.Logging;
 using Netcd.Server.Preflight;
 using Netcd.Storage.Disk.Local;
@@ -58,6 +59,8 @@ internal sealed class CheckCommand(
         {
             new ServerCheck(loaded.Options, new LocalDisk(), clock, report).Run();
             SuggestNewNames(loaded.Given, report);
+            GoVariables.Report(environment, report);
+            HeapLimit.OfProcess.Variables.Report(report);
             if (loaded.Given.Count == 0 && report.Plan?.Name == "bootstrap")
             {
                 report.Add(FindingKind.Warning, NothingFound);

@@ -2,7 +2,7 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcd.Heap;
 
-/// <summary>Keeps the heap within the cgroup's memory limit, also where the runtime does not find that limit.</summary>
+/// <summary>Keeps the heap within the cgroup's limit and <c>GOMEMLIMIT</c>, where the runtime does not.</summary>
 /// <remarks>
 /// With <c>ProtectControlGroups=yes</c>, systemd mounts a service's <c>memory.pressure</c> file as a second cgroup file
 /// system. The runtime takes that for the hierarchy, and plans for all of the machine's memory.
@@ -12,7 +12,6 @@ namespace Netcd.Etcd.Heap;
 /// <param name="variable">Returns an environment variable.</param>
 internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, string?> variable)
 {
-    private const string Explicit = "DOTNET_GCHeapHardLimit";
     private const long Rounding = 1 << 20;
     private const long SupportedMemory = 1L << 30;
 
@@ -20,6 +19,8 @@ internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, s
 
     public static HeapLimit OfProcess { get; } =
         new(Current, static () => CgroupLimit.Read(), Environment.GetEnvironmentVariable);
+
+    public HeapVariables Variables { get; } = new(variable, initial);
 
     private static long Current => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
@@ -44,11 +45,11 @@ internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, s
     /// <summary>Returns the limit to set instead of the current one, or null to keep that.</summary>
     public long? Correct(long current)
     {
-        long? limit = cgroup();
+        long? limit = ((long?[])[cgroup(), Variables.GoLimit]).Min();
 
         // The runtime does not read memory.high, so its choice can be below the limit and still leave too little room.
         bool isTooHigh = limit is { } bytes && ShareOf(bytes) + Rounding < current;
-        _overrides |= isTooHigh && (variable(Explicit) ?? variable(Explicit + "Percent")) is null or "";
+        _overrides |= isTooHigh && !Variables.IsExplicit;
         long wanted = Math.Min(initial, ShareOf(limit ?? long.MaxValue));
         return _overrides && wanted != current ? wanted : null;
     }
@@ -56,10 +57,12 @@ internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, s
     /// <summary>Logs the settings that do not protect the member as the operator may expect.</summary>
     public void Report(long heap, ILog log)
     {
+        Variables.Report(log);
         if (cgroup() is { } limit && heap > limit)
         {
             log.Warn(
-                $"the heap may exceed the memory limit, so the kernel can kill this member; remove {Explicit}",
+                "the heap may exceed the memory limit, so the kernel can kill this member; remove "
+                + HeapVariables.Runtime,
                 [("heap-limit-bytes", heap), ("memory-limit-bytes", limit)]);
         }
         else if (heap < ShareOf(SupportedMemory))

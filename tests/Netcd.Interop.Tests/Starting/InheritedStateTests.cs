@@ -72,9 +72,19 @@ public sealed class InheritedStateTests
     }
 
     [LinuxFact]
+    public async Task Gomemlimit_limits_the_heap_like_a_container()
+    {
+        var variables = new Dictionary<string, string> { ["GOMEMLIMIT"] = "512MiB" };
+        await using EtcdProcess server =
+            await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { Environment = variables });
+
+        Assert.Contains($"\"heap-limit-bytes\":{384 << 20}", string.Concat(server.Log.Lines));
+    }
+
+    [LinuxFact]
     public async Task Sigquit_logs_each_loop_and_Go_variables_get_a_warning()
     {
-        var variables = new Dictionary<string, string> { ["GOMAXPROCS"] = "1", ["GOMEMLIMIT"] = "1GiB" };
+        var variables = new Dictionary<string, string> { ["GOMAXPROCS"] = "1", ["GOMEMLIMIT"] = "1GB" };
         await using EtcdProcess server =
             await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { Environment = variables });
 

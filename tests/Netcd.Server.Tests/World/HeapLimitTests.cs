@@ -53,13 +53,46 @@ public sealed class HeapLimitTests
     }
 
     [Theory]
+    [InlineData("GOMEMLIMIT=2GiB", 1536, null)]
+    [InlineData("GOMEMLIMIT=2147483648", 1536, null)]
+    [InlineData("GOMEMLIMIT=8GiB", 3072, null)]
+    [InlineData("GOMEMLIMIT=off", 3072, null)]
+    [InlineData("GOMEMLIMIT=2G", 3072, "GOMEMLIMIT has no effect")]
+    [InlineData("DOTNET_GCHeapHardLimit=512MiB", 3072, "GCHeapHardLimit has no effect")]
+    [InlineData("DOTNET_GCHeapHardLimit=0x20000000", 3072, "GCHeapHardLimit has no effect")]
+    public void A_variable_counts_beside_a_container_limit_or_is_reported(string setting, int heap, string? warning)
+    {
+        var log = new RecordingLog();
+        string[] parts = setting.Split('=');
+        var limit = new HeapLimit(Machine, static () => 4096 * MiB, name => name == parts[0] ? parts[1] : null);
+
+        limit.Report(heap * MiB, log);
+
+        Assert.Equal(heap * MiB, limit.Correct(Machine));
+        Assert.Equal(warning is not null, log.Has(warning ?? "Warn"));
+    }
+
+    [Theory]
+    [InlineData("536870912", true)]
+    [InlineData("20000000", false)]
+    public void A_decimal_heap_limit_is_reported(string value, bool warns)
+    {
+        var log = new RecordingLog();
+
+        new HeapVariables(name => name == HeapVariables.Runtime ? value : null, Convert.ToInt64(value, 16)).Report(log);
+
+        Assert.Equal(warns, log.Has("Warn"));
+    }
+
+    [Theory]
     [InlineData(1024, 768, "", null)]
     [InlineData(1024, 2048, "DOTNET_GCHeapHardLimit", "may exceed the memory limit")]
     [InlineData(256, 192, "", "only small loads")]
     public void Other_limits_stay_and_risky_ones_are_reported(int memory, int heap, string variable, string? warning)
     {
         var log = new RecordingLog();
-        var limit = new HeapLimit(heap * MiB, () => memory * MiB, name => name == variable ? "1" : null);
+        var limit = new HeapLimit(
+            heap * MiB, () => memory * MiB, name => name == variable ? $"{heap * MiB:x}" : null);
 
         limit.Report(heap * MiB, log);
 
