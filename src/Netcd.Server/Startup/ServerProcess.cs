@@ -164,18 +164,10 @@ public sealed class ServerProcess(
 
     private int FailStart(string error, Exception? unexpected)
     {
-        log.Warn("failed to start etcd", [("error", error)]);
-
-        // etcd 3.5 logs "discovery failed" whatever the cause, and scripts look for it.
-        if (unexpected is null)
-        {
-            log.Fatal("discovery failed", [("error", error), .. StartAdvice.For(error, options)]);
-        }
-        else
-        {
-            log.Fatal("discovery failed", [("error", error), ("stacktrace", unexpected.ToString())]);
-        }
-
+        // etcd logs this as a warning, and then "discovery failed" whatever the cause.
+        LogField[] details =
+            unexpected is null ? [.. StartAdvice.For(error, options)] : [("stacktrace", unexpected.ToString())];
+        log.Fatal("failed to start etcd", [("error", error), .. details]);
         return Failed;
     }
 

@@ -52,7 +52,7 @@ public sealed class ServerProcessTests : IDisposable
 
         Assert.Equal(1, await running);
         Assert.Equal(1, member.Stops);
-        Assert.Equal((LogLevel.Fatal, "discovery failed", "error=listen tcp 127.0.0.1:1: bind: address already in use"), _log.Lines[^1]);
+        Assert.Equal((LogLevel.Fatal, "failed to start etcd", "error=listen tcp 127.0.0.1:1: bind: address already in use"), _log.Lines[^1]);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class ServerProcessTests : IDisposable
         using var member = new FakeMember { CreateError = new MemberStartException("bad", new IOException()) };
 
         Assert.Equal(1, await Run(member));
-        Assert.Equal((LogLevel.Fatal, "discovery failed", "error=bad"), _log.Lines[^1]);
+        Assert.Equal((LogLevel.Fatal, "failed to start etcd", "error=bad"), _log.Lines[^1]);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class ServerProcessTests : IDisposable
         using var member = new FakeMember();
 
         Assert.Equal(1, await Run(member, cluster: "other=http://localhost:2380"));
-        Assert.Equal((LogLevel.Fatal, "discovery failed", "error=couldn't find local name \"default\" in the initial cluster configuration"), _log.Lines[^1]);
+        Assert.Equal((LogLevel.Fatal, "failed to start etcd", "error=couldn't find local name \"default\" in the initial cluster configuration"), _log.Lines[^1]);
     }
 
     public void Dispose() => _folder.Dispose();
