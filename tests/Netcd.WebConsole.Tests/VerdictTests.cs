@@ -223,6 +223,16 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public void A_proxy_that_refuses_is_named_instead_of_TLS_flags()
+    {
+        const string Cause = "the proxy p:3128 did not connect to a:2379: 403 Forbidden";
+        string problem = ProxyFailure.In($"connection error: desc = \"transport: Error while dialing: {Cause}\"")!;
+        ClusterSample sample = Sample(Liveness.Of([], [Member(0, false) with { Problem = problem }]));
+
+        Assert.Equal($"a: {Cause}. {ProxyFailure.Advice}", Overview.Of(sample, 0).Next!.Text);
+    }
+
+    [Fact]
     public void A_replaced_backup_location_is_a_warning() =>
         Assert.Contains("have vanished", Assert.Single(OverviewWith("netcd_backup_location_replaced 1").Risks).Title);
 

@@ -120,7 +120,7 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
     {
         string causes = string.Join("; ", sample.Members.Select(static member => $"{member.Name}: {member.Problem}"));
         bool isRefused = sample.Members.All(static m => m.Problem.Contains("refused", StringComparison.Ordinal));
-        string advice = isRefused
+        string advice = ProxyFailure.In(causes) is not null ? ProxyFailure.Advice : isRefused
             ? "Check --endpoints and any port forwarding. If they are right, check the service log of each member."
             : "The cluster may be running. Check --endpoints and the network. If the cluster uses TLS, use https "
                 + "endpoints with --cacert, and with --cert and --key if it requires client certificates.";

@@ -80,6 +80,7 @@ internal sealed class MemberProbe : IDisposable
     /// <summary>Texts of failed connections go from what was tried to the cause.</summary>
     private static string CauseIn(string message) => message.Split("x509: ", 2) is [_, var certificate]
         ? certificate.Trim('"')
+        : ProxyFailure.In(message) is { } proxy ? proxy
         : message[(message.LastIndexOf(": ", StringComparison.Ordinal) is var mark and >= 0 ? mark + 2 : 0)..].Trim('"');
 
     private static string CauseOf(RpcException e) =>
