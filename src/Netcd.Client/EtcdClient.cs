@@ -173,6 +173,9 @@ public sealed partial class EtcdClient : IDisposable
     /// </exception>
     public Task LogInAsync(CancellationToken cancellation = default) => _shared.Calls.LogInAsync(cancellation);
 
+    /// <summary>Returns the current token, logging in if necessary. It is empty if calls need none.</summary>
+    internal Task<string> GetTokenAsync() => _shared.Calls.GetTokenAsync();
+
     /// <summary>
     /// Closes the connections. Calls in progress, watches and mirrors fail. Sessions, locks and leaderships are
     /// reported as lost, and their keys expire with their leases. <see cref="DisposeAsync"/> deletes them instead.

@@ -76,6 +76,9 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
+    /// <inheritdoc cref="EtcdClient.GetTokenAsync"/>
+    public Task<string> GetTokenAsync() => _tokens?.GetAsync() ?? Task.FromResult("");
+
     /// <summary>A call with one request and one response.</summary>
     /// <exception cref="RpcException">It failed.</exception>
     /// <exception cref="OperationCanceledException">The caller gave it up.</exception>

@@ -31,6 +31,7 @@ internal static class RiskList
             .Concat(DescriptorRisks.Of(sample))
             .Concat(BackupRisks.Of(sample))
             .Concat(SettingRisks.Of(sample))
+            .Concat(TokenRisks.Of(sample))
             .Concat(sample.Members.SelectMany(Records))
             .Concat(Settings(sample))
             .Concat(HistoryRisks.Of(sample))

@@ -11,10 +11,11 @@ internal sealed record SettingsReport
     private const string TakeoverName = "netcd_takeover_configured";
     private const string OwnName = "netcd_member_settings";
     private const string TimeoutName = "netcd_election_timeout_seconds";
+    private const string TokenName = "netcd_auth_token_settings";
 
     /// <summary>The metrics that are read.</summary>
     public static string[] Names =>
-        [FileName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName, TimeoutName];
+        [FileName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName, TimeoutName, TokenName];
 
     public bool UsesFile { get; init; }
 
@@ -33,6 +34,9 @@ internal sealed record SettingsReport
     /// <summary>The configured election timeout, or null if it is not reported.</summary>
     public double? ElectionMilliseconds { get; init; }
 
+    /// <summary>The method and public key of its tokens, or null if authentication is off or not reported.</summary>
+    public string? Tokens { get; init; }
+
     public bool IsRestoredAlone { get; init; }
 
     public bool OmitsV2Keys { get; init; }
@@ -47,6 +51,9 @@ internal sealed record SettingsReport
         Name = page.LabelsOf(OwnName, "name").FirstOrDefault(),
         ListenPeerUrls = page.LabelsOf(OwnName, "listen").FirstOrDefault(),
         ElectionMilliseconds = page.Sum(TimeoutName) * 1000,
+        Tokens = page.LabelsOf(TokenName, "method").FirstOrDefault() is { } method
+            ? method + (page.LabelsOf(TokenName, "public_key").FirstOrDefault() is [_, ..] key ? $" key {key}" : "")
+            : null,
         IsRestoredAlone = page.Sum(AloneName) > 0,
         OmitsV2Keys = page.Sum(V2Name) > 0,
         HasTakeover = page.Sum(TakeoverName) > 0,

@@ -25,7 +25,8 @@ internal sealed class AuthService(
             responses.CompleteAsync<AuthStatusResponse>(
                 call, auth.StatusAsync(callers.CredentialsOf(call)), static (r, h) => r.Header = h));
         Add<AuthUserAddRequest, AuthUserAddResponse>(table, "UserAdd", InternalRequestKind.AuthUserAdd, AuthUserAddRequest.Parser, static (r, h) => r.Header = h);
-        Add<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>(table, "UserChangePassword", InternalRequestKind.AuthUserChangePassword, AuthUserChangePasswordRequest.Parser, static (r, h) => r.Header = h);
+        table.Unary(
+            "/etcdserverpb.Auth/UserChangePassword", AuthUserChangePasswordRequest.Parser, ChangePasswordAsync);
 
         Add<AuthEnableRequest, AuthEnableResponse>(table, "AuthEnable", InternalRequestKind.AuthEnable, AuthEnableRequest.Parser, static (r, h) => r.Header = h);
         Add<AuthDisableRequest, AuthDisableResponse>(table, "AuthDisable", InternalRequestKind.AuthDisable, AuthDisableRequest.Parser, static (r, h) => r.Header = h);
@@ -72,6 +73,31 @@ internal sealed class AuthService(
         }
 
         return await auth.ChangeAsync(credentials, InternalRequestKind.AuthRoleGrantPermission, request, origin);
+    }
+
+    /// <summary>
+    /// etcd reports success for a user without a password, who still cannot log in. The entry is applied as in etcd, so
+    /// that mixed clusters agree, and only the response differs.
+    /// </summary>
+    private async ValueTask<AuthUserChangePasswordResponse?> ChangePasswordAsync(
+        RpcCall call, AuthUserChangePasswordRequest request)
+    {
+        bool hasPassword = request.Password.Length > 0;
+        ValueTask<ApplyResult> result = auth.ChangeAsync(
+            callers.CredentialsOf(call), InternalRequestKind.AuthUserChangePassword, request,
+            scheduling.OriginOf(call));
+        AuthUserChangePasswordResponse? response =
+            await responses.CompleteAsync<AuthUserChangePasswordResponse>(call, result, static (r, h) => r.Header = h);
+        if (response is null || !hasPassword || auth.View.Find(request.Name) is not { HasNoPassword: true })
+        {
+            return response;
+        }
+
+        call.Fail(
+            RpcStatusCode.FailedPrecondition,
+            "etcdserver: the password has no effect, because the user was added with --no-password; add another user "
+            + "with the same roles, or delete this one and add it again");
+        return null;
     }
 
     private void Add<TRequest, TResponse>(RpcServiceTable table, string method, InternalRequestKind kind, MessageParser<TRequest> parser, Action<TResponse, ResponseHeader> setHeader)

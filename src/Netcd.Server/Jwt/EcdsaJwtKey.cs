@@ -8,6 +8,9 @@ internal sealed class EcdsaJwtKey(ECDsa key, HashAlgorithmName hash) : JwtKey
     private readonly Lock _gate = new();
 
     /// <inheritdoc/>
+    public override byte[] PublicKey { get; } = key.ExportSubjectPublicKeyInfo();
+
+    /// <inheritdoc/>
     public override byte[] Sign(byte[] data)
     {
         lock (_gate)

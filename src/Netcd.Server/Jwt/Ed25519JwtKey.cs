@@ -5,6 +5,9 @@ namespace Netcd.Server.Jwt;
 /// <summary>EdDSA on the curve Ed25519, which the class library of .NET does not have.</summary>
 internal sealed class Ed25519JwtKey(byte[] publicKey, byte[]? privateKey) : JwtKey
 {
+    /// <inheritdoc/>
+    public override byte[] PublicKey => publicKey;
+
     /// <summary>The public half of a private key.</summary>
     public static byte[] PublicKeyOf(byte[] privateKey)
     {

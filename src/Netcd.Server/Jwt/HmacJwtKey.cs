@@ -6,6 +6,9 @@ namespace Netcd.Server.Jwt;
 internal sealed class HmacJwtKey(byte[] secret, HashAlgorithmName hash) : JwtKey
 {
     /// <inheritdoc/>
+    public override byte[] PublicKey => [];
+
+    /// <inheritdoc/>
     public override byte[] Sign(byte[] data) => CryptographicOperations.HmacData(hash, secret, data);
 
     /// <inheritdoc/>

@@ -21,6 +21,8 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
 
     private readonly ConcurrentDictionary<string, Claims> _checked = new(StringComparer.Ordinal);
 
+    public JwtKey Key => options.Key;
+
     /// <inheritdoc/>
     public string NewSeed() => "";
 

@@ -9,6 +9,9 @@ internal abstract class JwtKey
     /// <summary>Whether it can sign; a public key only checks.</summary>
     public required bool CanSign { get; init; }
 
+    /// <summary>The public key. It is empty for a shared secret, even a hash of which would allow guessing.</summary>
+    public abstract byte[] PublicKey { get; }
+
     /// <summary>Signs; only when <see cref="CanSign"/>.</summary>
     public abstract byte[] Sign(byte[] data);
 

@@ -8,6 +8,9 @@ internal sealed class RsaJwtKey(RSA key, HashAlgorithmName hash, RSASignaturePad
     private readonly Lock _gate = new();
 
     /// <inheritdoc/>
+    public override byte[] PublicKey { get; } = key.ExportSubjectPublicKeyInfo();
+
+    /// <inheritdoc/>
     public override byte[] Sign(byte[] data)
     {
         lock (_gate)

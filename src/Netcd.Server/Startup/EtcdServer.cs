@@ -145,6 +145,7 @@ public sealed class EtcdServer : IAsyncDisposable
 
             EtcdMember member = await EtcdMember.OpenAsync(settings, world, peers.Transport, peers.Calls, metrics, log, cancellation);
             V2ContentCheck.Check(ReleaseDefaults.V2Deprecation(options, member.Members.Release), member.V2.Store);
+            AuthTokenSettings.Register(metrics, settings.AuthTokens, () => member.Auth.View.IsEnabled);
             return new EtcdServer(options, member, world, peers, listeners, outputs, dependencies.Events, log, metrics);
         }
         catch

@@ -69,6 +69,8 @@ internal static class DoctorCommand
 
             context.ShowProgress(context.Error.IsTerminal ? "checking keys and clients …" : "");
             more = await new ClusterChecks(client).RunAsync(before, sample).WaitAsync(interrupted.Token);
+            RiskAnswer[] tokens = await TokenCheck.RunAsync(client, sample).WaitAsync(interrupted.Token);
+            more = more with { Risks = [.. tokens, .. more.Risks] };
         }
         catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
         {

@@ -5,6 +5,7 @@ using Netcd.Core.Auth.Tokens;
 using Netcd.Server.Hosting;
 using Netcd.Server.Jwt;
 using Netcd.Telemetry.Logging;
+using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Server.Startup.Parts;
 
@@ -36,6 +37,22 @@ internal static class AuthTokenSettings
                 throw new MemberStartException(
                     $"auth: invalid auth options: --auth-token must be simple or jwt, not \"{options.Token}\"");
         }
+    }
+
+    /// <summary>Publishes what must be the same on all members, so that <c>doctor</c> can compare it.</summary>
+    public static void Register(MetricRegistry metrics, IAuthTokens? tokens, Func<bool> isEnabled)
+    {
+        JwtKey? key = (tokens as JsonWebTokens)?.Key;
+        string[] labels =
+        [
+            key?.Algorithm ?? (tokens is null ? "simple" : "none"),
+            key is { PublicKey: [_, ..] bytes } ? Convert.ToHexStringLower(SHA256.HashData(bytes), 0, 8) : "",
+        ];
+        metrics.GaugesFrom(
+            "netcd_auth_token_settings",
+            "1 while authentication is enabled, with the method of --auth-token and a hash of its public key, if any.",
+            ["method", "public_key"],
+            () => isEnabled() ? [new(labels, 1)] : []);
     }
 
     private static JsonWebTokens Jwt(string text, TimeProvider clock, ILog log)

@@ -52,6 +52,17 @@ internal static class RootAccount
     {
         AuthCaller anonymous = default;
         var user = new AuthUserAddRequest { Name = AuthCaller.Root, Password = password };
+        if (auth.View.Find(AuthCaller.Root) is { HasNoPassword: true })
+        {
+            // A password has no effect on such a user. If the deletion fails, the next attempt repeats it.
+            var delete = new AuthUserDeleteRequest { Name = AuthCaller.Root };
+            if ((await auth.ProposeAsync(InternalRequestKind.AuthUserDelete, delete, anonymous)).Error
+                is not EtcdError.None and var error)
+            {
+                return error;
+            }
+        }
+
         ApplyResult result = await auth.AddUserAsync(user, anonymous);
         if (result.Error == EtcdError.UserExists)
         {
