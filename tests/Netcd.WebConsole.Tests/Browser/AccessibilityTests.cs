@@ -45,6 +45,16 @@ public sealed class AccessibilityTests(Chromium browser) : IAsyncLifetime
         Assert.True(tooWide <= 0, $"{view} is {tooWide} pixels wider than the screen");
     });
 
+    [ExtendedFact]
+    public Task A_phone_shows_a_folder_and_leads_back_to_the_tree() =>
+        LookAsync(["/keys?prefix=/app/"], 390, ColorScheme.Light, static async (page, _) =>
+        {
+            await Expect(page.GetByRole(AriaRole.Link, new() { Name = "Deleted keys" })).ToBeVisibleAsync();
+            await Expect(page.GetByRole(AriaRole.Link, new() { Name = "config" })).ToBeVisibleAsync();
+            await page.GetByRole(AriaRole.Link, new() { Name = "Back to all keys" }).ClickAsync();
+            await Expect(page.GetByRole(AriaRole.Tree)).ToBeVisibleAsync();
+        });
+
     private static async Task CheckAsync(IPage page, string view, AxeRunOptions options)
     {
         AxeResult result = await page.RunAxe(options);

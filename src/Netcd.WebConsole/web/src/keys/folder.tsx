@@ -35,6 +35,9 @@ export function FolderDetail({ prefix, create }: { prefix: string; create: () =>
   return (
     <>
       <header class="key-title">
+        <a class="back" href={link('keys')} aria-label="Back to all keys">
+          <Icon name="back" />
+        </a>
         <h1>
           <KeyName of={prefix} />
         </h1>

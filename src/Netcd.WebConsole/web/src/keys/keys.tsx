@@ -42,7 +42,7 @@ export function KeysView() {
 
   const search = (value: string) => go(link('keys', { q: value, key }), true);
   return (
-    <main class={`split keys${key ? ' has-detail' : ''}`}>
+    <main class={`split keys${key || prefix ? ' has-detail' : ''}`}>
       <section class="side" aria-label="All keys">
         <div class="finder" role="search">
           <Icon name="search" />
