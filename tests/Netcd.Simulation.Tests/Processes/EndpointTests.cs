@@ -34,6 +34,26 @@ public sealed class EndpointTests
         Assert.Contains("exited with status 7", error);
     }
 
+    [ExtendedFact]
+    public async Task A_server_certificate_may_have_the_subject_of_its_CA()
+    {
+        using var files = new TempFolder();
+        const string Script = """
+            cd "$0" && new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=same'
+            $new -keyout ca.key -out ca.crt
+            $new -keyout key -out crt -CA ca.crt -CAkey ca.key -addext subjectAltName=IP:127.0.0.1 \
+              -addext basicConstraints=CA:FALSE -addext authorityKeyIdentifier=none
+            """;
+        Assert.Equal(0, ProcessRunner.Run("sh", ["-ec", Script, files.Path], Ctl.Timeout).ExitCode);
+        await using EtcdProcess server = await EtcdProcess.StartAsync(
+            NetcdServer.Path,
+            new() { HasClientTls = true, Arguments = ["--cert-file", files["crt"], "--key-file", files["key"]] });
+        new Ctl(NetcdServer.Tools.Etcdctl, server.ClientUrl).Run("--cacert", files["ca.crt"], "put", "k", "v");
+
+        // Only a checker that has connected can count the keys.
+        Assert.Contains("is not empty", Refusal("--endpoints", server.ClientUrl, "--cacert", files["ca.crt"]));
+    }
+
     [Theory]
     [InlineData("need --endpoints", "--user", "root:secret")]
     [InlineData("must come first", "--minutes", "1", "--endpoints", "127.0.0.1:0")]

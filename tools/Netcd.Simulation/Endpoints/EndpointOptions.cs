@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Security;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Netcd.Protocol.Rpc;
+using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Client;
 using Netcd.Simulation.Processes;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Simulation.Endpoints;
 
@@ -86,29 +86,18 @@ internal sealed class EndpointOptions
 
         try
         {
-            var tls = new SslClientAuthenticationOptions();
-            if (_values.TryGetValue("--cacert", out string? ca))
+            // These classes read and judge certificates as etcd does, which .NET's own rules do not.
+            var trusted = new TrustedCertificates(_values.GetValueOrDefault("--cacert", ""), NullLog.Instance);
+            return new SslClientAuthenticationOptions
             {
-                tls.CertificateChainPolicy = new X509ChainPolicy
-                {
-                    TrustMode = X509ChainTrustMode.CustomRootTrust,
-                    RevocationMode = X509RevocationMode.NoCheck,
-                };
-                tls.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(ca);
-            }
-
-            if (_values.TryGetValue("--cert", out string? certificate))
-            {
-                var chain = new X509Certificate2Collection();
-                chain.ImportFromPemFile(certificate);
-                tls.ClientCertificateContext = SslStreamCertificateContext.Create(
-                    X509Certificate2.CreateFromPemFile(certificate, _values["--key"]), chain, offline: true);
-            }
-
-            return tls;
+                CertificateChainPolicy = trusted.PolicyForServers(),
+                RemoteCertificateValidationCallback = CertificateTrust.AcceptServer,
+                ClientCertificateContext = _values.TryGetValue("--cert", out string? certificate)
+                    ? new CertificateSource(certificate, _values["--key"], NullLog.Instance).Current
+                    : null,
+            };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException
-            or ArgumentException)
+        catch (InvalidDataException e)
         {
             throw new SetupException($"Cannot read the PEM files of --cacert, --cert and --key: {e.Message}");
         }

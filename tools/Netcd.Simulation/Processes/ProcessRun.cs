@@ -76,13 +76,16 @@ public sealed class ProcessRun
 
     private ClusterOptions ClusterOptions(List<SmallDisk> disks)
     {
+        // etcd 3.6 has both spellings of these flags, and 3.7 only the new one.
+        bool isNewer = Version.TryParse(_server.Name, out Version? version) && version >= new Version(3, 6);
+        string prefix = isNewer ? "--" : "--experimental-";
         string[] flags =
         [
             "--snapshot-count", Draw("50", "100", "1000"),
-            "--experimental-watch-progress-notify-interval", "100ms",
+            prefix + "watch-progress-notify-interval", "100ms",
 
             // Small batches make a compaction last long enough to meet a crash.
-            "--experimental-compaction-batch-limit", Draw("1", "4", "1000"),
+            prefix + "compaction-batch-limit", Draw("1", "4", "1000"),
         ];
 
         // A single member waits for an election after each restart, and cannot lose one.
