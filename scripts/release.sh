@@ -80,3 +80,7 @@ notes >"$out/release-notes.md"
 mkdir -p "$target"
 rm -f "$target/SHA256SUMS.asc"
 mv -f -- "$out"/* "$target"
+
+# The warning comes last, so that it is seen. Programs that were only packed are their builder's concern.
+[ -n "${PROGRAMS:-}" ] ||
+  packaging/runtime-patch.sh "$("$work/$own/etcd" --version | sed -n 's/^Go Version: .NET //p')"
