@@ -35,6 +35,14 @@ internal sealed class Elections(IReadOnlyList<InMemoryMember> members)
         await RunAsync(rotates: false);
     }
 
+    /// <summary>Waits until a restarted member has replayed its log, because only then it knows who may vote.</summary>
+    public static async Task WaitForReplayAsync(EtcdMember member, Task started, CancellationToken cancellation)
+    {
+        var applied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        member.Raft.Run(node => member.AppliedIndex.WhenReached(node.BasicStatus.HardState.Commit, applied.SetResult));
+        await Task.WhenAny(applied.Task, started, member.Faulted).WaitAsync(cancellation);
+    }
+
     /// <summary>Elects a leader if there is none and enough members are connected.</summary>
     /// <returns>Whether there is one.</returns>
     public async Task<bool> RunAsync(bool rotates = true)

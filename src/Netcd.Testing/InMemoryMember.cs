@@ -117,6 +117,7 @@ public sealed class InMemoryMember
             _hasLostDisk = false;
             await OpenAsync(cancellation);
             Task started = _run!.StartAsync();
+            await Elections.WaitForReplayAsync(_run.Server.Member, started, cancellation);
             if (await _cluster.ElectAsync() && !IsIsolated)
             {
                 await started.WaitAsync(cancellation);
