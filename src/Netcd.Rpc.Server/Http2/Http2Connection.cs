@@ -62,6 +62,9 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         IsTls = isTls;
     }
 
+    /// <summary>Whether this thread handles the frames of a connection, whose other calls wait meanwhile.</summary>
+    public static bool IsReadingRequests => _current is not null;
+
     public IStreamDispatcher Dispatcher { get; }
 
     public OutputBacklog Backlog { get; }

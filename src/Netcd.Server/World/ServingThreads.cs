@@ -22,6 +22,7 @@ internal sealed class ServingThreads : IServingThreads
     /// <inheritdoc/>
     public string? Role => TimerThread.IsCurrent ? "a timer thread"
         : Thread.CurrentThread.Name == SocketThreadName ? "a socket thread"
+        : Http2Connection.IsReadingRequests ? "the read loop of a connection"
         : null;
 
     /// <inheritdoc/>
