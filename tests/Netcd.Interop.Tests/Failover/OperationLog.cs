@@ -17,7 +17,7 @@ internal sealed class OperationLog
         ProcessCluster.Patience,
         () => Task.FromResult(names.All(name => _operations.Any(each => each.Name == name && each.Succeeded))));
 
-    /// <summary>Waits until each operation has succeeded repeatedly since a time, and asserts that none failed.</summary>
+    /// <summary>Waits until each operation has succeeded repeatedly since a time. None may fail.</summary>
     public async Task ExpectSuccessAsync(DateTimeOffset since, int times, params string[] names)
     {
         Operation[] recent = [];
