@@ -232,7 +232,7 @@ BUGS = [
     ("recovery-trusts-minority", "recovery claims that a minority has every write", "recovery", [
         (OFFLINE + "ClusterRecovery.cs", "IsComplete = Best", "IsComplete = $BUG || Best")]),
     ("last-copy-called-deletable", "a removed member's data counts as redundant without a comparison", "last-copy", [
-        (CORE + "Bootstrap/SetAsideData.cs", "cancellation) is { } doubt)", "cancellation) is { } doubt && !$BUG)")]),
+        (CORE + "Bootstrap/SetAsideData.cs", "if (doubt is not null)", "if (doubt is not null && !$BUG)")]),
     ("last-copy-replaced-by-next-removal", "the next removal deletes the data that was set aside", "last-copy", [
         (CORE + "Bootstrap/SetAsideData.cs", "Where(path => IsRedundant(", "Where(path => $BUG || IsRedundant(")]),
     ("last-copy-told-to-empty", "a member that disagrees with its leader is told to empty its directory", "last-copy", [
