@@ -5,6 +5,7 @@ using Netcd.Backup.Recording;
 using Netcd.Backup.Restoring;
 using Netcd.Backup.Stores;
 using Netcd.Offline;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Runs;
@@ -67,13 +68,23 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
 
         SimMachine writer = cluster.Machines[0];
         byte[] put = new PutRequest { Key = ByteString.CopyFromUtf8("successor") }.ToByteArray();
+        long firstOwn = long.MaxValue;
         for (int i = 0; i < 4; i++)
         {
-            writer.Process!.After(TimeSpan.Zero, () => _ = writer.Member?.Kv.PutAsync(put));
+            writer.Process!.After(TimeSpan.Zero, () => _ = PutAsync());
             time.TryRun(static () => false, Second);
         }
 
-        Judge(before, origin?.Copy.Revision ?? 1);
+        Judge(before, origin?.Copy.Revision ?? 1, firstOwn);
+
+        async Task PutAsync()
+        {
+            if (writer.Member is { } member && await member.Kv.PutAsync(put) is var result)
+            {
+                old.Trace.Line("backup", $"the successor's put returns {result.Error}");
+                firstOwn = result.Error == EtcdError.None ? Math.Min(firstOwn, result.Revision) : firstOwn;
+            }
+        }
     }
 
     private void Restore(SimMachine machine, Chain chain)
@@ -98,7 +109,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         machine.Disk.ReplaceWith(disk);
     }
 
-    private void Judge(Chain[] before, long shared)
+    private void Judge(Chain[] before, long shared, long firstOwn)
     {
         var catalog = BackupCatalog.Read(_archive.Store);
         ILookup<bool, Chain> chains = catalog.Chains.ToLookup(chain => before.Any(b => b.Timeline == chain.Timeline));
@@ -116,7 +127,8 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
             old.Violations.Add("lost history is kept", "the cluster that started over has no backup under the same ID");
         }
 
-        foreach (Chain chain in chains[false].Where(chain => chain.LastRevision > shared))
+        // Until the successor's first write, the same leases can expire in both histories, which then still agree.
+        foreach (Chain chain in chains[false].Where(chain => chain.LastRevision >= firstOwn))
         {
             long revision = chain.LastRevision;
             bool isShared = chains[true].Any(c => c.Copy.Revision <= revision && revision <= c.LastRevision);

@@ -167,7 +167,22 @@ public sealed class ReleaseJudge(SimCluster cluster)
         _settledAt = isSettled ? Math.Min(_settledAt, cluster.Schedule.Now) : long.MaxValue;
         if (_lastOldForm == 0 && isSettled && cluster.Schedule.Now - _settledAt > Grace.Ticks)
         {
-            _lastOldForm = cluster.Machines.Max(static m => m.Member?.Raft.CommitIndex ?? 0);
+            _lastOldForm = cluster.Machines.Max(LastEarlyEntryOf);
+        }
+    }
+
+    /// <summary>On a congested link, an announcement from before the rise can still be waiting for its commit.</summary>
+    private static ulong LastEarlyEntryOf(SimMachine machine)
+    {
+        ulong commit = machine.Member?.Raft.CommitIndex ?? 0;
+        try
+        {
+            return commit == 0 ? 0 : Math.Max(commit, StoredLog.Read(machine.Disk.Clone(), ulong.MaxValue).OldForm);
+        }
+        catch (Exception e) when (e is WalException or IOException)
+        {
+            // The run has damaged or deleted this log.
+            return commit;
         }
     }
 
