@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Core.Api;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Calls;
@@ -42,10 +43,15 @@ internal sealed class RequestScreen(CallAdmission admission, KvApi kv)
             return;
         }
 
-        if (kv.NeedsIntactMember(entry, CallKinds.SpanOf(request)))
+        if (entry != InternalRequestKind.None && kv.Store.Backend.Damage.IsFound)
         {
-            admission.Refusals.Refuse(call, MemberRefusals.Repairing);
-            return;
+            // The check reads the pages that the request needs.
+            await DiskWait.LeaveServingThread();
+            if (kv.NeedsIntactMember(entry, CallKinds.SpanOf(request)))
+            {
+                admission.Refusals.Refuse(call, MemberRefusals.Repairing);
+                return;
+            }
         }
 
         await handler(call, request);
