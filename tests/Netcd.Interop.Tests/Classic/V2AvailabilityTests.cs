@@ -33,10 +33,13 @@ public sealed partial class V2AvailabilityTests
                 var time = Stopwatch.StartNew();
                 string[] words = request.Split(' ');
                 (int status, string body) = await call.SendAsync(words[0], follower.ClientUrl + words[1], words[0] is "PUT" or "POST" ? "value=x" : null);
-                string cause = words[0] == "GET" ? "etcdserver: (request timed out|leader changed)" : "etcdserver: request timed out";
+
+                // A request that arrives after the member has lost its leader is refused when no election succeeds.
+                string cause = $"(etcdserver: (request timed out{(words[0] == "GET" ? "|leader changed" : "")})|.*no leader)";
                 Assert.Equal(500, status);
                 Assert.Matches($"^{{\"errorCode\":300,\"message\":\"Raft Internal Error\",\"cause\":\"{cause}", body);
-                Assert.True(words[0] == "GET" || time.Elapsed > TimeSpan.FromSeconds(3), $"{request}: {time.Elapsed}");
+                bool hasTimedOut = words[0] != "GET" && body.Contains("timed out", StringComparison.Ordinal);
+                Assert.True(!hasTimedOut || time.Elapsed > TimeSpan.FromSeconds(3), $"{request}: {time.Elapsed}");
             }));
             Assert.Contains("\"value\":\"199\"", (await call.SendAsync("GET", follower.ClientUrl + "/v2/keys/own")).Body, StringComparison.Ordinal);
             (int code, string error) = await call.SendAsync("GET", follower.ClientUrl + "/v1/leader");
