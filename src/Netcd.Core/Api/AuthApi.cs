@@ -7,6 +7,7 @@ using Netcd.Core.Mvcc;
 using Netcd.Core.Proposals;
 using Netcd.Core.Requests;
 using Netcd.Core.Scheduling;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Internal;
@@ -327,6 +328,7 @@ public sealed class AuthApi
 
             // Saving the snapshot that rescues the data needs a login, but the log may take no more entries. The
             // apply loop changes tokens under the same lock.
+            await DiskWait.LeaveServingThread();
             lock (_mvcc.Backend.Gate)
             {
                 string assigned = _tokens.Assign(user, _tokens.NewSeed(), index: 0);

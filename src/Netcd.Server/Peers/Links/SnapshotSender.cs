@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Netcd.Core.Peers;
 using Netcd.Network.Peers;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -96,6 +97,7 @@ internal sealed class SnapshotSender(LinkContext context)
         string? id = snapshot.Database.Size < ResumableBytes ? null : Guid.NewGuid().ToString("N");
         if (id is not null && snapshot.KeyIndex is not null && await AcceptsKeyIndexAsync(url, id))
         {
+            await DiskWait.LeaveServingThread();
             snapshot.IncludeKeyIndex();
         }
 
