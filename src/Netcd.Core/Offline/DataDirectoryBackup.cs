@@ -47,43 +47,23 @@ public sealed class DataDirectoryBackup(BackupOptions options, IDisk disk, TimeP
         RaftSnapshot? snapshot = SnapshotDirectory.FindNewest(disk, options.DataDirectory + "/member/snap", marks);
         WalContent content = WalReader.ReadAll(disk, options.SourceWal, snapshot is null ? default : new(snapshot.Index, snapshot.Term), log);
 
-        string member = options.BackupDirectory + "/member";
-        bool hasWalDirectory = options.BackupWalDirectory.Length > 0;
-        string unfinished = member + UnfinishedSuffix;
-        string wal = hasWalDirectory ? Path.TrimEndingDirectorySeparator(options.BackupWalDirectory) + UnfinishedSuffix : unfinished + "/wal";
-        disk.CreateDurableDirectory(DiskExtensions.ParentOf(unfinished));
-        using var only = OutputLock.Take(disk, unfinished);
+        disk.CreateDurableDirectory(options.BackupDirectory);
+        using var output = new MemberOutput(disk, options.BackupDirectory, UnfinishedSuffix);
 
         // Another backup may have finished while the source was being read.
         CheckPlaces();
-        disk.DeleteDirectory(unfinished);
-        disk.DeleteDirectory(wal);
-        try
+        string snap = output.BeginSnap();
+        V2Store v2 = LoadWithoutMembers(snapshot);
+        WriteDatabase(snap + "/db", source, snapshot, content.State, v2, progress);
+        if (snapshot is not null)
         {
-            string snap = unfinished + "/snap";
-            disk.CreateDurableDirectory(snap);
-            V2Store v2 = LoadWithoutMembers(snapshot);
-            WriteDatabase(snap + "/db", source, snapshot, content.State, v2, progress);
-            if (snapshot is not null)
-            {
-                new SnapshotDirectory(disk, snap, clock, log).Save(snapshot with { ConfState = _identity.ConfState, Data = v2.Save() });
-            }
-
-            WriteLog(wal, snapshot, content);
-            disk.SyncDirectory(snap);
-            if (hasWalDirectory)
-            {
-                Publish(wal, options.BackupWalDirectory);
-            }
-
-            Publish(unfinished, member);
+            new SnapshotDirectory(disk, snap, clock, log)
+                .Save(snapshot with { ConfState = _identity.ConfState, Data = v2.Save() });
         }
-        catch
-        {
-            disk.DeleteDirectory(unfinished);
-            disk.DeleteDirectory(wal);
-            throw;
-        }
+
+        WriteLog(output.BeginWal(options.BackupWalDirectory), snapshot, content);
+        disk.SyncDirectory(snap);
+        output.Publish();
     }
 
     private void CheckPlaces()
@@ -98,19 +78,11 @@ public sealed class DataDirectoryBackup(BackupOptions options, IDisk disk, TimeP
 
         foreach (string place in (string[])[options.BackupDirectory + "/member/snap", options.BackupDirectory + "/member", options.TargetWal])
         {
-            if (disk.List(place) is { Count: > 0 } names)
+            if (MemberOutput.ListFinished(disk, place, "wal", UnfinishedSuffix) is { Length: > 0 } names)
             {
                 throw new OfflineException($"expected \"{place}\" to be empty, got [{string.Join(' ', names.Select(static name => $"\"{name}\""))}]");
             }
         }
-    }
-
-    private void Publish(string from, string to)
-    {
-        to = Path.TrimEndingDirectorySeparator(to);
-        disk.DeleteDirectory(to);
-        disk.Rename(from, to);
-        disk.SyncDirectory(DiskExtensions.ParentOf(to));
     }
 
     private V2Store LoadWithoutMembers(RaftSnapshot? snapshot)

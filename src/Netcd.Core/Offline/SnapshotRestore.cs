@@ -24,8 +24,6 @@ namespace Netcd.Offline;
 public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, TimeProvider clock, ILog log)
 {
     private const string UnfinishedSuffix = ".restoring";
-    private const string Unfinished = "/member" + UnfinishedSuffix;
-    private const string UnfinishedWal = "wal" + UnfinishedSuffix;
 
     /// <summary>How many members the new cluster has.</summary>
     /// <exception cref="OfflineException">The settings make no sense.</exception>
@@ -76,11 +74,11 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         try
         {
             disk.CreateDurableDirectory(DataDirectory);
-            using var only = OutputLock.Take(disk, DataDirectory + Unfinished);
+            using var output = new MemberOutput(disk, DataDirectory, UnfinishedSuffix);
 
             // Another restore may have finished since the first check.
             CheckTargets();
-            Restore(writeDatabase);
+            Restore(output, writeDatabase);
         }
         catch
         {
@@ -93,51 +91,19 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
         }
     }
 
-    /// <summary>A directory that exists may be a mount point, so only its content is built and renamed.</summary>
-    private void Restore(Func<string, string> writeDatabase)
+    private void Restore(MemberOutput output, Func<string, string> writeDatabase)
     {
-        string member = DataDirectory + Unfinished;
-        bool hasWalDirectory = options.WalDirectory.Length > 0;
-        bool keepsWalDirectory = hasWalDirectory && disk.DirectoryExists(WalDirectory);
-        string wal = keepsWalDirectory ? $"{WalDirectory}/{UnfinishedWal}"
-            : hasWalDirectory ? WalDirectory + UnfinishedSuffix
-            : member + "/wal";
         LogField[] places =
         [
-            ("path", options.SnapshotPath), ("wal-dir", hasWalDirectory ? WalDirectory : DataDirectory + "/member/wal"), ("data-dir", DataDirectory), ("snap-dir", DataDirectory + "/member/snap"),
+            ("path", options.SnapshotPath),
+            ("wal-dir", WalDirectory.Length > 0 ? WalDirectory : DataDirectory + "/member/wal"),
+            ("data-dir", DataDirectory),
+            ("snap-dir", DataDirectory + "/member/snap"),
         ];
         log.Info("restoring snapshot", places);
-        disk.DeleteDirectory(member);
-        disk.DeleteDirectory(wal);
-        try
-        {
-            Build(member + "/snap", wal, writeDatabase);
-            if (keepsWalDirectory)
-            {
-                string segment = disk.List(wal).Single(static name => name.EndsWith(".wal", StringComparison.Ordinal));
-                Publish($"{wal}/{segment}", $"{WalDirectory}/{segment}");
-                disk.DeleteDirectory(wal);
-            }
-            else if (hasWalDirectory)
-            {
-                Publish(wal, WalDirectory);
-            }
-
-            Publish(member, DataDirectory + "/member");
-            log.Info("restored snapshot", places);
-        }
-        catch
-        {
-            disk.DeleteDirectory(member);
-            disk.DeleteDirectory(wal);
-            throw;
-        }
-    }
-
-    private void Publish(string from, string to)
-    {
-        disk.Rename(from, to);
-        disk.SyncDirectory(DiskExtensions.ParentOf(to));
+        Build(output, writeDatabase);
+        output.Publish();
+        log.Info("restored snapshot", places);
     }
 
     private ImmutableArray<Member> FormCluster(string state = "")
@@ -174,30 +140,27 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
     private void CheckTargets()
     {
         if (disk.FileExists(DataDirectory)
-            || disk.ListContent(DataDirectory)
-                .Any(static name => "/" + name is not (Unfinished or Unfinished + OutputLock.Suffix)))
+            || MemberOutput.ListFinished(disk, DataDirectory, "member", UnfinishedSuffix).Length > 0)
         {
             throw new OfflineException($"data-dir \"{DataDirectory}\" not empty or could not be read");
         }
 
-        // Unlike etcd, this accepts an empty directory, because a mount point always exists.
-        if (options.WalDirectory.Length > 0 && (disk.FileExists(WalDirectory)
-            || disk.ListContent(WalDirectory).Any(static name => name != UnfinishedWal)))
+        if (options.WalDirectory.Length > 0)
         {
-            throw new OfflineException($"wal-dir \"{options.WalDirectory}\" exists");
+            MemberOutput.RequireUnusedWal(disk, options.WalDirectory, UnfinishedSuffix);
         }
     }
 
-    private void Build(string snap, string wal, Func<string, string> writeDatabase)
+    private void Build(MemberOutput output, Func<string, string> writeDatabase)
     {
-        disk.CreateDurableDirectory(snap);
+        string snap = output.BeginSnap();
         ImmutableArray<Member> members = FormCluster(writeDatabase(snap + "/db"));
         Member self = members.First(m => m.Name == options.Name);
         var v2 = new V2Store();
         var membership = new ClusterMembership(self.Id, MemberIds.ComputeCluster([.. members.Select(static m => m.Id)]), EtcdRelease.Newest, v2, log);
         MembershipChange[] additions = [.. members.Select(MembershipChange.Add)];
         WriteDatabase(snap + "/db", membership, additions);
-        FoundingLog.Write(disk, clock, wal, snap, membership, additions, v2, log);
+        FoundingLog.Write(disk, clock, output.BeginWal(options.WalDirectory), snap, membership, additions, v2, log);
     }
 
     private void WriteDatabase(string path, ClusterMembership membership, MembershipChange[] additions)
