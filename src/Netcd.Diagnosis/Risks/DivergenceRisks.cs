@@ -33,7 +33,8 @@ internal static class DivergenceRisks
             $"{member.Name} keeps a database that had different keys",
             $"It is {kept.Path} ({Amounts.OfBytes(kept.Bytes)}), and may have the only copy of some writes. On that "
             + "member's machine, the following command compares it with the cluster. To bring back the missing keys, "
-            + "repeat the import without --dry-run and --overwrite. If it is the majority that lost writes, as after a "
+            + "repeat the import without --dry-run and --overwrite. A key whose lease the cluster lacks also needs "
+            + "--include-expired, which makes it permanent. If it is the majority that lost writes, as after a "
             + $"rollback, restore all members with `etcdutl snapshot restore {file} --skip-hash-check`. This finding "
             + "stays until you move the file to other storage.",
             $"etcdctl export --from {file} > kept.jsonl && etcdctl import --dry-run --overwrite kept.jsonl",
