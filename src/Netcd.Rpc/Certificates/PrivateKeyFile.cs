@@ -30,7 +30,8 @@ internal static class PrivateKeyFile
     /// <exception cref="CryptographicException">The file does not have that key.</exception>
     public static X509Certificate2 Join(X509Certificate2 certificate, PemFile file)
     {
-        string problem = "tls: failed to parse private key (it must be RSA or ECDSA, in PKCS #1, PKCS #8 or SEC 1)";
+        string problem =
+            "tls: failed to parse private key (it must be ECDSA, or RSA with two primes, in PKCS #1, PKCS #8 or SEC 1)";
         foreach (byte[] encoded in KeysOf(file))
         {
             using AsymmetricAlgorithm? key = Import(encoded);
