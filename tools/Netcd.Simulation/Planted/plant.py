@@ -25,7 +25,6 @@ from bugs import BUGS  # noqa: E402
 from planting import apply_edits, build, copy_sources, find_misfits  # noqa: E402
 from races import RACES  # noqa: E402
 
-PROJECTS = ["Netcd.Core", "Netcd.Storage", "Netcd.Raft"]  # Offline and Backup see the switch of Core.
 RESULTS = pathlib.Path(__file__).resolve().with_name("results.md")
 INTRODUCTION = """# Planted bugs
 
@@ -38,7 +37,7 @@ issue or pull request in etcd's repository about the same kind of bug.
 
 def plant(copy: pathlib.Path) -> None:
     copy_sources(copy, ["tools/Netcd.Simulation", "tests/support"])
-    apply_edits(copy, BUGS, PROJECTS)
+    apply_edits(copy, BUGS)
     # The assertions of consensus would stop many bugs early, which would leave the simulator's own checks untested.
     for path in (copy / "src/Netcd.Core/Consensus").glob("*.cs"):
         path.write_text(path.read_text().replace("Invariant.That(", "global::Netcd.PlantedBug.Ignore("))

@@ -54,7 +54,7 @@ def main() -> int:
 
     shutil.rmtree(COPY, ignore_errors=True)
     copy_sources(COPY, [PROJECT, "tests/support"])
-    apply_edits(COPY, RACES, ["Netcd.Core", "Netcd.CommandLine"])
+    apply_edits(COPY, RACES)
     program = build(COPY / PROJECT)
     caught = sum(catch(program, race) for race in races)
     print(f"threads: {caught} of {len(races)} planted races caught")

@@ -47,8 +47,8 @@ def copy_sources(copy: pathlib.Path, directories: list[str]) -> None:
         shutil.copy(file, copy / file.name)
 
 
-def apply_edits(copy: pathlib.Path, bugs: list[Bug], projects: list[str]) -> None:
-    """Plants the bugs, and adds their switch to the projects."""
+def apply_edits(copy: pathlib.Path, bugs: list[Bug]) -> None:
+    """Plants the bugs, and adds their switch to each project that has one."""
     for name, _, _, edits in bugs:
         for file, find, replacement in edits:
             path = copy / "src" / file
@@ -56,8 +56,7 @@ def apply_edits(copy: pathlib.Path, bugs: list[Bug], projects: list[str]) -> Non
             if text.count(find) != 1:
                 sys.exit(f"{name}: {file} does not contain exactly once: {find}")
             path.write_text(text.replace(find, replacement.replace("$BUG", f'global::Netcd.PlantedBug.Is("{name}")')))
-    for project in projects:
-        (copy / "src" / project / "PlantedBug.cs").write_text(SWITCH)
+            (copy / "src" / file.split("/")[0] / "PlantedBug.cs").write_text(SWITCH)
 
 
 def build(project: pathlib.Path) -> pathlib.Path:

@@ -25,6 +25,6 @@ BUGS: list[Bug] = [
 if __name__ == "__main__":
     copy = pathlib.Path(sys.argv[1])
     copy_sources(copy, [])
-    apply_edits(copy, BUGS, ["Netcd.Core"])
+    apply_edits(copy, BUGS)
     build(copy / "src/etcdutl")
     (copy / "bugs").write_text("".join(f"{name}\n" for name, *_ in BUGS))
