@@ -30,8 +30,7 @@ internal static class PrivateKeyFile
     /// <exception cref="CryptographicException">The file does not have that key.</exception>
     public static X509Certificate2 Join(X509Certificate2 certificate, PemFile file)
     {
-        string problem =
-            "tls: failed to parse private key (it must be ECDSA, or RSA with two primes, in PKCS #1, PKCS #8 or SEC 1)";
+        string problem = "tls: failed to parse private key (it must be RSA or ECDSA, in PKCS #1, PKCS #8 or SEC 1)";
         foreach (byte[] encoded in KeysOf(file))
         {
             using AsymmetricAlgorithm? key = Import(encoded);
@@ -62,10 +61,16 @@ internal static class PrivateKeyFile
     /// <summary>Reads an RSA or ECDSA key in PKCS #1, PKCS #8 or SEC 1. Returns null for anything else.</summary>
     public static AsymmetricAlgorithm? Import(byte[] der) =>
         Import(ECDsa.Create(), key => key.ImportPkcs8PrivateKey(der, out _))
-        ?? Import(RSA.Create(), key => key.ImportPkcs8PrivateKey(der, out _))
-        ?? Import(RSA.Create(), key => key.ImportRSAPrivateKey(der, out _))
+        ?? Import(CreateRsa(), key => key.ImportPkcs8PrivateKey(der, out _))
+        ?? Import(CreateRsa(), key => key.ImportRSAPrivateKey(der, out _))
         ?? Import(ECDsa.Create(), key => key.ImportECPrivateKey(der, out _))
         ?? Import(ECDsa.Create(), key => key.ImportParameters(ReadUnevenKey(der)));
+
+    /// <summary>
+    /// A certificate shares the handle of an <see cref="RSAOpenSsl"/>. It copies any other key through
+    /// <see cref="RSAParameters"/>, which cannot hold the third prime that Go and OpenSSL accept.
+    /// </summary>
+    private static RSA CreateRsa() => OperatingSystem.IsLinux() ? new RSAOpenSsl() : RSA.Create();
 
     /// <summary>
     /// Reads an EC key (RFC 5915) whose secret is not exactly as long as its curve requires. GnuTLS writes it like a

@@ -50,6 +50,7 @@ public sealed class GeneratedKeyTests : IDisposable
 
     [ExtendedTheory]
     [InlineData("openssl", "rsa:2048")]
+    [InlineData("openssl", "rsa:2048 -pkeyopt rsa_keygen_primes:3")]
     [InlineData("openssl", "ec -pkeyopt ec_paramgen_curve:P-256")]
     [InlineData("openssl", "ec -pkeyopt ec_paramgen_curve:P-384")]
     [InlineData("openssl", "ec -pkeyopt ec_paramgen_curve:P-521")]
