@@ -75,6 +75,8 @@ internal static class QuorumDrills
             await cluster.RunAsync("for m in a b; do cp -a out/$m/data $m.image; done");
             await StartAsync("abc");
             await cluster.RunAsync(
+                "etcdctl put /leased-on-c saved --lease $(etcdctl lease grant 3600 | cut -d ' ' -f 2)");
+            await cluster.RunAsync(
                 $"etcdctl put /only-on-c saved && etcdctl --endpoints={cluster.ClientUrl('c')} put /synced x");
             long lostTerm = await TermAsync('c');
             await cluster.KillAsync("abc");
@@ -107,6 +109,9 @@ internal static class QuorumDrills
         Assert.Contains("/only-on-c", await cluster.RunAsync(doctor.Command("export --from") + " || test $? = 1"));
         await cluster.RunAsync(
             "grep -E 'export|only-on-c' kept.jsonl | etcdctl import - && etcdctl get /only-on-c | grep saved");
+        Assert.Contains("--include-expired", doctor.Text);
+        await cluster.RunAsync("grep -E 'export|leased-on-c' kept.jsonl | etcdctl import --include-expired -");
+        Assert.Contains("saved", await cluster.RunAsync("etcdctl get /leased-on-c"));
         await cluster.RunAsync($"{doctor.Command("snapshot restore")} --data-dir restored");
         await cluster.RunAsync("mv out/c/data/divergent/* .");
 
