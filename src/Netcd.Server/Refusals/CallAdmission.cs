@@ -74,11 +74,11 @@ internal sealed class CallAdmission(ClusterApi cluster, TimeProvider clock)
 
     /// <summary>
     /// Fails a call that asks for a leader. The Go client gives up on etcd's error, so it is first sent elsewhere,
-    /// except for the calls that it takes elsewhere after any error.
+    /// except for a lease stream, which it takes elsewhere after any error.
     /// </summary>
     public void ReportNoLeader(RpcCall call)
     {
-        bool movesOn = call.Method.Path == CallKinds.KeepAlive || CallRefusals.IsOldLogin(call);
+        bool movesOn = call.Method.Path == CallKinds.KeepAlive;
         if (movesOn || !CallRefusals.IsOfGoClient(call) || !Refusals.TryRefuse(call, MemberRefusals.NoLeader))
         {
             _errors.Fail(call, EtcdError.NoLeader);

@@ -1,4 +1,3 @@
-using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -23,13 +22,6 @@ internal sealed class CallRefusals(TimeProvider clock)
     public static bool IsOfGoClient(RpcCall call) =>
         call.GetMetadata("user-agent")?.Contains("grpc-go/", StringComparison.Ordinal) == true;
 
-    /// <summary>
-    /// Returns whether a call is a login of a Go client before 3.5. It logs in over a connection of its own, and tries
-    /// the next endpoint only after an error that it does not repeat.
-    /// </summary>
-    public static bool IsOldLogin(RpcCall call) => CallKinds.Of(call.Method) == ClientCalls.Logins
-        && call.GetMetadata("client-api-version") is null or "3.3" or "3.4" && IsOfGoClient(call);
-
     /// <summary>Refuses a call.</summary>
     /// <param name="call">A call whose handler has not run.</param>
     /// <param name="reason">The message, unless the client needs another one to repeat the call.</param>
@@ -48,7 +40,7 @@ internal sealed class CallRefusals(TimeProvider clock)
     /// <returns>False if the caller must treat the call as etcd would.</returns>
     public bool TryRefuse(RpcCall call, string reason)
     {
-        if (!IsOldLogin(call) && Add(CallKinds.RequiresLeader(call) ? _insistingOnLeader : _insisting, call))
+        if (Add(CallKinds.RequiresLeader(call) ? _insistingOnLeader : _insisting, call))
         {
             return false;
         }
@@ -61,7 +53,7 @@ internal sealed class CallRefusals(TimeProvider clock)
     {
         // The Go client repeats ranges and streams after any message, and reports the last one.
         bool needsUnsent = call.Method is { Kind: RpcMethodKind.Unary, Path: not CallKinds.Range }
-            && IsOfGoClient(call) && !IsOldLogin(call);
+            && IsOfGoClient(call);
         call.Fail(RpcStatusCode.Unavailable, needsUnsent ? MemberRefusals.Unsent : reason);
     }
 

@@ -73,6 +73,8 @@ public sealed class OperatorAtSickMemberTests
 
             Assert.Equal(0, alone.Run(["snapshot", "save", folder["db"], .. login]).ExitCode);
             Assert.Contains(fault, alone.Run(["get", "marked", .. login]).StderrText);
+            var older = new Ctl(RealEtcd.V34.Etcdctl, cluster.Victim.Process.Endpoint);
+            Assert.Equal(0, older.Run(["snapshot", "save", folder["older.db"], .. login]).ExitCode);
             for (int i = 0; i < 6; i++)
             {
                 Assert.Equal(0, all.Run(["put", "k", "v", .. login]).ExitCode);

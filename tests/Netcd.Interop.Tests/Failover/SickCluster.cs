@@ -18,7 +18,7 @@ internal sealed class SickCluster : IAsyncDisposable
 
     public ProcessCluster Processes { get; }
 
-    /// <summary>The first endpoint, which the JSON client and a login of the Go client try first.</summary>
+    /// <summary>The first endpoint, which the JSON client tries first.</summary>
     public ClusterMember Victim => Processes.Members[0];
 
     public string[] Urls => [.. Processes.Members.Select(static member => member.Process.ClientUrl)];

@@ -73,6 +73,25 @@ public sealed class SickMemberTests
         });
     }
 
+    /// <summary>Each login of the Go client of 3.4 opens new connections, and uses the first that is ready.</summary>
+    [ExtendedTheory]
+    [InlineData("CutOff")]
+    [InlineData("DirectoryLost")]
+    public async Task No_login_of_a_new_client_fails(string name)
+    {
+        const int Logins = 150;
+        await using SickCluster cluster = await SickCluster.StartAsync();
+        await cluster.Processes.RunAsync(async () =>
+        {
+            await Table[name].CauseAsync(cluster);
+            await cluster.ShowsAsync("/readyz", Table[name].Readiness!);
+
+            var log = new OperationLog();
+            await using var go = new GoClient(cluster.Urls, SickCluster.Password, log, $"-logins={Logins}");
+            await log.ExpectSuccessAsync(DateTimeOffset.MinValue, Logins, "login");
+        });
+    }
+
     [ExtendedFact]
     public async Task No_put_is_applied_twice_under_repeated_partitions()
     {

@@ -1,7 +1,7 @@
 // Command goclient uses a cluster through one long-lived client of etcd, as an unmodified application does.
 //
 // It prints one line for each operation: "ok" or "FAILED", the operation, its start in Unix milliseconds, and the ID
-// of the member or the error. With -puts, it only puts that many different keys, and then exits.
+// of the member or the error. With -puts or -logins, it only does that many of those, and then exits.
 package main
 
 import (
@@ -29,13 +29,21 @@ func main() {
 	endpoints := flag.String("endpoints", "", "the members, separated by commas")
 	password := flag.String("password", "", "the password of root")
 	puts := flag.Int64("puts", 0, "the number of keys to put (0 runs all operations until the program is killed)")
+	logins := flag.Int("logins", 0, "the number of new clients that each log in and open a watch")
 	flag.Parse()
-	client, err := clientv3.New(clientv3.Config{
+	config := clientv3.Config{
 		Endpoints:   strings.Split(*endpoints, ","),
 		DialTimeout: time.Minute,
 		Username:    "root",
 		Password:    *password,
-	})
+	}
+	if *logins > 0 {
+		for i := 0; i < *logins; i++ {
+			attempt("login", func(ctx context.Context) (uint64, error) { return logIn(ctx, config) })
+		}
+		return
+	}
+	client, err := clientv3.New(config)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -96,6 +104,20 @@ func put(ctx context.Context, client *clientv3.Client, key string) (uint64, erro
 	response, err := client.Put(ctx, key, "value")
 	if err != nil {
 		return 0, err
+	}
+	return response.Header.MemberId, nil
+}
+
+// logIn logs in twice: once for the new client, and once for its stream, which asks for a leader.
+func logIn(ctx context.Context, config clientv3.Config) (uint64, error) {
+	client, err := clientv3.New(config)
+	if err != nil {
+		return 0, err
+	}
+	defer client.Close()
+	response := <-client.Watch(clientv3.WithRequireLeader(ctx), "counter", clientv3.WithCreatedNotify())
+	if !response.Created {
+		return 0, fmt.Errorf("no watch: %v", response.Err())
 	}
 	return response.Header.MemberId, nil
 }
