@@ -55,18 +55,24 @@ public sealed class SystemOpenSslTests
             unset "${!AWS_@}"
             export AWS_ACCESS_KEY_ID=access AWS_SECRET_ACCESS_KEY=secret AWS_ENDPOINT_URL=http://127.0.0.1:9000
             unshare --net bash -ec '
-              trap "kill \$(jobs -p)" EXIT
+              trap "kill -9 \$(jobs -p)" EXIT
               ip link set lo up
+              touch s3.log recorder.log
               "$NETCD_RCLONE" serve s3 s3 --addr 127.0.0.1:9000 --auth-key access,secret 2>s3.log &
               until grep -q "Starting s3 server" s3.log; do kill -0 $!; sleep 0.05; done
               "$CTL" backup s3://bucket/prod 2>recorder.log &
-              until "$UTL" restore s3://bucket/prod --data-dir from-s3 2>/dev/null; do
+              until grep -q "saved a full backup" recorder.log; do
                 if grep -iE "warn|error" recorder.log; then exit 1; fi
-                sleep 0.1
-              done'
+                kill -0 $!
+                sleep 0.05
+              done
+              kill $!
+              wait $! || { cat recorder.log; exit 1; }
+              "$UTL" restore s3://bucket/prod --data-dir from-s3'
             ls from-s3
             """, SecureUrl);
 
+        Assert.Contains("Backed up to revision 2\n", output);
         Assert.EndsWith("member\n", output);
     }
 
