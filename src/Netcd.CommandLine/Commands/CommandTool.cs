@@ -119,7 +119,14 @@ public sealed class CommandTool<TContext>
         }
 
         string[] missing = [.. flags.Flags.Where(f => f.IsRequired && !flags.IsSet(f.Name)).Select(static f => $"\"{f.Name}\"").Order(StringComparer.Ordinal)];
-        return missing.Length == 0 ? "" : $"required flag(s) {string.Join(", ", missing)} not set";
+        if (missing.Length > 0)
+        {
+            return $"required flag(s) {string.Join(", ", missing)} not set";
+        }
+
+        // An unset variable in a script gives an empty path, which would otherwise refer to the root directory.
+        Flag? empty = flags.Flags.FirstOrDefault(f => f.IsRequired && !f.AcceptsEmpty && flags.Text(f.Name) == "");
+        return empty is null ? "" : $"--{empty.Name} must not be empty";
     }
 
     /// <summary>The text comes twice, as from etcd's tools: once with the advice, once as the last line.</summary>

@@ -21,6 +21,9 @@ public sealed record Flag(string Name, FlagKind Kind, string Default, string Hel
     /// <summary>Whether the command cannot do without it.</summary>
     public bool IsRequired { get; init; }
 
+    /// <summary>Whether a required flag may be empty, because its command reports that in the words of etcd.</summary>
+    internal bool AcceptsEmpty { get; init; }
+
     /// <summary>Whether it takes a value only after an equals sign, and keeps its default otherwise.</summary>
     internal bool IsValueOptional { get; init; }
 

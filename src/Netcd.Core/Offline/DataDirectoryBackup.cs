@@ -35,6 +35,7 @@ public sealed class DataDirectoryBackup(BackupOptions options, IDisk disk, TimeP
     /// <exception cref="IOException">A member has the directory open, or reading or writing failed. Nothing was changed.</exception>
     public void Run(Action<long, long>? progress = null)
     {
+        MemberOutput.RequireWalApart(options.BackupDirectory, options.BackupWalDirectory);
         CheckPlaces();
         string path = OfflineDatabase.PathIn(options.DataDirectory);
         if (options.WithV3)

@@ -46,6 +46,18 @@ internal sealed class MemberOutput : IDisposable
         }
     }
 
+    /// <summary>Refuses a WAL directory that the new data directory would be in. An empty name is accepted.</summary>
+    /// <exception cref="OfflineException">The WAL directory is the data directory or one of its parents.</exception>
+    public static void RequireWalApart(string dataDirectory, string walDirectory)
+    {
+        if (walDirectory.Length > 0 && dataDirectory.Length > 0 && PathBelow(walDirectory, dataDirectory) is not null)
+        {
+            throw new OfflineException(
+                $"the WAL directory \"{walDirectory}\" must not be or contain the new data directory "
+                + $"\"{dataDirectory}\"; give the WAL a directory of its own, or omit its flag");
+        }
+    }
+
     /// <summary>Replaces any leftovers with an empty temporary <c>snap</c> directory, and returns its path.</summary>
     public string BeginSnap()
     {
@@ -60,8 +72,7 @@ internal sealed class MemberOutput : IDisposable
     /// <exception cref="IOException">Another command is writing that directory, or the disk failed.</exception>
     public string BeginWal(string directory)
     {
-        string relative = directory.Length == 0 ? "wal" : Path.GetRelativePath(_member, directory);
-        if (!Path.IsPathRooted(relative) && relative.Split('/', '\\')[0] != "..")
+        if ((directory.Length == 0 ? "wal" : PathBelow(_member, directory)) is { } relative)
         {
             return $"{UnfinishedMember}/{Path.TrimEndingDirectorySeparator(relative)}";
         }
@@ -114,6 +125,13 @@ internal sealed class MemberOutput : IDisposable
                 _disk.DeleteDirectory(_wal.Unfinished);
             }
         }
+    }
+
+    /// <summary>Returns the path relative to the parent, or null if it is outside of the parent.</summary>
+    private static string? PathBelow(string parent, string path)
+    {
+        string relative = Path.GetRelativePath(parent, path);
+        return Path.IsPathRooted(relative) || relative.Split('/', '\\')[0] == ".." ? null : relative;
     }
 
     private void PublishWal(string from, string to)

@@ -69,6 +69,7 @@ public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, 
     {
         // Mistakes in the settings show before the long work.
         _ = FormCluster();
+        MemberOutput.RequireWalApart(DataDirectory, options.WalDirectory);
         CheckTargets();
         bool isNew = !disk.DirectoryExists(DataDirectory);
         try

@@ -60,8 +60,8 @@ internal static class DirectoryCommands
         [
             DataDirectory,
             WalDirectory,
-            Flag.Text(TargetVersion,
-                "etcd version to migrate to, 3.5 or later (for example, 3.6)") with { IsRequired = true },
+            Flag.Text(TargetVersion, "etcd version to migrate to, 3.5 or later (for example, 3.6)")
+                with { IsRequired = true, AcceptsEmpty = true },
             Flag.Switch("force", "set the storage version even if the data is not compatible with it"),
             Flag.Switch(AssumeCommitted, "treat the entry on which etcd 3.7 crashed in this directory as committed"),
         ],

@@ -13,6 +13,9 @@ public sealed class CommandLineTests
 
     [Theory]
     [InlineData(1, "Error: required flag(s) \"backup-dir\", \"data-dir\" not set\n", "backup")]
+    [InlineData(1, "Error: --backup-dir must not be empty\n", "backup", "--data-dir", "data", "--backup-dir", "")]
+    [InlineData(1, "Error: --data-dir must not be empty\n", "defrag", "--data-dir=")]
+    [InlineData(128, "Error: wrong target version format", "migrate", "--data-dir=data", "--target-version=")]
     [InlineData(1, "Error: required flag(s) \"data-dir\" not set\n", "snapshot", "restore", "file", "--emulated-version", "3.5")]
     [InlineData(128, "Error: snapshot restore requires exactly one argument\n", "snapshot", "restore")]
     [InlineData(1, "Error: unknown flag: --nope\n", "defrag", "--nope")]

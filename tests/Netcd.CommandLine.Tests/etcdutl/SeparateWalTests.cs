@@ -53,6 +53,7 @@ public sealed class SeparateWalTests
     [InlineData("restore", "new/wal")]
     [InlineData("restore", "new/member-wal")]
     [InlineData("restore", "volume/etcd/wal")]
+    [InlineData("restore", "ne")]
     [InlineData("backup", "new/member/wal")]
     [InlineData("backup", "new/wal")]
     public async Task The_WAL_directory_can_be_inside_or_outside_the_new_directory(string command, string wal)
@@ -63,6 +64,23 @@ public sealed class SeparateWalTests
 
         await VerifyAsync(folder, "new", wal);
         Assert.DoesNotContain(folder.Below(""), static name => name.EndsWith(".busy", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("restore", "new", "new")]
+    [InlineData("restore", "new/", "./new")]
+    [InlineData("restore", "volume/etcd/new", "volume")]
+    [InlineData("backup", "new", "new/")]
+    [InlineData("backup", "volume/new", "volume")]
+    public async Task A_WAL_directory_around_the_new_directory_is_refused(string command, string data, string wal)
+    {
+        using DataFolder folder = await PrepareAsync(walExists: false);
+        string[] before = folder.Below("");
+
+        var refusal = Assert.Throws<OfflineException>(() => Run(command, folder, data, wal));
+
+        Assert.Contains("must not be or contain the new data directory", refusal.Message);
+        Assert.Equal(before, folder.Below(""));
     }
 
     private static async Task<DataFolder> PrepareAsync(bool walExists)
