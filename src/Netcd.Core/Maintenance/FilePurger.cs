@@ -46,7 +46,8 @@ internal sealed class FilePurger(
         try
         {
             bool keepsOne = world.Buggify(BuggifyPoint.PurgeKeepsOne);
-            FilePurge.PurgeWal(world.Disk, files.WalPath, keepsOne ? 1 : options.MaxWals, log);
+            FilePurge.PurgeWalBefore(
+                world.Disk, files.WalPath, keepsOne ? 1 : options.MaxWals, files.Wal.FirstNeededSegment, log);
             (ulong term, ulong index) = snapshots.Durable;
             FilePurge.PurgeSnapshots(
                 world.Disk, files.SnapshotPath, keepsOne ? 1 : options.MaxSnapshots, term, index, log);

@@ -19,6 +19,14 @@ public static class FilePurge
         Purge(disk, directory, ".wal", keep, firstSpared: null, onlyUnlocked: true, log);
 
     /// <summary>
+    /// Deletes the oldest WAL segments whose number is below <paramref name="firstNeeded"/>, until only
+    /// <paramref name="keep"/> remain.
+    /// </summary>
+    /// <remarks>Locks alone do not protect the needed segments, because the WAL can be closed during a purge.</remarks>
+    internal static void PurgeWalBefore(IDisk disk, string directory, int keep, ulong firstNeeded, ILog log) =>
+        Purge(disk, directory, ".wal", keep, $"{firstNeeded:x16}", onlyUnlocked: true, log);
+
+    /// <summary>
     /// Deletes the oldest <c>.snap</c> and <c>.snap.db</c> files until only <paramref name="keep"/> of each kind
     /// remain. It always keeps the snapshot that a restart needs and all newer ones. A newer file may lack a mark in
     /// the WAL because of a crash, so it cannot replace that snapshot.

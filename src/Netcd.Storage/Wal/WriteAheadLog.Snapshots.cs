@@ -15,6 +15,9 @@ public sealed partial class WriteAheadLog
     /// </summary>
     public WalSnapshotMark DurableSnapshot => _durableSnapshot.Value;
 
+    /// <summary>The number of the oldest segment that a restart needs, also after a close. Thread-safe.</summary>
+    internal ulong FirstNeededSegment => Volatile.Read(ref _firstNeeded);
+
     /// <summary>
     /// Records that a snapshot was saved, and syncs that record and all earlier ones. The <c>.snap</c> file must
     /// already be durable.
@@ -65,7 +68,7 @@ public sealed partial class WriteAheadLog
         ulong tail = _namedTail.Name.Sequence;
         HashSet<ulong> present =
             [.. WalFileName.List(_disk, _directory, NullLog.Instance).Select(static name => name.Sequence)];
-        ulong needed = Volatile.Read(ref _firstNeeded);
+        ulong needed = FirstNeededSegment;
 
         // A start reads all segments to find the snapshots, so even the obsolete ones must not have a gap.
         for (ulong sequence = Math.Min(needed, present.Min()); sequence < tail; sequence++)
