@@ -28,12 +28,15 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
 
     private readonly ConcurrentQueue<Message> _requests = new();
     private int _inFlight;
+
+    // These do not count toward the limit, or a few quick transfers would stall every further one.
+    private int _recentlyArrived;
     private bool _isOpening;
     private BackendImage? _image;
     private byte[] _tree = [];
 
     /// <summary>Whether raft's log must not be compacted now. Thread-safe.</summary>
-    public bool IsInFlight => Volatile.Read(ref _inFlight) > 0;
+    public bool IsInFlight => Volatile.Read(ref _inFlight) > 0 || Volatile.Read(ref _recentlyArrived) > 0;
 
     /// <summary>The owner of the background tasks.</summary>
     internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
@@ -55,17 +58,17 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
     /// <summary>A snapshot arrived or failed: after a failure raft may compact at once. Thread-safe.</summary>
     public void OnReported(bool succeeded)
     {
-        if (!succeeded)
+        if (succeeded)
         {
-            Interlocked.Decrement(ref _inFlight);
-            return;
+            Interlocked.Increment(ref _recentlyArrived);
+            Tasks.Run("log retention after a snapshot", async stopping =>
+            {
+                await clock.DelayAsync(KeptAfterwards, stopping);
+                Interlocked.Decrement(ref _recentlyArrived);
+            });
         }
 
-        Tasks.Run("log retention after a snapshot", async stopping =>
-        {
-            await clock.DelayAsync(KeptAfterwards, stopping);
-            Interlocked.Decrement(ref _inFlight);
-        });
+        Interlocked.Decrement(ref _inFlight);
     }
 
     /// <summary>Ends the timers of a sender that is used without a member.</summary>
