@@ -54,6 +54,11 @@ public sealed class KnownSeedsTests
     [InlineData("wide-damage", 92097805, "a checker expected a member to catch up although every snapshot was damaged")]
     [InlineData("releases", 482931069, "a checker overlooked an upgrade in a snapshot that was not applied yet")]
     [InlineData("greedy", 1001978384, "a modest client was refused because a greedy one was spread over two queues")]
+    [InlineData("releases", 1232792036, "a purge that overlapped a stop deleted a WAL segment that was still needed")]
+    [InlineData("snapshot-index", 1232792026, "snapshots that had arrived still counted toward the limit")]
+    [InlineData("releases", 1232792095, "a checker expected an older member to inherit the version of a snapshot")]
+    [InlineData("greedy", 1232792077, "a checker overlooked that one upload can fill most of a simulated queue")]
+    [InlineData("availability", 1232792031, "a slow disk was not slow enough to be noticed before the verdict")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

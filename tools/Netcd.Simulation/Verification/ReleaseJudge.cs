@@ -147,7 +147,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
             MembershipView view = member.Membership.View;
             isSettled &= view.ClusterVersion >= V35;
             JudgeVersion(machine, seen, view);
-            JudgeAgreement(machine, member.AppliedIndex.Value, seen, view);
+            JudgeAgreement(machine, member, seen, view);
             seen.AboveOldFormSince = view.ClusterVersion >= V35 ? Math.Min(seen.AboveOldFormSince, cluster.Schedule.Now) : long.MaxValue;
             if (member.Storage.Current is { } stored && stored != seen.Storage)
             {
@@ -214,8 +214,10 @@ public sealed class ReleaseJudge(SimCluster cluster)
     }
 
     /// <summary>Members that applied the same entries stand at the same versions.</summary>
-    private void JudgeAgreement(SimMachine machine, ulong applied, MemberVersions seen, MembershipView view)
+    private void JudgeAgreement(SimMachine machine, EtcdMember member, MemberVersions seen, MembershipView view)
     {
+        ulong applied = member.AppliedIndex.Value;
+
         // What the database knew is repeated in memory first.
         if (applied < seen.Known || applied == seen.Compared)
         {
@@ -223,6 +225,15 @@ public sealed class ReleaseJudge(SimCluster cluster)
         }
 
         seen.Compared = applied;
+
+        // Like etcd 3.5, a member ignores a newer version that a restored cluster has only inherited from its snapshot.
+        // That version is not in the log yet, so the leader lowers it as in a downgrade.
+        if (view.ClusterVersion is null && MembershipReader.FromBackend(member.Backend).ClusterVersion > seen.Release)
+        {
+            _downgrades.UnionWith([EtcdVersion.MinCluster.ToString(), seen.Release.ToString()]);
+            return;
+        }
+
         string versions = $"{view.ClusterVersion}, {view.Downgrade}";
         if (!_byIndex.TryAdd(applied, (machine.Name, versions)) && _byIndex[applied] is var (other, known) && known != versions)
         {

@@ -123,7 +123,8 @@ internal sealed class AvailabilityWorkload(SimStage stage, Random random)
         _excused = _fault <= MinorityFault.Deafen ? victim : null;
 
         // A simulated sync includes whatever arrives while it waits, so an entry waits for a third of this on average.
-        TimeSpan sync = TimeSpan.FromMilliseconds(_fault == MinorityFault.SlowDisk ? 1500 : 900);
+        // With a faster disk, so many entries can be lucky that the leader sees too few slow ones before the verdict.
+        TimeSpan sync = TimeSpan.FromMilliseconds(_fault == MinorityFault.SlowDisk ? 2500 : 900);
         double slowness = sync / Cluster.Settings.SyncLatency;
         long end = Cluster.Schedule.Now + (VerdictAt - FaultAt).Ticks;
         SimNetwork network = Cluster.Network;

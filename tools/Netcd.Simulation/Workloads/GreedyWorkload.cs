@@ -100,10 +100,18 @@ internal sealed class GreedyWorkload(SimStage stage, Client pacer, int connectio
 
         foreach ((Flow flow, FlowCost cost) in scheduler.Totals.Ranked())
         {
-            if (cost.Refused > 0 && flow.Client != Name)
+            if (cost.Refused > 0 && flow.Client != Name && cost.Refused > UploadsOf(flow.Client, machine))
             {
                 stage.Cluster.Violations.Add("fairness", $"{machine.Name} refused {flow.Client}, which is not greedy");
             }
         }
     }
+
+    /// <summary>
+    /// Counts the large requests that a client has sent to a member. They may be refused, because a simulated queue is
+    /// so small that one waiting upload can make its client the heaviest.
+    /// </summary>
+    private int UploadsOf(string client, SimMachine machine) => stage.Record.Count(call =>
+        call.Client == client && call.Member.Name == machine.Name
+        && call.Request.CalculateSize() > SimCall.LargeRequest);
 }
