@@ -48,8 +48,8 @@ public sealed class ReleaseJudge(SimCluster cluster)
     internal void OnStarted(SimMachine machine, EtcdMember member)
     {
         EtcdVersion release = member.Membership.Release.Line;
-        bool knowsCluster = !machine.MustHeal
-            && MembershipReader.FromBackend(member.Backend).ClusterVersion > EtcdVersion.MinCluster;
+        EtcdVersion? inDatabase = machine.MustHeal ? null : MembershipReader.FromBackend(member.Backend).ClusterVersion;
+        bool knowsCluster = inDatabase > EtcdVersion.MinCluster;
         // A leader that was told to rise may have written so and ended before the others heard of it.
         if (machine.Options.Release is null && knowsCluster && release > _highest && _highest >= V35
             && StoredLog.Read(machine.Disk.Clone(), ulong.MaxValue).Versions.All(version => version < release))
@@ -66,6 +66,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
             Id = member.Membership.LocalId,
             TookOverAt = takesOver ? cluster.Schedule.Now : before?.TookOverAt ?? long.MinValue,
             IsLate = Newest > release,
+            InDatabase = inDatabase,
             Known = member.IsRepairing ? ulong.MaxValue : member.Backend.ConsistentIndex,
             Storage = member.Storage.Current,
         };
@@ -147,7 +148,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
             MembershipView view = member.Membership.View;
             isSettled &= view.ClusterVersion >= V35;
             JudgeVersion(machine, seen, view);
-            JudgeAgreement(machine, member, seen, view);
+            JudgeAgreement(machine, member.AppliedIndex.Value, seen, view);
             seen.AboveOldFormSince = view.ClusterVersion >= V35 ? Math.Min(seen.AboveOldFormSince, cluster.Schedule.Now) : long.MaxValue;
             if (member.Storage.Current is { } stored && stored != seen.Storage)
             {
@@ -214,10 +215,8 @@ public sealed class ReleaseJudge(SimCluster cluster)
     }
 
     /// <summary>Members that applied the same entries stand at the same versions.</summary>
-    private void JudgeAgreement(SimMachine machine, EtcdMember member, MemberVersions seen, MembershipView view)
+    private void JudgeAgreement(SimMachine machine, ulong applied, MemberVersions seen, MembershipView view)
     {
-        ulong applied = member.AppliedIndex.Value;
-
         // What the database knew is repeated in memory first.
         if (applied < seen.Known || applied == seen.Compared)
         {
@@ -228,7 +227,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
 
         // Like etcd 3.5, a member ignores a newer version that a restored cluster has only inherited from its snapshot.
         // That version is not in the log yet, so the leader lowers it as in a downgrade.
-        if (view.ClusterVersion is null && MembershipReader.FromBackend(member.Backend).ClusterVersion > seen.Release)
+        if (view.ClusterVersion is null && seen.InDatabase > seen.Release)
         {
             _downgrades.UnionWith([EtcdVersion.MinCluster.ToString(), seen.Release.ToString()]);
             return;
@@ -320,6 +319,9 @@ public sealed class ReleaseJudge(SimCluster cluster)
         public bool IsLate { get; init; }
 
         public ulong Id { get; init; }
+
+        /// <summary>The cluster version that its database had at the start.</summary>
+        public EtcdVersion? InDatabase { get; init; }
 
         /// <summary>Index of the last entry whose effects its database had at the start.</summary>
         public ulong Known { get; init; }
