@@ -78,7 +78,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
         // Who comes back with an older release may be too late, or meet a rise that was decided before. A member that was there all the time is never too old.
         MemberVersions? seen = _seen.GetValueOrDefault(machine.Index);
         bool isRight = seen is null || seen.IsLate || seen.TookOverAt + (2 * cluster.Settings.RequestLimit).Ticks > cluster.Schedule.Now
-            || (release < seen.Release && (Newest > release || seen.Storage > release || IsAhead(machine.Disk.Clone(), release)));
+            || (release < seen.Release && (Newest > release || seen.Storage > release || HasRisen(machine.Disk.Clone(), release)));
         if (!isRight)
         {
             cluster.Violations.Add("no member stops", $"{machine.Name} of {release.MajorMinor} has to stop: {reason}");
@@ -297,6 +297,10 @@ public sealed class ReleaseJudge(SimCluster cluster)
 
     /// <summary>Whether the newest cluster version of a log is above a release.</summary>
     private static bool IsAhead(MemoryDisk files, EtcdVersion release) => StoredLog.Read(files, ulong.MaxValue) is { Versions: [.., var last] } && last > release;
+
+    /// <summary>Like <see cref="IsAhead"/>, but also finds a rise that a snapshot has already covered.</summary>
+    private static bool HasRisen(MemoryDisk files, EtcdVersion release) =>
+        IsAhead(files, release) || StoredVersion.Read(files).Cluster > release;
 
     private string? Refusal(SimMachine machine, MemoryDisk files, EtcdRelease release)
     {
