@@ -60,6 +60,7 @@ public sealed class KnownSeedsTests
     [InlineData("greedy", 1232792077, "a checker overlooked that one upload can fill most of a simulated queue")]
     [InlineData("availability", 1232792031, "a slow disk was not slow enough to be noticed before the verdict")]
     [InlineData("releases", 956287757, "a checker overlooked an upgrade that a snapshot had covered")]
+    [InlineData("snapshot-index", 832106789, "a checker crashed while two members were restarting")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

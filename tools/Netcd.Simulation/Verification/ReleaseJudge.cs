@@ -121,7 +121,13 @@ public sealed class ReleaseJudge(SimCluster cluster)
             return true;
         }
 
-        EtcdVersion lowest = machines.Min(static m => m.IsOldest ? EtcdVersion.Cluster(3, 4) : m.Member?.Membership.Release.Line ?? default);
+        if (machines.Any(static m => m.Member is null))
+        {
+            return false;
+        }
+
+        EtcdVersion lowest =
+            machines.Min(static m => m.IsOldest ? EtcdVersion.Cluster(3, 4) : m.Member!.Membership.Release.Line);
         EtcdVersion stored = lowest < V35 ? V35 : lowest;
         return machines.All(m => m.Member is { } member
             && member.Membership.View is var view
