@@ -49,6 +49,21 @@ def check() -> int:
     return 1 if wrong else 0
 
 
+def require_control_passes(program: pathlib.Path, name: str, report: str) -> None:
+    """Exits if the seed that failed also fails without the planted bug, because it has then found another one."""
+    failed = re.search(r"^FAILED .*(--profile \S+ --seed \d+)", report, re.M)
+    if not failed:
+        sys.exit(report)
+    control = subprocess.run(
+        ["dotnet", str(program), *failed[1].split(), "--no-shrink"],
+        env={**os.environ, "NETCD_PLANTED_BUG": ""},
+        capture_output=True,
+        text=True,
+    )
+    if control.returncode != 0:
+        sys.exit(f"{failed[1]} also fails without the planted bug {name}:\n{control.stdout}{control.stderr}")
+
+
 def hunt(program: pathlib.Path, name: str, profiles: str, seeds: int, jobs: int, target: str):
     """The profile that found the bug, the seeds it took, the broken promise and the time; None when none did."""
     began = time.monotonic()
@@ -60,6 +75,8 @@ def hunt(program: pathlib.Path, name: str, profiles: str, seeds: int, jobs: int,
     failed = re.search(r"^FAILED (?:.*--profile )?(\S+) .*\n  (?:\[([^\]]+)\]|(hangs))", run.stdout, re.M)
     if not failed:
         sys.exit(run.stdout + run.stderr)
+    if target == "simulation":
+        require_control_passes(program, name, run.stdout)
     count = re.search(r"^(\d+) (?:seeds|runs),", run.stdout, re.M)
     return failed[1], count[1] if count else "?", failed[2] or failed[3], time.monotonic() - began
 
