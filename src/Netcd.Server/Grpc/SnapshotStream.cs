@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Netcd.Core.Backend;
 using Netcd.Network.Peers;
+using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Telemetry.Logging;
@@ -28,6 +29,8 @@ internal static class SnapshotStream
         var batch = new byte[ChunksPerFlush * ChunkBytes];
         for (long sent = 0; sent < image.Size;)
         {
+            // The image can be open before the handler awaits it, which leaves the handler on the socket thread.
+            await DiskWait.LeaveServingThread();
             int length = image.ReadAt(sent, batch);
             sha256.AppendData(batch, 0, length);
             for (int at = 0; at < length; at += ChunkBytes)
