@@ -1,15 +1,23 @@
+using System.Net;
 using System.Security.Cryptography;
 using Google.Protobuf;
+using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Protocol.Rpc;
+using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
+using Netcd.Rpc.Server;
+using Netcd.Server.Grpc;
 using Netcd.Server.Tests.Support;
+using Netcd.Server.World;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Tests.Grpc;
 
 /// <summary>The messages of <c>Maintenance/Snapshot</c>, which must be divided as etcd's are.</summary>
 public sealed class SnapshotStreamTests
 {
+    private const string SnapshotPath = "/etcdserverpb.Maintenance/Snapshot";
     private const int ChunkBytes = 32 << 10;
 
     [Theory]
@@ -24,7 +32,7 @@ public sealed class SnapshotStreamTests
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("key"), Value = ByteString.CopyFrom(value) };
         await server.Channel.UnaryAsync("/etcdserverpb.KV/Put", put, PutResponse.Parser);
 
-        List<SnapshotResponse> messages = await ReadSnapshotAsync(server);
+        List<SnapshotResponse> messages = await ReadSnapshotAsync(server.Channel);
 
         byte[] database = [.. messages[..^1].SelectMany(static message => message.Blob)];
         Assert.Equal(SHA256.HashData(database), messages[^1].Blob.ToByteArray());
@@ -38,9 +46,35 @@ public sealed class SnapshotStreamTests
         }
     }
 
-    private static async Task<List<SnapshotResponse>> ReadSnapshotAsync(RunningServer server)
+    // If the image is read on the socket thread, the check of disk waits ends the test process.
+    [Fact]
+    public async Task A_handler_that_is_still_on_a_socket_thread_leaves_it_to_read_the_image()
     {
-        await using RpcClientStream stream = server.Channel.OpenStream("/etcdserverpb.Maintenance/Snapshot");
+        await using RunningServer member = await RunningServer.StartAsync(EtcdRelease.Parse("3.6")!);
+        using BackendImage image = await member.Member.Backend.OpenImageAsync();
+        RpcServiceTable services = new RpcServiceTable().ServerStream(
+            SnapshotPath,
+            (call, _) => StartOnSocketThread(() => SnapshotStream.WriteAsync(call, image, "", NullLog.Instance)));
+        var listener = new RpcListener(new IPEndPoint(IPAddress.Loopback, 0)) { Services = services };
+        await using var server = new RpcServer(new RpcServerOptions { Listeners = { listener } });
+        await server.StartAsync();
+        using var channel = new RpcChannel(listener.BoundEndPoint!);
+
+        List<SnapshotResponse> messages = await ReadSnapshotAsync(channel);
+
+        Assert.Equal(image.Size, messages[..^1].Sum(static message => message.Blob.Length));
+    }
+
+    private static async ValueTask StartOnSocketThread(Func<ValueTask> handler)
+    {
+        var started = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        new Thread(() => started.SetResult(handler().AsTask())) { Name = ServingThreads.SocketThreadName }.Start();
+        await await started.Task;
+    }
+
+    private static async Task<List<SnapshotResponse>> ReadSnapshotAsync(RpcChannel channel)
+    {
+        await using RpcClientStream stream = channel.OpenStream(SnapshotPath);
         await stream.WriteAsync(new SnapshotRequest());
         stream.CompleteWrites();
         List<SnapshotResponse> messages = [];
