@@ -61,6 +61,20 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
         return AwaitMessage();
     }
 
+    /// <summary>Waits until the client has begun to send or the call is over, and takes nothing.</summary>
+    public async ValueTask WaitForFirstByteAsync()
+    {
+        try
+        {
+            ReadResult result = await stream.Input.ReadAsync();
+            stream.Input.AdvanceTo(result.Buffer.Start);
+        }
+        catch (Exception e) when (IsGone(e))
+        {
+            // A client that has left sends nothing more.
+        }
+    }
+
     /// <summary>The one message of a call without a request stream, if it has arrived.</summary>
     public bool TryReadSingle(out ReadOnlySequence<byte> request)
     {

@@ -65,6 +65,11 @@ public sealed partial class RpcCall
             FailWith(e);
         }
 
+        if (RefusalDelay > TimeSpan.Zero)
+        {
+            return EndRefusedAsync();
+        }
+
         End();
         return Task.CompletedTask;
     }
@@ -111,7 +116,7 @@ public sealed partial class RpcCall
         AdmittedTimestamp = _settings.Clock.GetTimestamp();
         if (!_status.IsOK)
         {
-            End();
+            await EndRefusedAsync();
         }
         else if (method.OneRequestHandler is { } handler)
         {
@@ -121,6 +126,18 @@ public sealed partial class RpcCall
         {
             await StartStream(method.StreamHandler!);
         }
+    }
+
+    private async Task EndRefusedAsync()
+    {
+        if (RefusalDelay > TimeSpan.Zero)
+        {
+            using ITimer limit = _settings.Clock.CreateTimer(
+                _ => _lifetime.Abort(_status), null, RefusalDelay, Timeout.InfiniteTimeSpan);
+            await _request.WaitForFirstByteAsync();
+        }
+
+        End();
     }
 
     private async Task StartStream(Func<RpcCall, ValueTask> handler)
@@ -242,6 +259,7 @@ public sealed partial class RpcCall
         _interceptors = method is null ? [] : _settings.Interceptors;
         _interceptorsStarted = 0;
         State = null;
+        RefusalDelay = TimeSpan.Zero;
         AdmittedTimestamp = StartTimestamp = _settings.Clock.GetTimestamp();
         _request.Reset();
         _response.Reset();

@@ -107,6 +107,12 @@ public sealed partial class RpcCall : IStreamHandler
     /// <summary>What the client shows of its login: the metadata <c>token</c>, else <c>authorization</c>; null when it sent neither.</summary>
     public string? Credentials => _stream.Head.Token ?? _stream.Head.Authorization;
 
+    /// <summary>
+    /// For how long at most the error of a refused stream waits until the client has begun to send. Set it only
+    /// together with an error that keeps the handler from running.
+    /// </summary>
+    internal TimeSpan RefusalDelay { get; set; }
+
     /// <summary>Metadata by lower-case name: the first value, or null when the client did not send it. Does not allocate.</summary>
     public string? GetMetadata(string name)
     {

@@ -14,6 +14,9 @@ internal sealed class CallRefusals(TimeProvider clock)
     /// <summary>This pause before each refusal makes the Go client's attempts last about seven seconds.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
+    // A session's stream sends nothing until a renewal is due, and should have moved to another member by then.
+    private static readonly TimeSpan FirstRenewalWait = TimeSpan.FromMilliseconds(250);
+
     private readonly ReturningCalls _stuck = new(TimeSpan.FromSeconds(1), clock);
     private readonly ReturningCalls _insisting = new(TimeSpan.FromMilliseconds(200), clock);
     private readonly ReturningCalls _insistingOnLeader = new(TimeSpan.FromMilliseconds(200), clock);
@@ -55,6 +58,12 @@ internal sealed class CallRefusals(TimeProvider clock)
         bool needsUnsent = call.Method is { Kind: RpcMethodKind.Unary, Path: not CallKinds.Range }
             && IsOfGoClient(call);
         call.Fail(RpcStatusCode.Unavailable, needsUnsent ? MemberRefusals.Unsent : reason);
+
+        // If the error arrives before KeepAliveOnce has sent its request, it sees only "EOF" and gives up.
+        if (call.Method.Path == CallKinds.KeepAlive && IsOfGoClient(call))
+        {
+            call.RefusalDelay = FirstRenewalWait;
+        }
     }
 
     private static bool Add(ReturningCalls calls, RpcCall call) => calls.Add(

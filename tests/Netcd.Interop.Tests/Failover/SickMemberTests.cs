@@ -92,6 +92,25 @@ public sealed class SickMemberTests
         });
     }
 
+    /// <summary>The Go client's <c>KeepAliveOnce</c> gives up if its stream is refused before it has sent.</summary>
+    [ExtendedTheory]
+    [InlineData("CutOff")]
+    [InlineData("DirectoryLost")]
+    public async Task No_single_renewal_fails(string name)
+    {
+        const int Renewals = 2000;
+        await using SickCluster cluster = await SickCluster.StartAsync();
+        await cluster.Processes.RunAsync(async () =>
+        {
+            await Table[name].CauseAsync(cluster);
+            await cluster.ShowsAsync("/readyz", Table[name].Readiness!);
+
+            var log = new OperationLog();
+            await using var go = new GoClient(cluster.Urls, SickCluster.Password, log, $"-renewals={Renewals}");
+            await log.ExpectSuccessAsync(DateTimeOffset.MinValue, Renewals, "renewal");
+        });
+    }
+
     [ExtendedFact]
     public async Task No_put_is_applied_twice_under_repeated_partitions()
     {

@@ -1,7 +1,7 @@
 // Command goclient uses a cluster through one long-lived client of etcd, as an unmodified application does.
 //
 // It prints one line for each operation: "ok" or "FAILED", the operation, its start in Unix milliseconds, and the ID
-// of the member or the error. With -puts or -logins, it only does that many of those, and then exits.
+// of the member or the error. With -puts, -logins or -renewals, it only does that many of those, and then exits.
 package main
 
 import (
@@ -19,10 +19,10 @@ import (
 )
 
 const (
-	timeout    = 5 * time.Second
-	pause      = 50 * time.Millisecond
-	leaseTTL   = 10
-	putWorkers = 8
+	timeout  = 5 * time.Second
+	pause    = 50 * time.Millisecond
+	leaseTTL = 10
+	workers  = 8
 )
 
 func main() {
@@ -30,6 +30,7 @@ func main() {
 	password := flag.String("password", "", "the password of root")
 	puts := flag.Int64("puts", 0, "the number of keys to put (0 runs all operations until the program is killed)")
 	logins := flag.Int("logins", 0, "the number of new clients that each log in and open a watch")
+	renewals := flag.Int64("renewals", 0, "the number of renewals, each of which opens a lease stream")
 	flag.Parse()
 	config := clientv3.Config{
 		Endpoints:   strings.Split(*endpoints, ","),
@@ -48,12 +49,22 @@ func main() {
 		log.Fatal(err)
 	}
 	if *puts > 0 {
-		putKeys(client, *puts)
+		inParallel("put", *puts, func(ctx context.Context, n int64) (uint64, error) {
+			return put(ctx, client, fmt.Sprint("keys/", n))
+		})
 		return
 	}
 	lease, err := client.Grant(context.Background(), leaseTTL)
 	if err != nil {
 		log.Fatal(err)
+	}
+	renew := func(ctx context.Context) (uint64, error) {
+		_, err := client.KeepAliveOnce(ctx, lease.ID)
+		return 0, err
+	}
+	if *renewals > 0 {
+		inParallel("renewal", *renewals, func(ctx context.Context, _ int64) (uint64, error) { return renew(ctx) })
+		return
 	}
 	go repeat("put", func(ctx context.Context) (uint64, error) { return put(ctx, client, "counter") })
 	go repeat("read", func(ctx context.Context) (uint64, error) {
@@ -63,10 +74,7 @@ func main() {
 		}
 		return response.Header.MemberId, nil
 	})
-	go repeat("renewal", func(ctx context.Context) (uint64, error) {
-		_, err := client.KeepAliveOnce(ctx, lease.ID)
-		return 0, err
-	})
+	go repeat("renewal", renew)
 	go repeat("new-watch", func(ctx context.Context) (uint64, error) { return watchOnce(ctx, client) })
 
 	// Each watcher has a stream of its own, so that every member gets some. Those of Kubernetes ask for a leader.
@@ -171,18 +179,18 @@ func keepSession(leases clientv3.Lease) {
 	repeat("session", func(context.Context) (uint64, error) { return 0, errors.New("the session is lost") })
 }
 
-func putKeys(client *clientv3.Client, count int64) {
+// inParallel attempts an operation once for each number from 1 to count.
+func inParallel(name string, count int64, operation func(context.Context, int64) (uint64, error)) {
 	var next int64
-	var workers sync.WaitGroup
-	for i := 0; i < putWorkers; i++ {
-		workers.Add(1)
+	var running sync.WaitGroup
+	for i := 0; i < workers; i++ {
+		running.Add(1)
 		go func() {
-			defer workers.Done()
+			defer running.Done()
 			for n := atomic.AddInt64(&next, 1); n <= count; n = atomic.AddInt64(&next, 1) {
-				key := fmt.Sprint("keys/", n)
-				attempt("put", func(ctx context.Context) (uint64, error) { return put(ctx, client, key) })
+				attempt(name, func(ctx context.Context) (uint64, error) { return operation(ctx, n) })
 			}
 		}()
 	}
-	workers.Wait()
+	running.Wait()
 }
