@@ -65,7 +65,8 @@ def gets_writes(members):
 
 
 def main():
-    members = Members("db", 3)
+    # With kubeadm's initial check, the divergent member would not start.
+    members = Members("db", 3, "--feature-gates=InitialCorruptCheck=false")
     api = ApiServer(*members.api_flags)
     members.etcdctl("put", "marked", "the right value")
     wait_until_used(members)

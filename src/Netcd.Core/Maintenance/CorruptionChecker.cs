@@ -29,8 +29,13 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
     {
         log.Info("starting initial corruption check", [LocalId, ("timeout", timeLimit)]);
         HashKvResult own = await HashAsync(0);
+
+        // Without a Raft snapshot, the membership is empty until the log is replayed, but the database has a copy.
+        MembershipView view = membership.View.Members.IsEmpty
+            ? await world.RunAsync("corruption check", () => MembershipReader.FromBackend(store.Backend))
+            : membership.View;
         int different = 0;
-        foreach ((Member peer, PeerResult<PeerHash> answer) in await AskAllAsync(own, cancellation))
+        foreach ((Member peer, PeerResult<PeerHash> answer) in await AskAllAsync(view, own, cancellation))
         {
             LogField[] fields = [LocalId, ("local-member-revision", own.HashRevision), ("local-member-compact-revision", own.CompactRevision), ("local-member-hash", own.Hash), ("remote-peer-id", MemberIds.ToText(peer.Id)), ("remote-peer-hash", answer.Value?.Hash), ("remote-peer-compact-revision", answer.Value?.CompactRevision), ("error", Problem(answer))];
             if (!answer.Succeeded)
@@ -182,9 +187,13 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
 
     private static string Problem(PeerResult<PeerHash> answer) => answer.IsAnswered ? answer.Error == EtcdError.None ? "" : answer.Error.Message() : answer.Reason;
 
-    private async Task<List<(Member Peer, PeerResult<PeerHash> Answer)>> AskAllAsync(HashKvResult own, CancellationToken cancellation)
+    private Task<List<(Member Peer, PeerResult<PeerHash> Answer)>> AskAllAsync(
+        HashKvResult own, CancellationToken cancellation) => AskAllAsync(membership.View, own, cancellation);
+
+    private async Task<List<(Member Peer, PeerResult<PeerHash> Answer)>> AskAllAsync(
+        MembershipView view, HashKvResult own, CancellationToken cancellation)
     {
-        ImmutableArray<Member> peers = membership.View.Members.RemoveAll(member => member.Id == membership.LocalId);
+        ImmutableArray<Member> peers = view.Members.RemoveAll(member => member.Id == membership.LocalId);
         PeerResult<PeerHash>[] answers = await Task.WhenAll(peers.Select(peer =>
             PeerSurvey.AskAsync(peer, url => calls.GetHashKvAsync(url, membership.ClusterId, own.HashRevision, timeLimit, cancellation))));
         return [.. peers.Zip(answers.Select(answer => answer.Select(Comparable)))];

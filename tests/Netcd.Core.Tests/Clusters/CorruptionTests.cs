@@ -48,17 +48,56 @@ public sealed class CorruptionTests
         Assert.Equal(EtcdError.Corrupt, cluster.Do(() => cluster.Leader!.PutAsync("k", "v")));
     }
 
-    [Fact]
-    public void A_member_whose_data_differs_is_found_before_it_starts()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_whose_data_differs_is_found_before_it_starts(bool hasSnapshot)
     {
-        TestCluster cluster = new TestCluster(33, 3, static o => o with { RepairsDatabase = false }).Start();
+        TestCluster cluster = StartForInitialCheck(hasSnapshot);
         TestMember wrong = cluster.Members.First(m => m != cluster.Leader);
-        Assert.Null(cluster.Do(() => cluster.Leader!.Member!.CheckCorruptionAsync(default)));
+        wrong.ChecksAtStart = true;
+
         Corrupt(cluster, wrong);
-        wrong.Stop();
-        wrong.Start();
-        cluster.Run(() => wrong.IsAnnounced);
-        Assert.Contains("found data inconsistency with peers", cluster.Do(() => wrong.Member!.CheckCorruptionAsync(default)), StringComparison.Ordinal);
+
+        Assert.Contains("found data inconsistency with peers", wrong.DifferenceAtStart, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_initial_check_accepts_a_member_that_is_behind_or_alone(bool hasSnapshot)
+    {
+        TestCluster cluster = StartForInitialCheck(hasSnapshot);
+        TestMember member = cluster.Members.First(m => m != cluster.Leader);
+        member.ChecksAtStart = true;
+        member.Crash();
+        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Leader!.PutAsync("k", "missed")));
+
+        member.Start();
+        cluster.Run(() => member.IsAnnounced);
+        Assert.Null(member.DifferenceAtStart);
+
+        foreach (TestMember each in cluster.Members)
+        {
+            each.Stop();
+        }
+
+        member.Start();
+        cluster.Run(() => member.Member is not null);
+        Assert.Null(member.DifferenceAtStart);
+    }
+
+    /// <summary>Without a Raft snapshot, a member knows no peers until it has replayed its log.</summary>
+    private static TestCluster StartForInitialCheck(bool hasSnapshot)
+    {
+        TestCluster cluster = new TestCluster(
+            33, 3, o => o with { RepairsDatabase = false, SnapshotCount = hasSnapshot ? 5UL : 100_000 }).Start();
+        for (int i = 0; i < 10; i++)
+        {
+            Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Leader!.PutAsync("k", $"{i}")));
+        }
+
+        return cluster;
     }
 
     /// <summary>Gives one member another value than the others, as a fault of its disk or memory would.</summary>

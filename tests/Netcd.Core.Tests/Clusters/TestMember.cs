@@ -48,6 +48,12 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
     /// <summary>Why it could not start; null while it has not failed.</summary>
     public Exception? StartError => _opening?.Exception?.InnerException;
 
+    /// <summary>Whether to run the initial corruption check before the log is replayed, as the server does.</summary>
+    public bool ChecksAtStart { get; set; }
+
+    /// <summary>The difference that the last initial corruption check found, or null.</summary>
+    public string? DifferenceAtStart { get; private set; }
+
     public void Start()
     {
         _world = new SimWorld(cluster.Schedule, Disk)
@@ -126,6 +132,7 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
         var transport = new TestTransport(Url, cluster.Network, world);
         EtcdMember member = await StartPrediction.VerifyAsync(
             Options, Disk, () => EtcdMember.OpenAsync(Options, world, transport, transport, new MetricRegistry(), Log));
+        DifferenceAtStart = ChecksAtStart ? await member.CheckCorruptionAsync(default) : null;
         Member = member;
         member.Start();
         _announced = member.IsRepairing ? null : member.Announcer.PublishAttributesAsync(default);
