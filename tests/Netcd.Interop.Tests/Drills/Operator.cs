@@ -6,6 +6,8 @@ namespace Netcd.Interop.Tests.Drills;
 /// <summary>The steps of a person who knows only what netcd prints.</summary>
 internal sealed class Operator(DrillCluster cluster, DrillWriter writer)
 {
+    private const string StartAdvice = "move any old data aside, and start it with the settings above";
+
     public DrillCluster Cluster => cluster;
 
     public DrillWriter Writer => writer;
@@ -49,14 +51,14 @@ internal sealed class Operator(DrillCluster cluster, DrillWriter writer)
     /// <summary>Runs <c>member replace</c>, and starts the member as that command says.</summary>
     public async Task ReplaceAsync(char member, string command)
     {
-        ShellJob replace = cluster.Start(command);
+        ShellJob replace = await StartReplacementAsync(command);
         await StartAsToldAsync(member, replace);
         Assert.Equal(0, await replace.ExitAsync());
     }
 
     public async Task StartAsToldAsync(char member, ShellJob replace)
     {
-        await replace.LineAsync("move any old data aside, and start it with the settings above");
+        await replace.LineAsync(StartAdvice);
         await cluster.RunAsync($"rm -rf out/{member}/data");
         cluster.Configure(
             $"{member}", [.. Regex.Matches(replace.Text, "(?<=\n  )[a-z-]+: .*").Select(static key => key.Value)]);
@@ -81,6 +83,22 @@ internal sealed class Operator(DrillCluster cluster, DrillWriter writer)
             });
         }
     }
+
+    /// <summary>The command refuses while a peer reports a connection to the member, until its next dial.</summary>
+    private Task<ShellJob> StartReplacementAsync(string command) =>
+        Poll.UntilAsync("the peers to notice that the member has stopped", DrillCluster.Timeout, async () =>
+        {
+            ShellJob replace = cluster.Start(command);
+            try
+            {
+                await replace.LineAsync(StartAdvice);
+                return replace;
+            }
+            catch (EndOfStreamException) when (replace.Text.Contains("is still running"))
+            {
+                return null;
+            }
+        });
 
     private static async Task<Advice> UntilAsync(string tool, string state, string cause, Func<Task<string>> read)
     {
