@@ -2,7 +2,7 @@
 # user root into a file named "password" beside it, and run `docker compose up --wait`. The members run as user 1001, who
 # must be able to read that file. Other services reach them at etcd1:2379, etcd2:2379 and etcd3:2379.
 x-member: &member
-  image: netcd:0.8.0
+  image: netcd:0.9.0
   pull_policy: never
   restart: unless-stopped
   secrets: [password]
