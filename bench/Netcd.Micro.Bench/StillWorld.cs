@@ -5,19 +5,19 @@ using Netcd.Storage.Disk;
 namespace Netcd.Micro.Bench;
 
 /// <summary>A world in which nothing happens by itself: loops never get a turn.</summary>
-internal sealed class StillWorld : IWorld
+internal sealed class StillWorld : PlainWorld
 {
-    public TimeProvider Clock => TimeProvider.System;
+    public override TimeProvider Clock => TimeProvider.System;
 
-    public IDisk Disk => throw new NotSupportedException("nothing measured here uses the disk");
+    public override IDisk Disk => throw new NotSupportedException("nothing measured here uses the disk");
 
-    public Random Random { get; } = new(1);
+    public override Random Random { get; } = new(1);
 
-    public void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
+    public override void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
 
-    public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => new StillLoop();
+    public override ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => new StillLoop();
 
-    public void RunInBackground(string name, Action work) => throw new NotSupportedException("nothing measured here works in the background");
+    public override void RunInBackground(string name, Action work) => throw new NotSupportedException("nothing measured here works in the background");
 
     private sealed class StillLoop : ILoop
     {

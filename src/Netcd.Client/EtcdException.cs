@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Rpc;
 
 namespace Netcd.Client;
@@ -63,11 +62,6 @@ public class EtcdException : Exception
     /// and makes up to five attempts by itself, if the delay fits into <see cref="EtcdClientOptions.RequestTimeout"/>.
     /// </summary>
     public TimeSpan? RetryAfter { get; init; }
-
-    /// <summary>The former name of <see cref="IsTransient"/>.</summary>
-    [Obsolete("Use IsTransient.")]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool MayPass => IsTransient;
 
     internal static EtcdException Of(RpcException e) => new(e, CallReport.Of(e));
 

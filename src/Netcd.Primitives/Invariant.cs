@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.Primitives;
 
 /// <summary>Checks that stay on in production: a member whose state is not what it must be stops instead of guessing.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Invariant
+internal static class Invariant
 {
     /// <summary>Stops the calling loop when <paramref name="condition"/> does not hold.</summary>
     /// <param name="condition">What must be true.</param>

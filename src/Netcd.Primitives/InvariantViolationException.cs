@@ -1,7 +1,4 @@
-using System.ComponentModel;
-
 namespace Netcd.Primitives;
 
 /// <summary>An internal promise does not hold. Never caught to continue: the host logs it and stops the member.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class InvariantViolationException(string message, Exception? cause = null) : Exception(message, cause);
+internal sealed class InvariantViolationException(string message, Exception? cause = null) : Exception(message, cause);

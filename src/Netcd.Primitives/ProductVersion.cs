@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Reflection;
 
 namespace Netcd.Primitives;
 
 /// <summary>What this is a build of.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ProductVersion
+internal static class ProductVersion
 {
     /// <summary>Version of netcd itself.</summary>
     public static string Netcd => Informational.Split('+')[0];

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 
 namespace Netcd.Primitives;
 
@@ -9,8 +8,7 @@ namespace Netcd.Primitives;
 /// arrays are therefore pinned. A heap near its limit is the exception, because free regions of the pinned heap count
 /// against that limit.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RetainedBytes
+internal static class RetainedBytes
 {
     private const int MinPinnedLength = 128 << 10;
     private const long MinFreeBytes = 384 << 20;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 
 namespace Netcd.Rpc;
 
 /// <summary>Why a TLS handshake failed, in the words of Go, which people know from etcd's logs and search for. Pure.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TlsFailureText
+internal static class TlsFailureText
 {
     /// <summary>The other side does not speak TLS.</summary>
     public const string NoTls = "tls: first record does not look like a TLS handshake";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Netcd.Client;
 using Netcd.Client.Watch;
@@ -19,8 +18,7 @@ namespace Netcd.WebConsole;
 
 /// <summary>The console: a page at <c>/console</c> and the JSON API behind it at <c>/console/api/</c>. Thread-safe.</summary>
 /// <param name="settings">What it stands in front of.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
+internal sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
 {
     private const string Page = "/console";
     private const string Api = "/console/api/";

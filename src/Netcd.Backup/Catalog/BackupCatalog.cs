@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Backup.Stores;
 
 namespace Netcd.Backup.Catalog;
 
 /// <summary>Everything that the file names in a location reveal, including data that cannot be restored.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackupCatalog
+internal sealed class BackupCatalog
 {
     private readonly Dictionary<TimelineId, History> _histories;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Netcd.Backup.Catalog;
 
 /// <summary>Times as backups write them: always in UTC.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BackupTime
+internal static class BackupTime
 {
     private const string NameFormat = "yyyyMMdd'T'HHmmss.fffffff'Z'";
 

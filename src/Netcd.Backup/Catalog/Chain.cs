@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Backup.Stores;
 
 namespace Netcd.Backup.Catalog;
@@ -7,8 +6,7 @@ namespace Netcd.Backup.Catalog;
 /// <param name="Timeline">Where the files are.</param>
 /// <param name="Copy">The start.</param>
 /// <param name="Segments">The changes, in order.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Chain(TimelineId Timeline, FullCopy Copy, IReadOnlyList<Segment> Segments)
+internal sealed record Chain(TimelineId Timeline, FullCopy Copy, IReadOnlyList<Segment> Segments)
 {
     /// <summary>Whether it ends early because a file is missing.</summary>
     public bool LacksSegment { get; init; }

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Backup.Catalog;
 
 /// <summary>A file with the whole database.</summary>
@@ -7,8 +5,7 @@ namespace Netcd.Backup.Catalog;
 /// <param name="Revision">Revision of the store.</param>
 /// <param name="Time">When it was taken; nothing in it is younger.</param>
 /// <param name="Size">Bytes of the database before compression.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FullCopy(long Position, long Revision, DateTimeOffset Time, long Size)
+internal sealed record FullCopy(long Position, long Revision, DateTimeOffset Time, long Size)
 {
     /// <summary>Name of the file.</summary>
     public string Name => $"full-{BackupTime.ToName(Time)}-{Position}-{Revision}-{Size}";

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Backup.Catalog;
 
 /// <summary>A file with the changes between two positions. One without changes says that time has passed.</summary>
@@ -8,8 +6,7 @@ namespace Netcd.Backup.Catalog;
 /// <param name="Revision">Revision of the store at its end.</param>
 /// <param name="From">Start of a period in which the source was known to be up to date.</param>
 /// <param name="To">End of that period: this segment and those before it hold all that was committed until then.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Segment(long After, long Last, long Revision, DateTimeOffset From, DateTimeOffset To)
+internal sealed record Segment(long After, long Last, long Revision, DateTimeOffset From, DateTimeOffset To)
 {
     /// <summary>Name of the file.</summary>
     public string Name => $"changes-{BackupTime.ToName(From)}-{BackupTime.ToName(To)}-{After}-{Last}-{Revision}";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using Netcd.Backup.Stores;
 using Netcd.Core.Membership;
@@ -11,8 +10,7 @@ namespace Netcd.Backup.Catalog;
 /// <param name="ClusterId">The cluster.</param>
 /// <param name="MemberId">The member that recorded; 0 for a client.</param>
 /// <param name="Began">When.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TimelineId(long Number, string Tag, ulong ClusterId, ulong MemberId, DateTimeOffset Began)
+internal sealed record TimelineId(long Number, string Tag, ulong ClusterId, ulong MemberId, DateTimeOffset Began)
 {
     private const int RandomDigits = 4;
     private const int EpochUnit = 0x10000;

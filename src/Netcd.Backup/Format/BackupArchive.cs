@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using Netcd.Backup.Stores;
@@ -9,8 +8,7 @@ namespace Netcd.Backup.Format;
 /// <summary>
 /// Writes and reads the files of a store as sequences of compressed, encrypted blocks. A file that was changed, cut short or renamed is refused. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackupArchive(IBackupStore store, BackupKey key)
+internal sealed class BackupArchive(IBackupStore store, BackupKey key)
 {
     /// <summary>Length of the salt of a file.</summary>
     internal const int SaltBytes = 32;

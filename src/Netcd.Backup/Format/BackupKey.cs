@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Storage.Disk;
@@ -6,8 +5,7 @@ using Netcd.Storage.Disk;
 namespace Netcd.Backup.Format;
 
 /// <summary>The secret from which the key of each backup file is derived. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackupKey
+internal sealed class BackupKey
 {
     private const int MinLength = 32;
     private const int MaxFileBytes = 4096;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
@@ -10,8 +9,7 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Backup.Recording;
 
 /// <summary>A continuous backup: records one timeline, and begins the next whenever changes were missed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackupRecorder(IBackupSource source, BackupArchive archive, BackupSchedule schedule, IWorld world, MetricRegistry metrics, ILog log)
+internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive, BackupSchedule schedule, IWorld world, MetricRegistry metrics, ILog log)
 {
     private const string BeginStep = "begin a timeline";
 

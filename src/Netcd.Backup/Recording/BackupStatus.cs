@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Stores;
 using Netcd.Telemetry.Logging;
@@ -7,8 +6,7 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Backup.Recording;
 
 /// <summary>Tells how a continuous backup is doing, by metrics and log lines. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackupStatus
+internal sealed class BackupStatus
 {
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
 

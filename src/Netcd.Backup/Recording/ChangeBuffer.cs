@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Netcd.Backup.Format;
 using Netcd.Core.Backend;
 
@@ -9,8 +8,7 @@ namespace Netcd.Backup.Recording;
 /// Holds the changes of one timeline until they are in the store. It never makes its writer wait: when too much is held, it closes.
 /// One writer at a time; everything else is thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ChangeBuffer : IBackendJournal
+internal sealed class ChangeBuffer : IBackendJournal
 {
     private const int BlockBytes = 64 << 10;
     private const int MinSegmentBytes = 1 << 20;

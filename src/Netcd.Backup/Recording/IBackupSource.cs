@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Protocol.Mvcc;
 
 namespace Netcd.Backup.Recording;
 
 /// <summary>What is backed up. Changes have growing positions: indexes of the log, or revisions.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IBackupSource
+internal interface IBackupSource
 {
     /// <summary>Whether the source has bootstrapped its cluster, without data, in this process.</summary>
     internal bool WasBootstrapped => false;

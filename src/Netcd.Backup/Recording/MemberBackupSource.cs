@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.LocalMember;
 using Netcd.Core.World;
@@ -8,8 +7,7 @@ using Netcd.Protocol.Mvcc;
 namespace Netcd.Backup.Recording;
 
 /// <summary>A member of this process: every write to its database is recorded, so keys, leases, users and compactions alike.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MemberBackupSource(EtcdMember member) : IBackupSource
+internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
 {
     bool IBackupSource.WasBootstrapped => member.WasBootstrapped;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Scheduling;
@@ -12,8 +11,7 @@ namespace Netcd.Backup.Recording;
 /// <param name="database">Its content.</param>
 /// <param name="position">Of its last change; null where positions are revisions.</param>
 /// <param name="release">Ends <paramref name="database"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SourceImage(ReadTransaction database, long? position, Action release) : IDisposable
+internal sealed class SourceImage(ReadTransaction database, long? position, Action release) : IDisposable
 {
     // Below the size from which arrays live on the large object heap.
     private const int BlockBytes = 64 << 10;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Backup.Catalog;
 using Netcd.Offline;
 using Netcd.Storage.Disk;
@@ -10,8 +9,7 @@ namespace Netcd.Backup.Restoring;
 /// <param name="replay">Restores.</param>
 /// <param name="disk">Holds <paramref name="scratch"/>.</param>
 /// <param name="scratch">A folder that does not exist; it is made and deleted again.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ChainCheck(ChainReplay replay, IDisk disk, string scratch)
+internal sealed class ChainCheck(ChainReplay replay, IDisk disk, string scratch)
 {
     /// <summary>Restores a chain. Where its changes reach the next full copy, both must have the same history.</summary>
     /// <param name="chain">What is checked.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Core.Backend;
@@ -13,8 +12,7 @@ namespace Netcd.Backup.Restoring;
 /// <param name="archive">Where the backup is.</param>
 /// <param name="disk">Where the file goes.</param>
 /// <param name="progress">Told the bytes that are done, and of how many (0: not known); may throw to give up.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long, long>? progress = null)
+internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long, long>? progress = null)
 {
     private const long BytesPerCommit = 16 << 20;
     private const long MinBytesBetweenPrunings = 256 << 20;

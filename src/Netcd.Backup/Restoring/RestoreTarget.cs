@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Offline;
@@ -8,8 +7,7 @@ namespace Netcd.Backup.Restoring;
 /// <summary>The moment to restore; without time and revision the newest one.</summary>
 /// <param name="Time">Everything that was applied until then.</param>
 /// <param name="Revision">Everything before the next revision.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RestoreTarget(DateTimeOffset? Time = null, long? Revision = null)
+internal sealed record RestoreTarget(DateTimeOffset? Time = null, long? Revision = null)
 {
     /// <summary>Picks among chains by the names of their files. Data outside these chains is not considered.</summary>
     /// <param name="chains">At least one, in the order of <see cref="Chain.AllIn"/>.</param>

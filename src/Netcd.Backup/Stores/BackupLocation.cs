@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Backup.Stores;
 
 /// <summary>Opens the store that a backup location names.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BackupLocation
+internal static class BackupLocation
 {
     private const string S3Scheme = "s3://";
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Backup.Stores;
 
 /// <summary>Backups in a folder, which is created by the first write.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FolderStore(IDisk disk, string root) : IBackupStore
+internal sealed class FolderStore(IDisk disk, string root) : IBackupStore
 {
     private const string Unfinished = UnfinishedFile.Suffix;
 

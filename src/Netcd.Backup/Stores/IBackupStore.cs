@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Backup.Stores;
 
 /// <summary>Holds files named <c>FOLDER/FILE</c>. Calls block; every failure is an <see cref="IOException"/>. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IBackupStore
+internal interface IBackupStore
 {
     /// <summary>The folder or URL, for messages.</summary>
     string Location { get; }

@@ -4,7 +4,7 @@ using Netcd.CommandLine.Output;
 namespace Netcd.CommandLine.Answers;
 
 /// <summary>What a command prints, in each output format. A format that an answer does not have is an error, as in etcdctl.</summary>
-public abstract class Answer
+internal abstract class Answer
 {
     /// <summary>Whether <see cref="PrintStyle.Release"/> makes a difference. It does to how tables, fields and hexadecimal ids are written.</summary>
     public virtual bool DependsOnRelease(OutputFormat format, PrintStyle style) =>

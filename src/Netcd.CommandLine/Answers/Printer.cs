@@ -9,7 +9,7 @@ namespace Netcd.CommandLine.Answers;
 /// <param name="output">Standard output.</param>
 /// <param name="format">The format.</param>
 /// <param name="style">Details of it.</param>
-public sealed class Printer(TextOutput output, OutputFormat format, PrintStyle style)
+internal sealed class Printer(TextOutput output, OutputFormat format, PrintStyle style)
 {
     /// <summary>The format.</summary>
     public OutputFormat Format => format;

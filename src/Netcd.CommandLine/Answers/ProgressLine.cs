@@ -7,7 +7,7 @@ namespace Netcd.CommandLine.Answers;
 /// <summary>One line on a terminal that tells how far long work is: how much, share, rate, time left. Elsewhere it writes nothing. Thread-safe.</summary>
 /// <param name="context">The run; the line goes to standard error.</param>
 /// <param name="what">Name of the work.</param>
-public sealed class ProgressLine(ToolContext context, string what)
+internal sealed class ProgressLine(ToolContext context, string what)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestLeft = TimeSpan.FromDays(99);

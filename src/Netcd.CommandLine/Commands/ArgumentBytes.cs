@@ -7,7 +7,7 @@ namespace Netcd.CommandLine.Commands;
 /// Carries arguments that are not UTF-8 through strings without loss. Each invalid byte becomes one unpaired surrogate
 /// from U+DC80 to U+DCFF, which valid UTF-8 never decodes to.
 /// </summary>
-public static class ArgumentBytes
+internal static class ArgumentBytes
 {
     private const int Escape = 0xDC00;
     private const char Replacement = '\uFFFD';

@@ -4,7 +4,7 @@ namespace Netcd.CommandLine.Commands;
 
 /// <summary>A command of a tool, or a group of commands.</summary>
 /// <typeparam name="TContext">What the tool gives to its commands.</typeparam>
-public sealed record Command<TContext>
+internal sealed record Command<TContext>
 {
     /// <summary>Its name and the form of its arguments, as <c>get [options] &lt;key&gt;</c>.</summary>
     public required string Usage { get; init; }

@@ -6,7 +6,7 @@ namespace Netcd.CommandLine.Commands;
 /// <typeparam name="TContext">What the tool gives to its commands.</typeparam>
 /// <param name="Chain">From the tool itself to the command.</param>
 /// <param name="Rest">The words that are not part of its name.</param>
-public sealed record CommandPath<TContext>(IReadOnlyList<Command<TContext>> Chain, IReadOnlyList<string> Rest)
+internal sealed record CommandPath<TContext>(IReadOnlyList<Command<TContext>> Chain, IReadOnlyList<string> Rest)
 {
     /// <summary>The flag that every command has.</summary>
     private static readonly Flag HelpFlag = Flag.Switch(FlagParser.Help, "help for ", 'h');

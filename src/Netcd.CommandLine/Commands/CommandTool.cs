@@ -4,7 +4,7 @@ namespace Netcd.CommandLine.Commands;
 
 /// <summary>Runs command lines of a tool: finds the command, reads its flags, answers requests for help and mistakes.</summary>
 /// <typeparam name="TContext">What the tool gives to its commands.</typeparam>
-public sealed class CommandTool<TContext>
+internal sealed class CommandTool<TContext>
 {
     private readonly ToolInfo _info;
     private readonly Command<TContext> _root;

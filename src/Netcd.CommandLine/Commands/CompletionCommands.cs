@@ -8,7 +8,7 @@ namespace Netcd.CommandLine.Commands;
 /// <param name="tool">The tool.</param>
 /// <param name="root">Its commands.</param>
 /// <param name="arguments">How the arguments of a command may begin with a word; the shell completes files where there are none.</param>
-public sealed class CompletionCommands<TContext>(
+internal sealed class CompletionCommands<TContext>(
     ToolInfo tool,
     Func<Command<TContext>> root,
     Func<TContext, CommandPath<TContext>, string, Task<IEnumerable<string>>>? arguments = null)

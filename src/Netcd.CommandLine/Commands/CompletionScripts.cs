@@ -1,7 +1,7 @@
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>The completion scripts. Each only passes the words to the hidden command <c>__complete</c>. Pure.</summary>
-public static class CompletionScripts
+internal static class CompletionScripts
 {
     /// <summary>Tells <c>__complete</c> that a whole line follows, and to quote the replies for bash.</summary>
     internal const string BashLineFlag = "--bash-line";

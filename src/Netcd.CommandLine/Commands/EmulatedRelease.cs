@@ -7,7 +7,7 @@ namespace Netcd.CommandLine.Commands;
 /// The release of etcd whose output a tool has, where that of releases differs: the one that the user names, else the one of the server or of the files that the
 /// command is about, else the newest. So what reads the output goes on working until its cluster is moved to another release, as with etcd's own tools.
 /// </summary>
-public static class EmulatedRelease
+internal static class EmulatedRelease
 {
     private const string Name = "emulated-version";
 

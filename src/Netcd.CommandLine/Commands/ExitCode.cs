@@ -1,7 +1,7 @@
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>Exit codes of etcd's tools.</summary>
-public static class ExitCode
+internal static class ExitCode
 {
     /// <summary>Done.</summary>
     public const int Success = 0;

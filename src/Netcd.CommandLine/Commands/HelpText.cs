@@ -6,7 +6,7 @@ using Netcd.Primitives.GoText;
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>The help of a command. Pure.</summary>
-public static class HelpText
+internal static class HelpText
 {
     /// <summary>The text.</summary>
     public static string For<TContext>(ToolInfo tool, CommandPath<TContext> path)

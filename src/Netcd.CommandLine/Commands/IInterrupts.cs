@@ -1,7 +1,7 @@
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>Requests to end: Ctrl-C and SIGTERM.</summary>
-public interface IInterrupts
+internal interface IInterrupts
 {
     /// <summary>
     /// Takes the requests over until the result is disposed; without it they end the process at once.

@@ -6,4 +6,4 @@ namespace Netcd.CommandLine.Commands;
 /// <param name="Flags">Its flags.</param>
 /// <param name="Arguments">Words that are no flags.</param>
 /// <param name="Words">All words after the name of the tool, as they were.</param>
-public sealed record Invocation(FlagValues Flags, IReadOnlyList<string> Arguments, IReadOnlyList<string> Words);
+internal sealed record Invocation(FlagValues Flags, IReadOnlyList<string> Arguments, IReadOnlyList<string> Words);

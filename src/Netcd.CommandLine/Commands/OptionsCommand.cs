@@ -3,7 +3,7 @@ using Netcd.CommandLine.Flags;
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>options: the flags that all commands have. The help of a tool with this command leaves them out.</summary>
-public static class OptionsCommand
+internal static class OptionsCommand
 {
     internal const string Name = "options";
 

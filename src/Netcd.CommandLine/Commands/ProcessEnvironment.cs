@@ -3,7 +3,7 @@ using System.Collections;
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>The environment variables of this process.</summary>
-public static class ProcessEnvironment
+internal static class ProcessEnvironment
 {
     /// <summary>All of them.</summary>
     public static Dictionary<string, string> Read()

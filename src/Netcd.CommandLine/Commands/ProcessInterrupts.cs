@@ -4,7 +4,7 @@ using Netcd.Server.Native;
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>Signals to this process.</summary>
-public sealed class ProcessInterrupts : IInterrupts
+internal sealed class ProcessInterrupts : IInterrupts
 {
     /// <inheritdoc/>
     public IDisposable Catch(Action onInterrupt)

@@ -5,7 +5,7 @@ using Netcd.CommandLine.Flags;
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>What to write instead, for mistakes whose error texts, which are etcd's, do not say it. Pure.</summary>
-public static partial class Remedy
+internal static partial class Remedy
 {
     /// <summary>A line for people that stands before the error; empty: the text says enough.</summary>
     /// <param name="error">The error text.</param>

@@ -1,7 +1,7 @@
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>What somebody who mistyped a word may have meant. Pure.</summary>
-public static class Suggestions
+internal static class Suggestions
 {
     private const int LargestDistance = 2;
 

@@ -3,7 +3,7 @@ using Netcd.Primitives.GoText;
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>Describes the arguments that a command does not use.</summary>
-public static class SurplusArguments
+internal static class SurplusArguments
 {
     /// <summary>Explains why a value in several arguments is refused.</summary>
     public const string SplitValue =

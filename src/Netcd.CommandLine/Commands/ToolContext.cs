@@ -7,7 +7,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>What one run of a tool needs from outside.</summary>
-public class ToolContext : ILogSink
+internal class ToolContext : ILogSink
 {
     private const string ClearLine = "\r\e[K";
 

@@ -4,7 +4,7 @@ using Netcd.Primitives;
 namespace Netcd.CommandLine.Commands;
 
 /// <summary>version.</summary>
-public static class VersionCommand
+internal static class VersionCommand
 {
     /// <summary>The command of a tool.</summary>
     public static Command<TContext> Of<TContext>(ToolInfo tool)

@@ -6,7 +6,7 @@ namespace Netcd.CommandLine.Flags;
 /// <param name="Default">Text of the default.</param>
 /// <param name="Help">One sentence for the help.</param>
 /// <param name="Shorthand">One letter that stands for it after a single dash; null: none.</param>
-public sealed record Flag(string Name, FlagKind Kind, string Default, string Help, char? Shorthand = null)
+internal sealed record Flag(string Name, FlagKind Kind, string Default, string Help, char? Shorthand = null)
 {
     /// <summary>A switch that is off.</summary>
     public static Flag Switch(string name, string help, char? shorthand = null) => new(name, FlagKind.Bool, "false", help, shorthand);

@@ -1,7 +1,7 @@
 namespace Netcd.CommandLine.Flags;
 
 /// <summary>How the text of a flag is read.</summary>
-public enum FlagKind
+internal enum FlagKind
 {
     /// <summary>Any text.</summary>
     Text,

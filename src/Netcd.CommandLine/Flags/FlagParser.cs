@@ -3,7 +3,7 @@ using Netcd.Primitives.GoText;
 namespace Netcd.CommandLine.Flags;
 
 /// <summary>Reads flags and arguments, which may stand in any order up to a <c>--</c> unless a tool wants flags first.</summary>
-public static class FlagParser
+internal static class FlagParser
 {
     /// <summary>Name of the flag that asks for help; every command has it.</summary>
     public const string Help = "help";

@@ -4,7 +4,7 @@ using Netcd.Primitives.GoText;
 namespace Netcd.CommandLine.Flags;
 
 /// <summary>The flags of one run of a command, with what was set on the command line or by environment variables.</summary>
-public sealed class FlagValues
+internal sealed class FlagValues
 {
     private static readonly char[] AroundWords = [' ', '\t', '\r', '\n', '"', '\''];
 

@@ -5,7 +5,7 @@ using Netcd.Primitives.GoText;
 namespace Netcd.CommandLine.Flags;
 
 /// <summary>Reads durations in forms that Go does not accept, such as "1d", "10min" and "an hour".</summary>
-public static partial class InformalDuration
+internal static partial class InformalDuration
 {
     private const double MaxSeconds = 200 * 365 * 86_400.0;
 

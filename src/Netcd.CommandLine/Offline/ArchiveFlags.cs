@@ -7,7 +7,7 @@ using Netcd.Storage.Disk.Local;
 namespace Netcd.CommandLine.Offline;
 
 /// <summary>How a command line names a continuous backup: its location as the only argument, and its key.</summary>
-public static class ArchiveFlags
+internal static class ArchiveFlags
 {
     /// <summary>For the help of such commands.</summary>
     public const string LocationHelp =

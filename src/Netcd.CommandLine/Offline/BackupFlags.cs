@@ -4,7 +4,7 @@ using Netcd.Offline;
 namespace Netcd.CommandLine.Offline;
 
 /// <summary>Flags of backup.</summary>
-public static class BackupFlags
+internal static class BackupFlags
 {
     private const string DataDir = "data-dir";
     private const string WalDir = "wal-dir";

@@ -6,7 +6,7 @@ using Netcd.Storage.Disk.Local;
 namespace Netcd.CommandLine.Offline;
 
 /// <summary>What etcdutl and the deprecated commands of etcdctl do with data directories.</summary>
-public static class DirectoryCommands
+internal static class DirectoryCommands
 {
     /// <summary>defrag --data-dir. The result goes to standard error: standard output stays empty, as etcd's does.</summary>
     public static async Task<int> DefragmentAsync(ToolContext context, string dataDirectory, TimeSpan lockTimeout)

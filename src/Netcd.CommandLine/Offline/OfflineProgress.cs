@@ -4,4 +4,4 @@ namespace Netcd.CommandLine.Offline;
 /// <param name="done">How much is done.</param>
 /// <param name="total">How much there is; 0: not known.</param>
 /// <exception cref="OperationCanceledException">The work is to be given up.</exception>
-public delegate void OfflineProgress(long done, long total);
+internal delegate void OfflineProgress(long done, long total);

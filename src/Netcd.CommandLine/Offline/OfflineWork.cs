@@ -9,7 +9,7 @@ namespace Netcd.CommandLine.Offline;
 /// <summary>Work on files for a command: waits for their lock, shows progress, gives up on Ctrl-C, turns failures into exit codes.</summary>
 /// <param name="context">The run.</param>
 /// <param name="lockTimeout">How long to wait for a member that has the files open; zero: not at all, infinite: for ever.</param>
-public sealed class OfflineWork(ToolContext context, TimeSpan lockTimeout)
+internal sealed class OfflineWork(ToolContext context, TimeSpan lockTimeout)
 {
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(50);
 

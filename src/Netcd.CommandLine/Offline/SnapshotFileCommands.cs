@@ -6,7 +6,7 @@ using Netcd.Storage.Disk.Local;
 namespace Netcd.CommandLine.Offline;
 
 /// <summary>What etcdutl and the deprecated commands of etcdctl do with snapshot files.</summary>
-public static class SnapshotFileCommands
+internal static class SnapshotFileCommands
 {
     /// <summary>snapshot status.</summary>
     public static async Task<int> StatusAsync(ToolContext context, Invocation invocation, TimeSpan lockTimeout)

@@ -5,7 +5,7 @@ using Netcd.Offline;
 namespace Netcd.CommandLine.Offline;
 
 /// <summary>Flags of snapshot restore.</summary>
-public static class SnapshotRestoreFlags
+internal static class SnapshotRestoreFlags
 {
     private static readonly Flag DataDirectory = Flag.Text("data-dir", "data directory to create (default: NAME.etcd)");
 

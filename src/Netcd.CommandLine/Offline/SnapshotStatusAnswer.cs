@@ -7,7 +7,7 @@ using Netcd.Offline;
 namespace Netcd.CommandLine.Offline;
 
 /// <summary>Answer of snapshot status.</summary>
-public sealed class SnapshotStatusAnswer(SnapshotStatus status) : Answer
+internal sealed class SnapshotStatusAnswer(SnapshotStatus status) : Answer
 {
     private static readonly string[] Titles = ["hash", "revision", "total keys", "total size", "version"];
 

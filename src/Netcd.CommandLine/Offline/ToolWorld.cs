@@ -7,32 +7,32 @@ using Netcd.Storage.Disk;
 namespace Netcd.CommandLine.Offline;
 
 /// <summary>The loops of a member take turns on the thread that calls <see cref="Run"/>.</summary>
-public sealed class ToolWorld(IDisk disk) : IToolWorld
+internal sealed class ToolWorld(IDisk disk) : PlainWorld, IToolWorld
 {
     private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(20);
 
     private readonly BlockingCollection<ToolLoop> _awake = [];
 
     /// <inheritdoc/>
-    public TimeProvider Clock => TimeProvider.System;
+    public override TimeProvider Clock => TimeProvider.System;
 
     /// <inheritdoc/>
-    public IDisk Disk => disk;
+    public override IDisk Disk => disk;
 
     /// <inheritdoc/>
-    public Random Random => Random.Shared;
+    public override Random Random => Random.Shared;
 
     /// <inheritdoc/>
-    public long AvailableMemory { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    public override long AvailableMemory { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <inheritdoc/>
-    public void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
+    public override void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
 
     /// <inheritdoc/>
-    public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => new ToolLoop(_awake, turn, onFault);
+    public override ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => new ToolLoop(_awake, turn, onFault);
 
     /// <inheritdoc/>
-    public void RunInBackground(string name, Action work) => new Thread(() => work()) { Name = name, IsBackground = true }.Start();
+    public override void RunInBackground(string name, Action work) => new Thread(() => work()) { Name = name, IsBackground = true }.Start();
 
     /// <inheritdoc/>
     public void Run(Func<bool> until)

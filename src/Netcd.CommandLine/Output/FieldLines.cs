@@ -4,7 +4,7 @@ using Netcd.Primitives.GoText;
 namespace Netcd.CommandLine.Output;
 
 /// <summary>Lines of the fields format: <c>"Name" : value</c>.</summary>
-public static class FieldLines
+internal static class FieldLines
 {
     /// <summary>A number.</summary>
     public static void Field(this TextOutput output, string name, long value) => output.Bare(name, value.ToString(CultureInfo.InvariantCulture));

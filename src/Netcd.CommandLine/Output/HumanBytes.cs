@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Netcd.CommandLine.Output;
 
 /// <summary>Sizes for people: powers of 1000, two digits. Pure.</summary>
-public static class HumanBytes
+internal static class HumanBytes
 {
     private static readonly string[] Units = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 

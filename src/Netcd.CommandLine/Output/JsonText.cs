@@ -6,7 +6,7 @@ using Netcd.Primitives.GoText;
 namespace Netcd.CommandLine.Output;
 
 /// <summary>Collects JSON in the form of Go's encoder: no blanks, numbers bare. Not thread-safe.</summary>
-public sealed class JsonText
+internal sealed class JsonText
 {
     private readonly MemoryStream _bytes = new();
 

@@ -2,7 +2,7 @@ namespace Netcd.CommandLine.Output;
 
 /// <summary>Nobody takes what is printed: the reader of the pipe is gone, or the disk is full.</summary>
 /// <param name="cause">What happened.</param>
-public sealed class OutputException(IOException cause) : Exception(cause.Message, cause)
+internal sealed class OutputException(IOException cause) : Exception(cause.Message, cause)
 {
     private const int BrokenPipeError = 32;
 

@@ -3,7 +3,7 @@ using Netcd.CommandLine.Flags;
 namespace Netcd.CommandLine.Output;
 
 /// <summary>Flags about the form of output, which every command has.</summary>
-public static class OutputFlags
+internal static class OutputFlags
 {
     /// <summary>The form of the output.</summary>
     public static readonly Flag WriteOut = new("write-out", FlagKind.Text, "simple",

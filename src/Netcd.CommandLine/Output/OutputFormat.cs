@@ -1,7 +1,7 @@
 namespace Netcd.CommandLine.Output;
 
 /// <summary>Forms of output.</summary>
-public enum OutputFormat
+internal enum OutputFormat
 {
     /// <summary>For people and simple scripts.</summary>
     Simple,

@@ -6,4 +6,4 @@ namespace Netcd.CommandLine.Output;
 /// <param name="Hex">Bytes in hexadecimal.</param>
 /// <param name="ValuesOnly">Pairs without their keys.</param>
 /// <param name="Release">Whose output to have where releases differ.</param>
-public readonly record struct PrintStyle(bool Hex, bool ValuesOnly, EtcdRelease Release);
+internal readonly record struct PrintStyle(bool Hex, bool ValuesOnly, EtcdRelease Release);

@@ -8,7 +8,7 @@ namespace Netcd.CommandLine.Output;
 /// without end would run on behind <c>| head</c>; its file streams would not share their position with other programs.
 /// </summary>
 /// <param name="descriptor">1 or 2.</param>
-public sealed partial class StandardStream(int descriptor) : Stream
+internal sealed partial class StandardStream(int descriptor) : Stream
 {
     /// <summary>TIOCGWINSZ of ioctl(2) on Linux.</summary>
     private const nuint TerminalSizeRequest = 0x5413;

@@ -3,7 +3,7 @@ using System.Text;
 namespace Netcd.CommandLine.Output;
 
 /// <summary>Text whose columns, ended by tabs, are aligned with as many tabs of 8 as they need. Pure.</summary>
-public static class TabText
+internal static class TabText
 {
     private const int TabWidth = 8;
 

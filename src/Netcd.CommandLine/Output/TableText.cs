@@ -4,7 +4,7 @@ using Netcd.Core.Membership;
 namespace Netcd.CommandLine.Output;
 
 /// <summary>A table in a box: upper-case titles in the middle, cells at the right. Pure.</summary>
-public static class TableText
+internal static class TableText
 {
     /// <summary>Cells of etcd 3.6 are broken into lines of this width.</summary>
     private const int PlainCell = 30;

@@ -5,7 +5,7 @@ using Netcd.Primitives.GoText;
 namespace Netcd.CommandLine.Output;
 
 /// <summary>Text of users where a terminal shows it in columns. Pure.</summary>
-public static class TerminalText
+internal static class TerminalText
 {
     /// <summary>First and last code points that take two columns: scripts of East Asia and emoji.</summary>
     private static readonly (int First, int Last)[] Wide =

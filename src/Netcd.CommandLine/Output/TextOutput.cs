@@ -5,7 +5,7 @@ namespace Netcd.CommandLine.Output;
 /// <summary>Standard output or error: bytes and texts, written when flushed. Not thread-safe.</summary>
 /// <param name="stream">Where it goes.</param>
 /// <param name="isTerminal">Whether a person may be looking.</param>
-public sealed class TextOutput(Stream stream, bool isTerminal)
+internal sealed class TextOutput(Stream stream, bool isTerminal)
 {
     private const int FlushSize = 64 * 1024;
 

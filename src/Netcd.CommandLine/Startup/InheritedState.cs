@@ -8,7 +8,7 @@ namespace Netcd.CommandLine.Startup;
 /// Makes the state that a program inherits from its parent matter as little as it does to a Go program: descriptors,
 /// limits, signals and the number of processors. It changes the whole process, so libraries must not use it.
 /// </summary>
-public static class InheritedState
+internal static class InheritedState
 {
     /// <summary>
     /// The most processors that a program creates threads for. More would not make it faster, and a container on a

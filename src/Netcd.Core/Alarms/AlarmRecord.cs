@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Alarms;
@@ -6,5 +5,4 @@ namespace Netcd.Core.Alarms;
 /// <summary>One active alarm.</summary>
 /// <param name="MemberId">Whose alarm it is.</param>
 /// <param name="Alarm">What is wrong.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct AlarmRecord(ulong MemberId, AlarmType Alarm);
+internal readonly record struct AlarmRecord(ulong MemberId, AlarmType Alarm);

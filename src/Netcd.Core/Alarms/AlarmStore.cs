@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Google.Protobuf;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
@@ -20,8 +19,7 @@ namespace Netcd.Core.Alarms;
 /// apply alike. When it is not what a restart would guess from the alarms, their records say so in their values, which etcd leaves empty
 /// and does not read.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AlarmStore
+internal sealed class AlarmStore
 {
     private readonly MetricFamilyOf<Gauge> _gauges;
     private readonly ILog _log;

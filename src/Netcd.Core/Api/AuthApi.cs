@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Auth;
 using Netcd.Core.Auth.Passwords;
 using Netcd.Core.Consensus;
@@ -19,8 +18,7 @@ namespace Netcd.Core.Api;
 /// <summary>
 /// Identifies callers, checks their permissions, and handles logins and changes to users and roles. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AuthApi
+internal sealed class AuthApi
 {
     /// <summary>Older members ignore a pre-hashed password and store the hash of an empty password instead.</summary>
     private static readonly EtcdVersion FirstWithHashes = EtcdVersion.Cluster(3, 5);
@@ -198,19 +196,6 @@ public sealed class AuthApi
         return (error, 0, "");
     }
 
-    /// <summary>Issues a root token for this member's own use. The other members accept it too.</summary>
-    /// <returns>The token, or an empty string if authentication is disabled or there is no leader.</returns>
-    public async ValueTask<string> IssueOwnTokenAsync() =>
-        View is { IsEnabled: true } view
-        && await IssueAsync(view, AuthCaller.Root, LogsInLocally) is (EtcdError.None, _, { } token) ? token : "";
-
-    /// <summary>Identifies the caller and proposes a new user.</summary>
-    public ValueTask<ApplyResult> AddUserAsync(in Credentials credentials, AuthUserAddRequest request)
-    {
-        EtcdError error = Identify(credentials, out AuthCaller caller);
-        return error == EtcdError.None ? AddUserAsync(request, caller) : new(ApplyResult.Failed(error));
-    }
-
     /// <summary>
     /// Proposes a new user. If the cluster version is 3.5 or later, the Raft log contains only the password's hash.
     /// </summary>
@@ -231,13 +216,6 @@ public sealed class AuthApi
         return error == EtcdError.None
             ? await _proposer.ProposeAsync(InternalRequestKind.AuthUserAdd, request, caller, origin)
             : ApplyResult.Failed(error);
-    }
-
-    /// <summary>Identifies the caller and proposes a new password for a user.</summary>
-    public ValueTask<ApplyResult> ChangePasswordAsync(in Credentials credentials, AuthUserChangePasswordRequest request)
-    {
-        EtcdError error = Identify(credentials, out AuthCaller caller);
-        return error == EtcdError.None ? ChangePasswordAsync(request, caller) : new(ApplyResult.Failed(error));
     }
 
     /// <summary>Proposes a new password. As in etcd, an empty password prevents the user from logging in.</summary>
@@ -279,17 +257,6 @@ public sealed class AuthApi
     {
         EtcdError error = await _raft.Reads.WaitAsync();
         return (error, View);
-    }
-
-    /// <summary>
-    /// Proposes any other request about users and roles, including queries. Permissions are checked when the entry is
-    /// applied.
-    /// </summary>
-    /// <returns>A result with the response message, or with a null response if the request returns no data.</returns>
-    public ValueTask<ApplyResult> ChangeAsync(in Credentials credentials, InternalRequestKind kind, Google.Protobuf.IMessage request)
-    {
-        EtcdError error = Identify(credentials, out AuthCaller caller);
-        return error == EtcdError.None ? ProposeAsync(kind, request, caller) : new(ApplyResult.Failed(error));
     }
 
     /// <summary>Proposes any request about users and roles for a client, and hashes its password.</summary>

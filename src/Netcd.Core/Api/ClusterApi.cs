@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Core.Auth;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
@@ -23,10 +22,8 @@ namespace Netcd.Core.Api;
 /// conflicts with the membership is rejected when it is applied, so that all members decide the same way.
 /// </para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClusterApi(
+internal sealed class ClusterApi(
     AuthApi auth, MemberOptions options, ClusterMembership membership, PeerConnections connections, Proposer proposer, RaftLoop raft, LeaderCalls leader, IPeerCalls peers, PromotionMetrics promotions, TimeProvider clock, ILog log)
-    : MemberRequests
 {
     /// <summary>The fraction of the leader's log that a learner must have before it can be promoted.</summary>
     private const double ReadyPart = 0.9;
@@ -140,8 +137,12 @@ public sealed class ClusterApi(
         return ResultOf(error, new MemberPromoteResponse { Members = { MessagesOf(members) } });
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<(EtcdError Error, MembershipView View)> AddAsync(IReadOnlyList<string> peerUrls, bool isLearner, out Member? added)
+    /// <summary>Adds a member, which must be started afterwards.</summary>
+    /// <param name="peerUrls">Where others reach it.</param>
+    /// <param name="isLearner">Whether it has no vote.</param>
+    /// <param name="added">The new member.</param>
+    /// <returns>The members after the change.</returns>
+    public ValueTask<(EtcdError Error, MembershipView View)> AddAsync(IReadOnlyList<string> peerUrls, bool isLearner, out Member? added)
     {
         added = null;
         if (!MemberUrls.TryParseAll(peerUrls, out string[] urls, out _))
@@ -156,21 +157,25 @@ public sealed class ClusterApi(
             : ProposeAsync(MembershipChange.Add(added));
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<(EtcdError Error, MembershipView View)> RemoveAsync(ulong id)
+    /// <summary>Removes a member for good.</summary>
+    /// <returns>The members after the change.</returns>
+    public ValueTask<(EtcdError Error, MembershipView View)> RemoveAsync(ulong id)
     {
         EtcdError error = MayRemove(id);
         return error == EtcdError.None ? ProposeAsync(MembershipChange.Remove(id)) : Refuse(error);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<(EtcdError Error, MembershipView View)> UpdateAsync(ulong id, IReadOnlyList<string> peerUrls) =>
+    /// <summary>Gives a member other peer URLs.</summary>
+    /// <returns>The members after the change.</returns>
+    public ValueTask<(EtcdError Error, MembershipView View)> UpdateAsync(ulong id, IReadOnlyList<string> peerUrls) =>
         MemberUrls.TryParseAll(peerUrls, out _, out _)
             ? ProposeAsync(MembershipChange.Update(membership.View, id, [.. peerUrls.Select(static url => url.Trim())]))
             : Refuse(membership.View.Find(id) is null ? EtcdError.MemberNotFound : EtcdError.MemberBadUrls);
 
-    /// <inheritdoc/>
-    public override ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAsync(
+    /// <summary>Gives a learner a vote; the leader decides whether it is ready.</summary>
+    /// <returns>The members after the change.</returns>
+    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
+    public ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAsync(
         ulong id, CancellationToken cancellation) => PromoteAsync(id, token: null, cancellation);
 
     private async ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAsync(
@@ -189,8 +194,8 @@ public sealed class ClusterApi(
         return (result.Error, result.Succeeded ? result.Value : []);
     }
 
-    /// <inheritdoc/>
-    public override async ValueTask<PeerResult<ImmutableArray<Member>>> PromoteHereAsync(ulong id)
+    /// <summary>Promotes a learner if this member leads; no answer otherwise.</summary>
+    public async ValueTask<PeerResult<ImmutableArray<Member>>> PromoteHereAsync(ulong id)
     {
         EtcdError? readiness = await ReadinessAsync(id);
         if (readiness is null)

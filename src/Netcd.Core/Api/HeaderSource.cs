@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Consensus;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Watch;
@@ -6,8 +5,7 @@ using Netcd.Core.Watch;
 namespace Netcd.Core.Api;
 
 /// <summary>Provides the values for this member's response headers. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HeaderSource(ulong clusterId, ulong memberId, RaftLoop raft, MvccStore store) : IWatchHeaderSource
+internal sealed class HeaderSource(ulong clusterId, ulong memberId, RaftLoop raft, MvccStore store) : IWatchHeaderSource
 {
     /// <summary>The cluster ID.</summary>
     public ulong ClusterId => clusterId;

@@ -10,41 +10,8 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Core.Api;
 
 /// <content>Ranges in parts, as etcd 3.7 has them.</content>
-public sealed partial class KvApi
+internal sealed partial class KvApi
 {
-    /// <summary>
-    /// Reads a range in parts, so that neither side holds all of it in memory. Every part is read at the revision of
-    /// the first one. Parts grow to at most 64 KiB, unless a single pair is larger.
-    /// </summary>
-    /// <param name="credentials">The caller's credentials.</param>
-    /// <param name="request">The range, which must be in key order and have no filters.</param>
-    /// <returns>
-    /// The parts, each with a <see cref="RangeResponse"/>. Only the last part has a revision and the total count. An
-    /// error ends the sequence.
-    /// </returns>
-    public async IAsyncEnumerable<ApplyResult> RangeStreamAsync(Credentials credentials, RangeRequest request)
-    {
-        await foreach (ApplyResult part in EncodedRangeStreamAsync(credentials, request))
-        {
-            using PooledBuffer? body = part.Body;
-            RangeResponse? response = body is null ? null : RangeResponse.Parser.ParseFrom(body.Written);
-            yield return new(part.Error, part.Revision, null, response);
-        }
-    }
-
-    /// <summary>
-    /// Like <see cref="RangeStreamAsync"/>, but each part has the encoded fields after the header as its body, which
-    /// the caller must dispose.
-    /// </summary>
-    public async IAsyncEnumerable<ApplyResult> EncodedRangeStreamAsync(Credentials credentials, RangeRequest request)
-    {
-        await foreach (ApplyResult part in DeferredRangeStreamAsync(credentials, request))
-        {
-            (part.Response as RangeRest)?.Expand(part.Body!, isTxn: false);
-            yield return part with { Response = null };
-        }
-    }
-
     /// <summary>Does the same, but a part with a large pair is an outline and a <see cref="RangeRest"/>.</summary>
     internal async IAsyncEnumerable<ApplyResult> DeferredRangeStreamAsync(Credentials credentials, RangeRequest request)
     {

@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
-using Netcd.Core.Apply;
 using Netcd.Core.Auth;
 using Netcd.Core.Consensus;
 using Netcd.Core.Leases;
@@ -24,8 +22,7 @@ namespace Netcd.Core.Api;
 /// <remarks>
 /// Requests are passed as the bytes that the client sent. They must not change until the result is available.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class KvApi : KvRequests
+internal sealed partial class KvApi
 {
     // A range with a limit up to this size does not count against --max-concurrent-scans.
     private const int MaxShortRange = 256;
@@ -39,16 +36,6 @@ public sealed partial class KvApi : KvRequests
     private readonly Lessor _lessor;
     private readonly int _maxTxnOps;
     private readonly int _streamPartBytes;
-
-    /// <summary>
-    /// Creates the API for one member. <paramref name="maxRequestBytes"/> also limits the size of the parts of a
-    /// streamed range.
-    /// </summary>
-    [Obsolete("Use EtcdMember.Kv. The proposer checks the quota, so quota and alarm are not used.")]
-    public KvApi(AuthApi auth, Proposer proposer, RaftLoop raft, ClusterMembership membership, MvccStore store, Lessor lessor, SpaceQuota quota, SpaceAlarm alarm, int maxTxnOps, int maxRequestBytes)
-        : this(auth, proposer, raft, membership, store, lessor, maxTxnOps, maxRequestBytes)
-    {
-    }
 
     internal KvApi(
         AuthApi auth, Proposer proposer, RaftLoop raft, ClusterMembership membership, MvccStore store, Lessor lessor,
@@ -67,8 +54,8 @@ public sealed partial class KvApi : KvRequests
         _streamPartBytes = maxRequestBytes;
     }
 
-    /// <inheritdoc/>
-    public override MvccStore Store { get; }
+    /// <summary>Reads go here once <see cref="ReadBarrierAsync"/> allows them.</summary>
+    public MvccStore Store { get; }
 
     /// <summary>Records the duration of reads.</summary>
     public required RequestDurations Durations { get; init; }
@@ -144,8 +131,10 @@ public sealed partial class KvApi : KvRequests
         return error == EtcdError.None ? ProposePut(bytes.Span, caller, origin) : Refused(error);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<ApplyResult> PutAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default) =>
+    /// <summary>Proposes a put.</summary>
+    /// <param name="request">Encoded <c>PutRequest</c>; not kept.</param>
+    /// <param name="caller">On whose behalf.</param>
+    public ValueTask<ApplyResult> PutAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default) =>
         ProposePut(request, caller, default);
 
     private ValueTask<ApplyResult> ProposePut(ReadOnlySpan<byte> request, in AuthCaller caller, in RequestOrigin origin)
@@ -176,8 +165,10 @@ public sealed partial class KvApi : KvRequests
         return error == EtcdError.None ? ProposeDelete(bytes.Span, caller, origin) : Refused(error);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<ApplyResult> DeleteRangeAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default) =>
+    /// <summary>Proposes a delete of a key or range.</summary>
+    /// <param name="request">Encoded <c>DeleteRangeRequest</c>; not kept.</param>
+    /// <param name="caller">On whose behalf.</param>
+    public ValueTask<ApplyResult> DeleteRangeAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default) =>
         ProposeDelete(request, caller, default);
 
     private ValueTask<ApplyResult> ProposeDelete(
@@ -236,8 +227,10 @@ public sealed partial class KvApi : KvRequests
         }
     }
 
-    /// <inheritdoc/>
-    public override EtcdError CheckTxn(in TxnRequestView request, out TxnKind kind)
+    /// <summary>Checks a transaction and says how it has to run.</summary>
+    /// <param name="request">Parsed transaction.</param>
+    /// <param name="kind">Whether it only reads.</param>
+    public EtcdError CheckTxn(in TxnRequestView request, out TxnKind kind)
     {
         kind = !TxnFacts.IsReadOnly(request) ? TxnKind.Write
             : TxnFacts.IsSerializable(request) ? TxnKind.SerializableRead
@@ -245,8 +238,10 @@ public sealed partial class KvApi : KvRequests
         return KvRequestChecks.Txn(request, _maxTxnOps);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<ApplyResult> TxnAsync(in TxnRequestView request, in AuthCaller caller = default) =>
+    /// <summary>Proposes a transaction that writes; <see cref="CheckTxn"/> has passed it.</summary>
+    /// <param name="request">The transaction; not kept.</param>
+    /// <param name="caller">On whose behalf.</param>
+    public ValueTask<ApplyResult> TxnAsync(in TxnRequestView request, in AuthCaller caller = default) =>
         ProposeTxn(request, caller, default);
 
     private ValueTask<ApplyResult> ProposeTxn(in TxnRequestView request, in AuthCaller caller, in RequestOrigin origin)
@@ -270,8 +265,10 @@ public sealed partial class KvApi : KvRequests
         return error == EtcdError.None ? CompactAsync(bytes.Span, caller) : Refused(error);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<ApplyResult> CompactAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default)
+    /// <summary>Proposes a compaction; a physical one answers when the revisions are removed and that is durable.</summary>
+    /// <param name="request">Encoded <c>CompactionRequest</c>; not kept.</param>
+    /// <param name="caller">On whose behalf; it must be known to be root.</param>
+    public ValueTask<ApplyResult> CompactAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default)
     {
         if (!CompactionRequestView.TryParse(request, out CompactionRequestView compaction))
         {
@@ -282,8 +279,8 @@ public sealed partial class KvApi : KvRequests
         return compaction.Physical ? WaitForRemovalAsync(applied) : applied;
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<EtcdError> ReadBarrierAsync() => _raft.Reads.WaitAsync();
+    /// <summary>Waits until a read of local state sees every write that was acknowledged before.</summary>
+    public ValueTask<EtcdError> ReadBarrierAsync() => _raft.Reads.WaitAsync();
 
     /// <summary>Returns whether damaged pages leave a write or a transaction to another member.</summary>
     internal bool NeedsIntactMember(InternalRequestKind kind, ReadOnlySpan<byte> request) =>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -13,8 +12,7 @@ namespace Netcd.Core.Api;
 /// Takes requests that do not go through the log to the leader, wherever it is, and tries again while there is none or it
 /// cannot be reached. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, TimeProvider clock, RaftLoopOptions options)
+internal sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, TimeProvider clock, RaftLoopOptions options)
 {
     private static readonly TimeSpan FirstLook = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);

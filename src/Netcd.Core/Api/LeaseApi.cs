@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using Netcd.Core.Apply;
 using Netcd.Core.Auth;
 using Netcd.Core.Consensus;
 using Netcd.Core.Leases;
@@ -20,8 +18,7 @@ namespace Netcd.Core.Api;
 /// Handles lease requests. Grants and revocations go through the Raft log. Only the leader knows the remaining TTL of a
 /// lease, so renewals and TTL queries are forwarded to it. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LeaseApi : LeaseRequests, ILeaseProposer
+internal sealed class LeaseApi : ILeaseProposer
 {
     private static readonly TimeSpan AppliedWait = TimeSpan.FromSeconds(1);
 
@@ -35,16 +32,6 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     private readonly IPeerCalls _peers;
     private readonly TimeProvider _clock;
     private int _waitingRenewals;
-
-    /// <summary>
-    /// Creates the API for one member. <paramref name="ids"/> generates the IDs of leases that are granted without one.
-    /// </summary>
-    [Obsolete("Use EtcdMember.Leases. The proposer checks the quota, so quota and alarm are not used.")]
-    public LeaseApi(
-        AuthApi auth, Proposer proposer, RaftLoop raft, AppliedIndex applied, Lessor lessor, MvccStore store, SpaceQuota quota, SpaceAlarm alarm, RequestIdGenerator ids, LeaderCalls leader, IPeerCalls peers, TimeProvider clock)
-        : this(auth, proposer, raft, applied, lessor, store, ids, leader, peers, clock)
-    {
-    }
 
     internal LeaseApi(
         AuthApi auth, Proposer proposer, RaftLoop raft, AppliedIndex applied, Lessor lessor, MvccStore store,
@@ -62,8 +49,8 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         _clock = clock;
     }
 
-    /// <inheritdoc/>
-    public override Lessor Lessor { get; }
+    /// <summary>Answers what needs no proposal.</summary>
+    public Lessor Lessor { get; }
 
     /// <summary>
     /// Whether a leader that is behind in applying entries renews a known lease immediately. For an unknown lease it
@@ -77,11 +64,6 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
     /// <summary>Whether a renewal is waiting at this leader, which also delays the others on its stream.</summary>
     internal bool HasWaitingRenewal => Volatile.Read(ref _waitingRenewals) > 0;
 
-    /// <summary>Grants a lease. If the request has no ID, one is generated.</summary>
-    /// <returns>A result whose response is a <see cref="LeaseGrantResponse"/>.</returns>
-    public ValueTask<ApplyResult> GrantAsync(in Credentials credentials, LeaseGrantRequest request) =>
-        GrantAsync(credentials, request, origin: default);
-
     /// <summary>Grants a lease for a client connection.</summary>
     internal ValueTask<ApplyResult> GrantAsync(
         in Credentials credentials, LeaseGrantRequest request, in RequestOrigin origin)
@@ -90,8 +72,8 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         return error == EtcdError.None ? ProposeGrant(request, caller, origin) : Refused(error);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<ApplyResult> GrantAsync(LeaseGrantRequest request, AuthCaller caller = default) =>
+    /// <summary>Proposes a grant; a request without id gets one.</summary>
+    public ValueTask<ApplyResult> GrantAsync(LeaseGrantRequest request, AuthCaller caller = default) =>
         ProposeGrant(request, caller, default);
 
     private ValueTask<ApplyResult> ProposeGrant(LeaseGrantRequest request, AuthCaller caller, in RequestOrigin origin)
@@ -106,10 +88,6 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
             ?? _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller);
     }
 
-    /// <summary>Revokes a lease and deletes its keys.</summary>
-    public ValueTask<ApplyResult> RevokeAsync(in Credentials credentials, LeaseRevokeRequest request) =>
-        RevokeAsync(credentials, request, origin: default);
-
     /// <summary>Revokes a lease for a client connection.</summary>
     internal ValueTask<ApplyResult> RevokeAsync(
         in Credentials credentials, LeaseRevokeRequest request, in RequestOrigin origin)
@@ -120,18 +98,9 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
             : Refused(error);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<ApplyResult> RevokeAsync(LeaseRevokeRequest request, AuthCaller caller = default) =>
+    /// <summary>Proposes the end of a lease.</summary>
+    public ValueTask<ApplyResult> RevokeAsync(LeaseRevokeRequest request, AuthCaller caller = default) =>
         _proposer.ProposeAsync(InternalRequestKind.LeaseRevoke, request, caller);
-
-    /// <summary>
-    /// Renews a lease. On the leader, this completes immediately unless the leader is behind in applying entries.
-    /// </summary>
-    /// <returns>The granted TTL in seconds, or 0 if the lease does not exist.</returns>
-    /// <exception cref="OperationCanceledException">The request was canceled.</exception>
-    public ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
-        Credentials credentials, long leaseId, CancellationToken cancellation) =>
-        KeepAliveAsync(credentials, leaseId, origin: default, cancellation);
 
     /// <summary>Renews a lease for a client connection.</summary>
     internal async ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
@@ -143,8 +112,10 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         return error == EtcdError.None ? await RenewAsync(leaseId, origin, cancellation) : (error, 0);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
+    /// <summary>Renews a lease at the leader. On the leader the answer comes at once unless it lags behind the log.</summary>
+    /// <returns>The granted TTL in seconds, 0 when there is no such lease.</returns>
+    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
+    public ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
         long leaseId, CancellationToken cancellation) => RenewAsync(leaseId, origin: default, cancellation);
 
     private async ValueTask<(EtcdError Error, long Ttl)> RenewAsync(
@@ -201,8 +172,10 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
             : new(EtcdError.None, _store.CurrentRevision, null, response ?? EncodedLease.Of(request.ID, -1, 0, []));
     }
 
-    /// <inheritdoc/>
-    public override async ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> TimeToLiveAsync(
+    /// <summary>What is left of a lease, as the leader knows it.</summary>
+    /// <returns>The answer without header; an error when there is no such lease.</returns>
+    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
+    public async ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> TimeToLiveAsync(
         LeaseTimeToLiveRequest request, CancellationToken cancellation)
     {
         (EtcdError error, EncodedLease? lease) = await LookUpAsync(request, origin: default, cancellation);
@@ -248,15 +221,16 @@ public sealed class LeaseApi : LeaseRequests, ILeaseProposer
         return error == EtcdError.None ? new(error, _store.CurrentRevision, null, response) : ApplyResult.Failed(error);
     }
 
-    /// <inheritdoc/>
-    public override ValueTask<PeerResult<long>> RenewHereAsync(long leaseId, CancellationToken cancellation)
+    /// <summary>Renews a lease if this member counts its time; no answer otherwise.</summary>
+    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
+    public ValueTask<PeerResult<long>> RenewHereAsync(long leaseId, CancellationToken cancellation)
     {
         ValueTask<PeerResult<long>> renewal = RenewAsLeaderAsync(leaseId, cancellation);
         return renewal.IsCompleted ? renewal : CountAsWaitingAsync(renewal);
     }
 
-    /// <inheritdoc/>
-    public override async ValueTask<PeerResult<LeaseTimeToLiveResponse>> LookUpHereAsync(
+    /// <summary>Tells what is left of a lease if this member counts its time; no answer otherwise.</summary>
+    public async ValueTask<PeerResult<LeaseTimeToLiveResponse>> LookUpHereAsync(
         LeaseTimeToLiveRequest request) => (await LookUpAsLeaderAsync(request)).Select(static lease => lease.Decode());
 
     private async ValueTask<PeerResult<EncodedLease>> LookUpAsLeaderAsync(LeaseTimeToLiveRequest request)

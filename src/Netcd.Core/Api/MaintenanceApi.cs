@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Google.Protobuf;
 using Netcd.Core.Alarms;
 using Netcd.Core.Apply;
@@ -23,10 +22,8 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Api;
 
 /// <summary>Handles status queries and maintenance operations for this member and the cluster. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MaintenanceApi(
+internal sealed class MaintenanceApi(
     AuthApi auth, Proposer proposer, RaftLoop raft, AppliedIndex applied, ClusterMembership membership, AlarmStore alarms, MvccStore store, BackendStore backend, StorageVersion storage, SpaceQuota quota, LeaderTransfer transfer, Task faulted, ILog log)
-    : DowngradeRequests
 {
     private static readonly byte[] OneKey = new RangeRequest { Key = ByteString.CopyFrom(0), Limit = 1, KeysOnly = true }.ToByteArray();
 
@@ -254,15 +251,15 @@ public sealed class MaintenanceApi(
             : new(error, store.CurrentRevision, null, new DowngradeResponse { Version = (isSince36 ? cluster?.MajorMinor : cluster?.ToString()) ?? "" });
     }
 
-    /// <inheritdoc/>
-    public override async ValueTask<EtcdError> ValidateAsync(string target)
+    /// <summary>Whether a downgrade to a version may begin.</summary>
+    public async ValueTask<EtcdError> ValidateAsync(string target)
     {
         EtcdError error = await raft.Reads.WaitAsync();
         return error != EtcdError.None ? error : ClusterVersionRules.ValidateDowngrade(membership.View, ClusterVersionRules.ParseDowngradeTarget(target));
     }
 
-    /// <inheritdoc/>
-    public override async ValueTask<EtcdError> EnableAsync(string target)
+    /// <summary>Begins a downgrade.</summary>
+    public async ValueTask<EtcdError> EnableAsync(string target)
     {
         EtcdError error = await ValidateAsync(target);
         if (error == EtcdError.None && ClusterVersionRules.ParseDowngradeTarget(target) < EtcdRelease.V35.Line)
@@ -275,8 +272,8 @@ public sealed class MaintenanceApi(
             : await ProposeAsync(new DowngradeInfoSetRequest { Enabled = true, Ver = ClusterVersionRules.ParseDowngradeTarget(target)!.Value.ToString() });
     }
 
-    /// <inheritdoc/>
-    public override async ValueTask<EtcdError> CancelAsync()
+    /// <summary>Ends a downgrade, finished or not.</summary>
+    public async ValueTask<EtcdError> CancelAsync()
     {
         EtcdError error = await raft.Reads.WaitAsync();
         return error != EtcdError.None ? error

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Netcd.Primitives;
 
 namespace Netcd.Core.Api;
@@ -8,8 +7,7 @@ namespace Netcd.Core.Api;
 /// A request message in contiguous memory. A message that arrived in several segments is copied into a rented array, so
 /// dispose this value after use.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct RequestBytes : IDisposable
+internal readonly struct RequestBytes : IDisposable
 {
     private readonly byte[]? _rented;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -23,8 +22,7 @@ namespace Netcd.Core.Api;
 /// etcd 3.6 and later crash on a v2 write in the log at every startup, so writes are rejected while the cluster has
 /// such a member.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, ClusterMembership membership, PeerReleases releases, TimeProvider clock) : V2Requests
+internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, ClusterMembership membership, PeerReleases releases, TimeProvider clock)
 {
     private static readonly EtcdVersion FirstWithoutV2 = EtcdVersion.Cluster(3, 6);
 
@@ -34,36 +32,50 @@ public sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clust
     /// <summary>The current Raft term.</summary>
     public ulong Term => raft.View.Term;
 
-    /// <inheritdoc/>
-    public override bool MayWrite => !membership.Release.IsSince(FirstWithoutV2) && !releases.AnySince(FirstWithoutV2);
+    /// <summary>Whether the log takes changes, as far as this member knows.</summary>
+    public bool MayWrite => !membership.Release.IsSince(FirstWithoutV2) && !releases.AnySince(FirstWithoutV2);
 
-    /// <inheritdoc/>
-    public override V2Store Store => store;
+    /// <summary>Local reads, watches and statistics.</summary>
+    public V2Store Store => store;
 
-    /// <inheritdoc/>
-    public override long Now => V2Time.From(clock.GetUtcNow());
+    /// <summary>Nanoseconds since the Unix epoch.</summary>
+    public long Now => V2Time.From(clock.GetUtcNow());
 
-    /// <inheritdoc/>
-    public override ulong V1Index => Store.V1.IndexAt(membership.View.Joined);
+    /// <summary>Number of the last command, as v1 clients see it.</summary>
+    public ulong V1Index => Store.V1.IndexAt(membership.View.Joined);
 
     /// <summary>Gives the writes of clients their turns, or is null if they never wait.</summary>
     internal WriteAdmission? Writes { get; init; }
 
-    /// <inheritdoc/>
-    public override ValueTask<V2Result> ProposeAsync(V2Request request) => ProposeAsync(request, default);
+    /// <summary>Puts a change into the log and waits until this member has applied it.</summary>
+    /// <param name="request">The change; it gets its id here.</param>
+    /// <returns>The event, or why there is none: code 300 with the reason when the log did not take it.</returns>
+    public ValueTask<V2Result> ProposeAsync(V2Request request) => ProposeAsync(request, default);
 
-    /// <inheritdoc/>
-    public override ValueTask<ApplyResult> StartAsync(V2Request request) => StartAsync(request, default);
+    /// <summary>The same, with a result for <see cref="ResultOf"/>: a wait less for callers that have many.</summary>
+    public ValueTask<ApplyResult> StartAsync(V2Request request) => StartAsync(request, default);
 
-    /// <inheritdoc/>
-    public override V2Result Get(string path, bool recursive) => Store.Get(path, recursive, Now);
+    /// <summary>Reads what this member knows now.</summary>
+    /// <param name="path">Full path with namespace.</param>
+    /// <param name="recursive">Whole subtree.</param>
+    public V2Result Get(string path, bool recursive) => Store.Get(path, recursive, Now);
 
-    /// <inheritdoc/>
-    public override async ValueTask<V2Result> GetLinearizableAsync(string path, bool recursive)
+    /// <summary>Reads after everything that was acknowledged before. Shares the rounds of the key-value reads instead of an entry of its own.</summary>
+    /// <param name="path">Full path with namespace.</param>
+    /// <param name="recursive">Whole subtree.</param>
+    public async ValueTask<V2Result> GetLinearizableAsync(string path, bool recursive)
     {
         EtcdError error = await raft.Reads.WaitAsync();
         return error == EtcdError.None ? Get(path, recursive) : NotApplied(error);
     }
+
+    /// <summary>What came of a change.</summary>
+    public static V2Result ResultOf(in ApplyResult result) =>
+        result.Error != EtcdError.None ? NotApplied(result.Error)
+        : result.Response is V2Result { HasAnswer: true } applied ? applied
+        : V2Result.Of(V2ErrorCode.RaftInternal, "received response with no Event/Watcher!", 0);
+
+    private static V2Result NotApplied(EtcdError error) => V2Result.Of(V2ErrorCode.RaftInternal, error.Message(), 0);
 
     /// <summary>Proposes the write of a client in its turn, and waits until this member has applied it.</summary>
     internal async ValueTask<V2Result> ProposeAsync(V2Request request, RequestOrigin origin) =>

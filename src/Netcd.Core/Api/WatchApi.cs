@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Netcd.Core.Auth;
 using Netcd.Core.Lifecycle;
 using Netcd.Core.Watch;
@@ -15,8 +14,7 @@ namespace Netcd.Core.Api;
 /// continue. The user is remembered by name, so a watch outlives the token that it was created with.
 /// </para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WatchApi
+internal sealed class WatchApi
 {
     private readonly AuthApi _auth;
     private readonly WatchHub _hub;

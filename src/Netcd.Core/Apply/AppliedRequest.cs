@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Requests;
 
 namespace Netcd.Core.Apply;
@@ -6,5 +5,4 @@ namespace Netcd.Core.Apply;
 /// <summary>The result of an applied entry, with the ID of the request that it belongs to.</summary>
 /// <param name="RequestId">The request ID, or 0 if the entry has none.</param>
 /// <param name="Result">The result of applying the entry.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct AppliedRequest(ulong RequestId, ApplyResult Result);
+internal readonly record struct AppliedRequest(ulong RequestId, ApplyResult Result);

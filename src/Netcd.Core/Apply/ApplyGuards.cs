@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Core.Mvcc;
 using Netcd.Protocol.Codec;
@@ -12,8 +11,7 @@ namespace Netcd.Core.Apply;
 /// gaps, because a member that decided differently would end up with different data. Stricter rules are enforced before
 /// a request is proposed, in <see cref="Proposals.ProposalRules"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ApplyGuards(AlarmStore alarms, SpaceQuota quota)
+internal sealed class ApplyGuards(AlarmStore alarms, SpaceQuota quota)
 {
     /// <summary>
     /// No request costs more than this, so the exact cost is not computed while this much space is free.
@@ -22,9 +20,6 @@ public sealed class ApplyGuards(AlarmStore alarms, SpaceQuota quota)
 
     /// <summary>Whether permissions are checked. etcd 3.5 skips the check while an alarm is active.</summary>
     public bool ChecksPermissions => alarms.InForce == AlarmType.None;
-
-    /// <summary>Checks a request against the alarms by the rules of etcd 3.5.</summary>
-    public EtcdError Check(in InternalRequestView request) => Check(request, ApplyRules.V35);
 
     /// <summary>
     /// Checks a request against the alarms. The result depends only on the log, so it is the same on all members.

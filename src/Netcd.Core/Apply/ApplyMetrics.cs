@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Netcd.Core.Requests;
 using Netcd.Primitives.Protobuf;
@@ -10,8 +9,7 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Core.Apply;
 
 /// <summary>Measures how long entries take to apply and logs slow ones. Apply loop only.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ApplyMetrics
+internal sealed class ApplyMetrics
 {
     private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(20);
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Google.Protobuf;
 using Netcd.Core.Auth;
 using Netcd.Core.Backend;
@@ -15,8 +14,7 @@ namespace Netcd.Core.Apply;
 /// <summary>
 /// Checks the permissions of an entry's user, and applies requests about users and roles. Apply loop only.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AuthApplier(AuthStore store, Lessor lessor, IBackendWriter backend)
+internal sealed class AuthApplier(AuthStore store, Lessor lessor, IBackendWriter backend)
 {
     private static readonly Permission Everything = new() { PermType = Permission.Types.Type.Readwrite, RangeEnd = ByteString.CopyFrom(0) };
 

@@ -1,14 +1,12 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Text.Json;
 using Netcd.Raft;
 
 namespace Netcd.Core.Apply;
 
 /// <summary>Writes a Raft configuration in the JSON form that etcd stores in <c>meta/confState</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConfStateJson
+internal static class ConfStateJson
 {
     /// <summary>Encodes a configuration, omitting empty lists.</summary>
     public static byte[] Write(ConfState confState)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Core.Requests;
@@ -18,8 +17,7 @@ namespace Netcd.Core.Apply;
 /// rebuilt at startup, so every entry is applied to them.
 /// </para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EntryApplier
+internal sealed class EntryApplier
 {
     private readonly BackendStore _backend;
     private readonly V3Applier _v3;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Membership;
 
 namespace Netcd.Core.Apply;
@@ -12,8 +11,7 @@ namespace Netcd.Core.Apply;
 /// The index of the last entry that this member does not replay because it starts from its database without a .snap
 /// file, or 0.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ForeignEntries(ClusterMembership membership, ulong unseen)
+internal sealed class ForeignEntries(ClusterMembership membership, ulong unseen)
 {
     private static readonly EtcdVersion FirstWithoutOldForm = EtcdVersion.Cluster(3, 5);
 

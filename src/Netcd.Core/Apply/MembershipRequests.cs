@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Protocol.Codec;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Apply;
 /// Applies the membership updates that etcd 3.6 and later propose as v3 requests: cluster version, member attributes
 /// and downgrade state. Apply loop only.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MembershipRequests(ClusterMembership membership, IBackendWriter backend)
+internal sealed class MembershipRequests(ClusterMembership membership, IBackendWriter backend)
 {
     /// <summary>The cluster version, or null until it is decided.</summary>
     public EtcdVersion? ClusterVersion => membership.View.ClusterVersion;

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Apply;
 
 /// <summary>The limit on the size of the backend. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SpaceQuota
+internal sealed class SpaceQuota
 {
     private const long DefaultBytes = 2L << 30;
 

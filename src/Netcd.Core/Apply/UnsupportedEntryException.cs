@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Apply;
@@ -6,8 +5,7 @@ namespace Netcd.Core.Apply;
 /// <summary>
 /// Thrown when the log contains a request that this release cannot apply. Skipping it would make the members diverge.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class UnsupportedEntryException(InternalRequestKind kind)
+internal sealed class UnsupportedEntryException(InternalRequestKind kind)
     : Exception(
         $"the WAL contains a {kind} request, which this release of netcd cannot apply; start etcd 3.5 on this data "
         + "directory instead");

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Core.V2;
@@ -9,8 +8,7 @@ namespace Netcd.Core.Apply;
 /// Applies v2 requests to the v2 store. Requests for member attributes and the cluster version go to the membership
 /// instead. Apply loop only.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2Applier(V2Store store, ClusterMembership membership)
+internal sealed class V2Applier(V2Store store, ClusterMembership membership)
 {
     private static readonly EtcdVersion FirstThatRefuses = EtcdVersion.Cluster(3, 5);
 

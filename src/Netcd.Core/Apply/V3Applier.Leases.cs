@@ -6,7 +6,7 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Core.Apply;
 
 /// <content>Lease requests.</content>
-public sealed partial class V3Applier
+internal sealed partial class V3Applier
 {
     private ApplyResult GrantLease(ReadOnlySpan<byte> body, ReadOnlySpan<byte> user)
     {

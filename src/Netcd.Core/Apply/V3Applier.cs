@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Core.Auth;
 using Netcd.Core.Backend;
@@ -17,8 +16,7 @@ namespace Netcd.Core.Apply;
 /// Applies v3 requests. Each request is checked against alarms and permissions, and then dispatched to the store that
 /// it concerns. Apply loop only.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class V3Applier
+internal sealed partial class V3Applier
 {
     private static readonly EtcdVersion FirstThatPersistsCheckpoints = EtcdVersion.Cluster(3, 6);
 

@@ -1,8 +1,5 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Apply;
 
 /// <summary>Settings that change the effect of entries. They must be the same on all members of a cluster.</summary>
 /// <param name="PersistLeaseCheckpoints"><c>--experimental-enable-lease-checkpoint-persist</c>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record V3ApplierOptions(bool PersistLeaseCheckpoints);
+internal sealed record V3ApplierOptions(bool PersistLeaseCheckpoints);

@@ -9,7 +9,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Auth;
 
 /// <content>Changes of roles.</content>
-public sealed partial class AuthStore
+internal sealed partial class AuthStore
 {
     /// <summary>Adds a role without permissions.</summary>
     public EtcdError AddRole(string name, IBackendWriter backend)

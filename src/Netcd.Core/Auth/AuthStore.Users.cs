@@ -9,7 +9,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Auth;
 
 /// <content>Changes of users.</content>
-public sealed partial class AuthStore
+internal sealed partial class AuthStore
 {
     /// <summary>Adds a user.</summary>
     public EtcdError AddUser(AuthUserAddRequest request, IBackendWriter backend)

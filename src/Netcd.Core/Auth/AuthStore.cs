@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Netcd.Core.Auth.Passwords;
 using Netcd.Core.Backend;
 using Netcd.Core.V2;
@@ -15,8 +14,7 @@ namespace Netcd.Core.Auth;
 /// Users, roles and whether authentication is on. The apply loop changes it, inside a backend entry; each change is published as a
 /// new <see cref="View"/>, which any thread may read. The effects depend on the log alone.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class AuthStore
+internal sealed partial class AuthStore
 {
     private readonly IAuthTokens _tokens;
     private readonly PasswordHashing _hashing;

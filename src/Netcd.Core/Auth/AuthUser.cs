@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Protocol.Auth;
 
 namespace Netcd.Core.Auth;
 
 /// <summary>A user with the keys that its roles add up to. Immutable, thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AuthUser
+internal sealed class AuthUser
 {
     /// <summary>Adds up a user's roles; those that do not exist give nothing.</summary>
     /// <param name="stored">The user as stored; not changed afterwards.</param>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Text;
 
 namespace Netcd.Core.Auth;
 
 /// <summary>Users and permissions as of one auth revision. Immutable, thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AuthView
+internal sealed class AuthView
 {
     private const int ShortName = 128;
 

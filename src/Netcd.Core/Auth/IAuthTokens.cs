@@ -4,7 +4,7 @@ namespace Netcd.Core.Auth;
 /// What clients get for a login and show with each request. <see cref="Assign"/>, <see cref="DropUser"/> and <see cref="DropAll"/> are
 /// called by the apply loop, the rest by any thread.
 /// </summary>
-public interface IAuthTokens
+internal interface IAuthTokens
 {
     /// <summary>Text that a login carries into the log, so that all members know the same token; may be empty.</summary>
     string NewSeed();

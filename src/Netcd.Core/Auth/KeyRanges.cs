@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Protocol.Auth;
 
 namespace Netcd.Core.Auth;
 
 /// <summary>A set of keys: the union of ranges, joined where they touch, in order. Immutable, thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class KeyRanges
+internal sealed class KeyRanges
 {
     private readonly byte[][] _starts;
 

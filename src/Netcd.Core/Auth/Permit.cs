@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Auth;
 
 /// <summary>What one caller may do under one <see cref="AuthView"/>. The default value allows everything: authentication is off.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct Permit
+internal readonly struct Permit
 {
     private readonly AuthUser? _user;
     private readonly EtcdError _keyError;

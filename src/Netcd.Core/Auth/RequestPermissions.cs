@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Leases;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Auth;
 /// Which permissions a request needs: for exactly the ranges it will execute, in a transaction for both branches and everything
 /// nested. Any thread; entries are checked again on the apply loop.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RequestPermissions
+internal static class RequestPermissions
 {
     /// <summary>Whether a request is about users, roles or logins.</summary>
     public static bool IsAuthRequest(InternalRequestKind kind) => kind is >= InternalRequestKind.AuthEnable and <= InternalRequestKind.AuthRoleRevokePermission;

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>
 /// The scope in which one Raft entry is applied. Always dispose it. If it ends without <see cref="Complete"/>, only
 /// part of the entry's effects may be in memory, so the backend refuses all further commits.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct BackendEntry
+internal ref struct BackendEntry
 {
     private BackendStore? _store;
 

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Primitives.Checksums;
 using Netcd.Storage.Bolt;
 
 namespace Netcd.Core.Backend;
 
 /// <summary>Computes the hash of a whole database.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BackendHash
+internal static class BackendHash
 {
     /// <summary>Computes the CRC-32C of all bucket names, keys and values, in order.</summary>
     /// <param name="read">The transaction to hash.</param>

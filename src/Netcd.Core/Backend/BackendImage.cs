@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Scheduling;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Metrics;
@@ -8,8 +7,7 @@ namespace Netcd.Core.Backend;
 /// <summary>
 /// The database file as of one commit, for a backup or for a member that needs a snapshot. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackendImage : IDisposable
+internal sealed class BackendImage : IDisposable
 {
     private readonly TimeProvider _clock;
     private readonly Histogram _duration;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt;
 
 namespace Netcd.Core.Backend;
 
 /// <summary>Settings of the backend.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BackendOptions
+internal sealed record BackendOptions
 {
     /// <summary>The path of the database file, <c>…/member/snap/db</c>. Its directory must exist.</summary>
     public required string Path { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt;
 
 namespace Netcd.Core.Backend;
@@ -11,8 +10,7 @@ namespace Netcd.Core.Backend;
 /// that they read at.
 /// </para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackendSnapshot
+internal sealed class BackendSnapshot
 {
     private readonly CommittedPages _pages;
     private readonly RevisionBuffer? _frozen;
@@ -26,8 +24,6 @@ public sealed class BackendSnapshot
     }
 
     internal CommittedPages Pages => _pages;
-
-    internal RevisionBuffer? Frozen => _frozen;
 
     /// <summary>
     /// Keeps the snapshot readable until <see cref="Release"/>. Returns false if the snapshot has already ended, in

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Storage.Bolt;
@@ -11,8 +10,7 @@ namespace Netcd.Core.Backend;
 /// A member's backend: the bbolt database, a write buffer, and the loop that commits the buffer to the database.
 /// Entries are applied on the apply loop. All other members are thread-safe unless they say otherwise.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
+internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
 {
     private readonly IWorld _world;
     private readonly BackendOptions _options;

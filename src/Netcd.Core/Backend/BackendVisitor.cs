@@ -1,8 +1,5 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>Receives one key-value pair of a bucket scan. The spans are valid only during the call.</summary>
 /// <returns>False to end the scan.</returns>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate bool BackendVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
+internal delegate bool BackendVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);

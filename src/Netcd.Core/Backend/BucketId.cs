@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>The buckets of the backend database, in the order of their names. Backups store these numbers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BucketId
+internal enum BucketId
 {
     /// <summary><c>alarm</c>.</summary>
     Alarm,

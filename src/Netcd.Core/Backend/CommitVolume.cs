@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>The amount of data that commits have added to the <c>key</c> bucket.</summary>
 /// <param name="Records">Number of records.</param>
 /// <param name="Bytes">Size of their values.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct CommitVolume(long Records, long Bytes);
+internal readonly record struct CommitVolume(long Records, long Bytes);

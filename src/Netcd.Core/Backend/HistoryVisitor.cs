@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>
@@ -11,5 +9,4 @@ namespace Netcd.Core.Backend;
 /// </param>
 /// <param name="keyValue">The encoded <c>mvccpb.KeyValue</c> as stored.</param>
 /// <returns>False to end the scan.</returns>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate bool HistoryVisitor(Revision revision, bool isTombstone, ReadOnlySpan<byte> keyValue);
+internal delegate bool HistoryVisitor(Revision revision, bool isTombstone, ReadOnlySpan<byte> keyValue);

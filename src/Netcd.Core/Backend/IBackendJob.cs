@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>A long job that the backend loop runs in slices between its commits.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IBackendJob
+internal interface IBackendJob
 {
     /// <summary>Runs one slice on the backend loop.</summary>
     /// <param name="written">

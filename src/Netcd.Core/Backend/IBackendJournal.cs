@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>
 /// Receives every write of every entry, including the records of the <c>key</c> bucket, but not the deletions of
 /// compactions. It is called under the gate, so it must be fast and must not throw.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IBackendJournal : IBackendWriter
+internal interface IBackendJournal : IBackendWriter
 {
     /// <summary>
     /// Marks the writes since the previous call as the complete effects of the entry with this index.

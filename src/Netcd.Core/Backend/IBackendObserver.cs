@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>Is notified when readers must switch to a new snapshot.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IBackendObserver
+internal interface IBackendObserver
 {
     /// <summary>Called under the gate by the loop that created the snapshot. It must be fast.</summary>
     void OnSnapshot(BackendSnapshot snapshot);

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>
 /// Writes to the backend. All writes of one entry become durable atomically with that entry's consistent index. Apply
 /// loop only.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IBackendWriter
+internal interface IBackendWriter
 {
     /// <summary>Sets a key. The spans are copied.</summary>
     void Put(BucketId bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Backend;
 
 /// <summary>
@@ -8,8 +6,7 @@ namespace Netcd.Core.Backend;
 /// </summary>
 /// <param name="Main">The store revision of the transaction. An empty store is at 1, so the first write has 2.</param>
 /// <param name="Sub">The zero-based position of the changed key within the transaction.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Revision(long Main, long Sub) : IComparable<Revision>
+internal readonly record struct Revision(long Main, long Sub) : IComparable<Revision>
 {
     /// <inheritdoc/>
     public int CompareTo(Revision other) => Main != other.Main ? Main.CompareTo(other.Main) : Sub.CompareTo(other.Sub);

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace Netcd.Core.Backend;
 
@@ -7,8 +6,7 @@ namespace Netcd.Core.Backend;
 /// Encodes the keys of the <c>key</c> bucket: the main revision (8 bytes, big-endian), <c>_</c>, the sub revision (8
 /// bytes), and <c>t</c> for a tombstone.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RevisionKey
+internal static class RevisionKey
 {
     /// <summary>Length of the key of a put.</summary>
     public const int Length = 17;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Core.V2;
@@ -10,8 +9,7 @@ using Netcd.Storage.Wal;
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>A member's open files and its state as of one entry, ready to replay the entries after it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BootstrappedMember
+internal sealed record BootstrappedMember
 {
     /// <summary>This member.</summary>
     public required ulong MemberId { get; init; }

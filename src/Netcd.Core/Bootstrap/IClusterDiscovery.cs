@@ -1,7 +1,7 @@
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>A service at which the founders of a cluster find each other. Used once, before the member has data.</summary>
-public interface IClusterDiscovery
+internal interface IClusterDiscovery
 {
     /// <summary>Registers this member and waits until as many are registered as the cluster shall have.</summary>
     /// <param name="memberId">Id of this member, computed with the discovery token as cluster token.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -15,8 +14,7 @@ namespace Netcd.Core.Bootstrap;
 /// Opens or creates a member's files in three steps: it inspects them, decides on a plan, and carries that out. If a
 /// WAL exists, the member restarts and ignores every <c>--initial-*</c> setting.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MemberBootstrap
+internal sealed class MemberBootstrap
 {
     private readonly MemberOptions _options;
     private readonly IWorld _world;
@@ -33,9 +31,6 @@ public sealed class MemberBootstrap
         _files = new MemberFiles(options, world, metrics, log, onFault);
         _removed = new RemovalMark(world.Disk, options, log);
     }
-
-    /// <summary>Whether the data directory already belongs to a member.</summary>
-    public bool IsInitialized => WriteAheadLog.Exists(_world.Disk, _files.WalPath);
 
     /// <summary>
     /// Opens or creates the files, waiting while another process has them locked. A member without data may contact

@@ -8,7 +8,7 @@ namespace Netcd.Core.Bootstrap;
 /// The validated settings that a member's core reads. A server derives most of them from the sections of
 /// <c>EtcdOptions</c>, so set them there.
 /// </summary>
-public sealed record MemberOptions
+internal sealed record MemberOptions
 {
     /// <summary>
     /// <c>--emulated-version</c>: the etcd version to emulate. Null follows the existing cluster, or uses the newest

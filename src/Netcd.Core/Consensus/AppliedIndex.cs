@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives;
 
 namespace Netcd.Core.Consensus;
 
 /// <summary>Tracks this member's applied index and the callers that wait for it to advance. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AppliedIndex
+internal sealed class AppliedIndex
 {
     private readonly Lock _gate = new();
     private readonly PriorityQueue<Action, ulong> _waiting = new();

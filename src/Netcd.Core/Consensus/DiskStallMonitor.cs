@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Consensus;
@@ -7,8 +6,7 @@ namespace Netcd.Core.Consensus;
 /// Reports a disk that has stopped responding, and whether the member can still serve its clients from memory. The
 /// properties are thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DiskStallMonitor
+internal sealed class DiskStallMonitor
 {
     // A database commit can be large, so it gets more time than a sync of the WAL.
     private static readonly TimeSpan WalLimit = TimeSpan.FromSeconds(1);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Raft;
 
 namespace Netcd.Core.Consensus;
@@ -7,8 +6,7 @@ namespace Netcd.Core.Consensus;
 /// The replicated state machine, which receives committed entries and snapshots. Its methods are called on the Raft
 /// loop and must not block.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IApplier
+internal interface IApplier
 {
     /// <summary>
     /// Queues a storage-apply message with committed entries. Once they are applied, the message must be passed to

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Raft;
 
 namespace Netcd.Core.Consensus;
 
 /// <summary>Is notified when writes to the WAL have become durable. The Raft loop implements it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILogObserver
+internal interface ILogObserver
 {
     /// <summary>
     /// Reports that the content of a storage-append message is durable. It is called on the WAL loop, in order.

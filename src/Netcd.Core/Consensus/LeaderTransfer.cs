@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
 using Netcd.Core.World;
@@ -9,8 +8,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Consensus;
 
 /// <summary>Transfers leadership, either at a client's request or before this member stops.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LeaderTransfer(RaftLoop raft, ClusterMembership membership, PeerConnections connections, TimeProvider clock, RaftLoopOptions options, ILog log)
+internal sealed class LeaderTransfer(RaftLoop raft, ClusterMembership membership, PeerConnections connections, TimeProvider clock, RaftLoopOptions options, ILog log)
 {
     // Raft holds writes back during each attempt, so a target that never campaigns must not get many.
     private const int MaxAttempts = 3;

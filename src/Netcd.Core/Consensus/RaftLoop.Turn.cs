@@ -7,7 +7,7 @@ using Netcd.Telemetry.Failpoints;
 namespace Netcd.Core.Consensus;
 
 /// <content>One turn: gives Raft everything that is queued, and then carries out what Raft asks for.</content>
-public sealed partial class RaftLoop
+internal sealed partial class RaftLoop
 {
     private void Turn()
     {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -16,8 +15,7 @@ namespace Netcd.Core.Consensus;
 /// handled in turns. Raft's output goes to the WAL loop, the apply loop and the peer transport. All members are
 /// thread-safe, unless they say otherwise.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class RaftLoop : ILogObserver
+internal sealed partial class RaftLoop : ILogObserver
 {
     private const long MaxWalBacklog = 64 << 20;
 

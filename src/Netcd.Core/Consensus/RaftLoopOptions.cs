@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Consensus;
 
 /// <summary>Identity and timing of the raft loop.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftLoopOptions
+internal sealed record RaftLoopOptions
 {
     /// <summary>This member.</summary>
     public required ulong MemberId { get; init; }

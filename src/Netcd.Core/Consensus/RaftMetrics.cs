@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Raft;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Consensus;
 
 /// <summary>The metrics about leadership and proposals. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RaftMetrics(MetricRegistry registry)
+internal sealed class RaftMetrics(MetricRegistry registry)
 {
     private readonly Gauge _hasLeader = registry.Gauge("etcd_server_has_leader", "Whether or not a leader exists. 1 is existence, 0 is not.");
     private readonly Gauge _isLeader = registry.Gauge("etcd_server_is_leader", "Whether or not this member is a leader. 1 if is, 0 otherwise.");

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Raft;
 
 namespace Netcd.Core.Consensus;
@@ -11,8 +10,7 @@ namespace Netcd.Core.Consensus;
 /// <param name="Leader">The ID of the known leader, or 0.</param>
 /// <param name="Role">Role of this member.</param>
 /// <param name="LeaderSince">Clock timestamp at which this leader became known.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftView(ulong Term, ulong Leader, RaftRole Role, long LeaderSince)
+internal sealed record RaftView(ulong Term, ulong Leader, RaftRole Role, long LeaderSince)
 {
     /// <summary>Whether this member is the leader.</summary>
     public bool IsLeader => Role == RaftRole.Leader;

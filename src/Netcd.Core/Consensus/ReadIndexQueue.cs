@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Netcd.Core.World;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
@@ -18,8 +17,7 @@ namespace Netcd.Core.Consensus;
 /// the order in which they are sent, retries included. A late response therefore confirms no newer read, and a retry
 /// does not discard the response that is still on its way from a distant leader.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ReadIndexQueue
+internal sealed class ReadIndexQueue
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Primitives;
@@ -18,8 +17,7 @@ namespace Netcd.Core.Consensus;
 /// Invariants: messages are reported in order, and only when their entries, term and vote are synced. Nothing is
 /// reported after a failed write. Every applied entry is written before the database commits its effects.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WalLoop
+internal sealed class WalLoop
 {
     private const long NoTime = long.MinValue;
 

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Leases;
 
 /// <summary>
 /// The lease operations that the MVCC store needs while it applies writes. Apply loop only, unless stated otherwise.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILeaseAttachments
+internal interface ILeaseAttachments
 {
     /// <summary>Returns whether a lease exists.</summary>
     bool Exists(long leaseId);

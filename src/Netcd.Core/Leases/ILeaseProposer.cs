@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Leases;
@@ -7,8 +6,7 @@ namespace Netcd.Core.Leases;
 /// Proposes the primary's lease changes through the Raft log. An implementation must propose only while this member is
 /// the leader of the current term, because a deposed leader must not expire a lease that its successor has extended.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILeaseProposer
+internal interface ILeaseProposer
 {
     /// <summary>Proposes a revocation. The result is true if it was applied, and false if it failed.</summary>
     ValueTask<bool> RevokeAsync(long leaseId);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Lifecycle;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
@@ -11,8 +10,7 @@ namespace Netcd.Core.Leases;
 /// in bulk, etcd's limits apply: each tick takes half of the revoke rate, and 16 revocations are in flight. On other
 /// members, a tick does nothing. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LeaseClock : IDisposable
+internal sealed class LeaseClock : IDisposable
 {
     /// <summary>The interval between ticks.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);

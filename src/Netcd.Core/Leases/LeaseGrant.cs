@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Leases;
@@ -9,5 +8,4 @@ namespace Netcd.Core.Leases;
 /// ID 0, <see cref="EtcdError.LeaseNotFound"/>.
 /// </param>
 /// <param name="Ttl">The granted TTL in seconds, which is at least the minimum TTL.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LeaseGrant(EtcdError Error, long Ttl);
+internal readonly record struct LeaseGrant(EtcdError Error, long Ttl);

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Leases;
 
 /// <summary>Outcome of a keepalive.</summary>
 /// <param name="Status">Whether the lease was renewed.</param>
 /// <param name="Ttl">The granted TTL in seconds if the lease was renewed, and otherwise 0.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LeaseRenewal(LeaseRenewalStatus Status, long Ttl);
+internal readonly record struct LeaseRenewal(LeaseRenewalStatus Status, long Ttl);

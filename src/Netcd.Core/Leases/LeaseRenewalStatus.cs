@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Leases;
 
 /// <summary>The status of a keepalive.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LeaseRenewalStatus
+internal enum LeaseRenewalStatus
 {
     /// <summary>The lease has its full TTL again.</summary>
     Renewed,

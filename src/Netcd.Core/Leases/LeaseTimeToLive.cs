@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Leases;
 
 /// <summary>The result of a TTL query for one lease.</summary>
@@ -10,5 +8,4 @@ namespace Netcd.Core.Leases;
 /// report [long.MaxValue].
 /// </param>
 /// <param name="IsPrimary">Whether this member was the primary at the time of the query.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LeaseTimeToLive(long Id, long GrantedTtl, long RemainingTtl, bool IsPrimary);
+internal readonly record struct LeaseTimeToLive(long Id, long GrantedTtl, long RemainingTtl, bool IsPrimary);

@@ -3,7 +3,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Leases;
 
 /// <content>Which key belongs to which lease.</content>
-public sealed partial class Lessor : ILeaseAttachments
+internal sealed partial class Lessor : ILeaseAttachments
 {
     private readonly Dictionary<ReadOnlyMemory<byte>, LeasedKey> _attached = new(KeyComparer.Instance);
 

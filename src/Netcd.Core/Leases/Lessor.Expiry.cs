@@ -3,7 +3,7 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Core.Leases;
 
 /// <content>Counting time: only while this member is the primary.</content>
-public sealed partial class Lessor
+internal sealed partial class Lessor
 {
     // Limits the heap entries examined each time the lock is held, so that a grant never waits for a whole scan.
     private const int EntriesPerHold = 1024;

@@ -3,7 +3,7 @@ using Netcd.Core.World;
 namespace Netcd.Core.Leases;
 
 /// <content>Questions and renewals; any thread.</content>
-public sealed partial class Lessor
+internal sealed partial class Lessor
 {
     /// <summary>
     /// Resets a lease to its full TTL. This normally completes immediately. It waits if a checkpoint must be cleared.

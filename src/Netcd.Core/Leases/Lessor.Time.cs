@@ -1,7 +1,7 @@
 namespace Netcd.Core.Leases;
 
 /// <content>The time of leases, which stands still while the leader cannot accept renewals.</content>
-public sealed partial class Lessor
+internal sealed partial class Lessor
 {
     private volatile Pauses _pauses = new(0, null);
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Google.Protobuf;
 using Netcd.Core.Backend;
 using Netcd.Primitives;
@@ -19,8 +18,7 @@ namespace Netcd.Core.Leases;
 /// apply loop holds for long.
 /// </para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class Lessor
+internal sealed partial class Lessor
 {
     private readonly TimeProvider _clock;
     private readonly long _origin;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Leases;
 
 /// <summary>Settings of the lessor. The defaults are etcd's.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LessorOptions
+internal sealed record LessorOptions
 {
     /// <summary>The maximum TTL in seconds that a client can request.</summary>
     public const long MaxTtlSeconds = 9_000_000_000;

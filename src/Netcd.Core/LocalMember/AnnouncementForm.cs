@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -15,8 +14,7 @@ namespace Netcd.Core.LocalMember;
 /// <param name="applied">How far the log is applied.</param>
 /// <param name="known">Index up to which the log was committed before this start: the cluster is not known before that is applied.</param>
 /// <param name="clock">Time.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AnnouncementForm(ClusterMembership membership, PeerReleases releases, AppliedIndex applied, ulong known, TimeProvider clock)
+internal sealed class AnnouncementForm(ClusterMembership membership, PeerReleases releases, AppliedIndex applied, ulong known, TimeProvider clock)
 {
     private static readonly EtcdVersion FirstThatReadsV3 = EtcdVersion.Cluster(3, 5);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);

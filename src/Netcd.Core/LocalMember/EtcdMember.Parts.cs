@@ -14,7 +14,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.LocalMember;
 
 /// <content>Parts that need much of the rest.</content>
-public sealed partial class EtcdMember
+internal sealed partial class EtcdMember
 {
     private RaftLoop NewRaftLoop(RaftLoopOptions options, RaftMetrics raftMetrics, DivergentMembers divergent)
     {

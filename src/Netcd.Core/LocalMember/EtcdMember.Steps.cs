@@ -19,7 +19,7 @@ using Netcd.Core.World;
 namespace Netcd.Core.LocalMember;
 
 /// <content>The steps of the constructor. Each uses only the parts that earlier steps have built.</content>
-public sealed partial class EtcdMember
+internal sealed partial class EtcdMember
 {
     /// <summary>Loads the replicated state from the database.</summary>
     [MemberNotNull(nameof(_auth), nameof(Alarms), nameof(Lessor), nameof(Store), nameof(Storage), nameof(Quota))]

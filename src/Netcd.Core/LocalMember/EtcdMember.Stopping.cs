@@ -5,7 +5,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.LocalMember;
 
 /// <content>Stops the member's parts and closes its files.</content>
-public sealed partial class EtcdMember
+internal sealed partial class EtcdMember
 {
     /// <summary>
     /// Stops accepting proposals, flushes the WAL and commits the database, in that order. Waiting requests fail with

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Core.Api;
 using Netcd.Core.Apply;
@@ -29,8 +28,7 @@ namespace Netcd.Core.LocalMember;
 /// One member without its network: builds the parts from the files on disk, wires the loops, starts and stops them in order.
 /// Its properties are what the API layer talks to; all of them are thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class EtcdMember
+internal sealed partial class EtcdMember
 {
     private readonly MemberEnvironment _environment;
     private readonly PeerHandler _peerHandler;
@@ -171,9 +169,6 @@ public sealed partial class EtcdMember
 
     /// <summary>Requests of operators.</summary>
     public MaintenanceApi Maintenance { get; private set; }
-
-    /// <summary>Downgrade requests.</summary>
-    public DowngradeRequests Downgrades => Maintenance;
 
     /// <summary>What the headers of responses say.</summary>
     public HeaderSource Header { get; private set; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Lifecycle;
@@ -16,8 +15,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.LocalMember;
 
 /// <summary>Writes through the log what the cluster has to know of this member: its name and client URLs, and as leader the cluster version.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MemberAnnouncer(MemberOptions options, ClusterMembership membership, Proposer proposer, TimeProvider clock, ILog log)
+internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership membership, Proposer proposer, TimeProvider clock, ILog log)
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(1);

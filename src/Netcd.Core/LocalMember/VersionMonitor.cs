@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
+using Netcd.Core.Api;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
-using Netcd.Core.Requests;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.LocalMember;
@@ -13,7 +13,7 @@ namespace Netcd.Core.LocalMember;
 /// while a downgrade runs it checks whether all members have followed.
 /// </summary>
 internal sealed class VersionMonitor(
-    MemberEnvironment environment, RaftLoop raft, MemberAnnouncer announcer, DowngradeRequests downgrades,
+    MemberEnvironment environment, RaftLoop raft, MemberAnnouncer announcer, MaintenanceApi downgrades,
     TimeSpan timeLimit)
 {
     private const string TaskName = "cluster version monitor";

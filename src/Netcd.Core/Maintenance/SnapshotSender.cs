@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
@@ -18,8 +17,7 @@ namespace Netcd.Core.Maintenance;
 /// While the database's image is opened (one commit) the apply loop takes no entry; the sending itself holds up nothing. Raft's
 /// log is kept whole while a snapshot is on its way and 30 s longer, so that what follows it can still be sent.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport peers, TimeProvider clock, ILog log)
+internal sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport peers, TimeProvider clock, ILog log)
 {
     /// <summary>Requests that wait or are on their way; one more is refused, and raft tries again.</summary>
     private const int MaxInFlight = 16;
@@ -70,9 +68,6 @@ public sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport p
 
         Interlocked.Decrement(ref _inFlight);
     }
-
-    /// <summary>Ends the timers of a sender that is used without a member.</summary>
-    public void Stop() => Tasks.Cancel();
 
     /// <summary>Continues with what was requested. Apply loop, between entries.</summary>
     /// <param name="index">Last applied index.</param>

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Maintenance;
 
 /// <summary>When snapshots are taken.</summary>
 /// <param name="SnapshotCount">Applied entries between two snapshots.</param>
 /// <param name="SnapshotBytes">Applied bytes after which the next one is due all the same.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotTakerOptions(ulong SnapshotCount, long SnapshotBytes);
+internal sealed record SnapshotTakerOptions(ulong SnapshotCount, long SnapshotBytes);

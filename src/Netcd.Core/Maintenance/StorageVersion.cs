@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Backend;
 using Netcd.Core.Lifecycle;
@@ -11,8 +10,7 @@ namespace Netcd.Core.Maintenance;
 /// The release that the database is for. It follows the cluster version from 3.6 on; below, the database does not name one. Who downgrades a cluster
 /// waits until all members are there. Kept by the apply loop; <see cref="Current"/> is thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StorageVersion
+internal sealed class StorageVersion
 {
     private static readonly EtcdVersion FirstThatIsNamed = EtcdVersion.Cluster(3, 6);
     private static readonly EtcdVersion Unnamed = EtcdVersion.Cluster(3, 5);

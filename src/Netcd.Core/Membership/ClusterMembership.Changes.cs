@@ -7,7 +7,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Membership;
 
 /// <content>What the log changes. A null backend means: the backend holds the effects of this entry already.</content>
-public sealed partial class ClusterMembership
+internal sealed partial class ClusterMembership
 {
     /// <summary>Whether a change is still valid when its turn comes. Judged by the v2 tree, which stands exactly at the entry before.</summary>
     public MembershipError Validate(MembershipChange change)

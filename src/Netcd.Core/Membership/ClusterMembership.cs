@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Backend;
 using Netcd.Core.V2;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Membership;
 /// <summary>
 /// This member's knowledge of the cluster. The apply loop changes it, in both copies; anybody reads <see cref="View"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ClusterMembership
+internal sealed partial class ClusterMembership
 {
     private readonly V2Store _store;
     private readonly ILog _log;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>How the cluster version is decided, raised, lowered and enforced. Pure functions.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ClusterVersionRules
+internal static class ClusterVersionRules
 {
     /// <summary>What all members can speak: the lowest of their server versions without patch. Null while any of them is unknown.</summary>
     /// <param name="serverVersions">The <c>etcdserver</c> text of each member's GET /version; null where it did not answer.</param>

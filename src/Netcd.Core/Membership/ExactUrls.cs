@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Membership;
 
 /// <summary>Compares URLs as texts.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ExactUrls : IUrlComparer
+internal sealed class ExactUrls : IUrlComparer
 {
     /// <summary>The comparer.</summary>
     public static readonly ExactUrls Instance = new();

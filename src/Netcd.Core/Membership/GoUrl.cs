@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Primitives.GoText;
 
 namespace Netcd.Core.Membership;
@@ -8,8 +7,7 @@ namespace Netcd.Core.Membership;
 /// <param name="Host">Host and port, without user.</param>
 /// <param name="Path">Path, empty when there is none.</param>
 /// <param name="Text">As Go prints it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct GoUrl(string Scheme, string Host, string Path, string Text)
+internal readonly record struct GoUrl(string Scheme, string Host, string Path, string Text)
 {
     /// <summary>Splits a text, or gives Go's error text.</summary>
     public static bool TryParse(string text, out GoUrl url, out string error)

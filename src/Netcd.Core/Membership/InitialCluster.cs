@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>What <c>--initial-cluster</c> says: names and their peer URLs. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class InitialCluster
+internal sealed class InitialCluster
 {
     private readonly SortedDictionary<string, string[]> _urls;
 

@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>Matches the cluster a joining member was told about with the cluster that exists. Pure function.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class JoinedCluster
+internal static class JoinedCluster
 {
     /// <summary>Gives the listed members the ids of the existing ones, matched by peer URLs.</summary>
     /// <param name="listed">From <c>--initial-cluster</c>.</param>

@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>One member of the cluster. Immutable; equal when all parts are.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Member
+internal sealed record Member
 {
     /// <summary>Never 0; never used again after removal.</summary>
     public required ulong Id { get; init; }

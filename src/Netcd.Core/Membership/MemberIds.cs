@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -8,8 +7,7 @@ using System.Text;
 namespace Netcd.Core.Membership;
 
 /// <summary>How etcd computes and writes the ids of members and clusters. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MemberIds
+internal static class MemberIds
 {
     /// <summary>Id of a member.</summary>
     /// <param name="peerUrls">Its peer URLs in any order.</param>

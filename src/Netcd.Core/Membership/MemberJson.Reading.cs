@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Netcd.Core.Membership;
 
 /// <content>Reading. Unknown fields are skipped, null lists and names are empty ones.</content>
-public static partial class MemberJson
+internal static partial class MemberJson
 {
     /// <summary>Reads a member.</summary>
     /// <exception cref="InvalidDataException">Not the JSON of a member.</exception>

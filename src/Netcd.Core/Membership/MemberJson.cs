@@ -1,13 +1,11 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Core.V2;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>JSON of members with the bytes of etcd. Ids are numbers up to 2^64-1. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static partial class MemberJson
+internal static partial class MemberJson
 {
     /// <summary>Value of bucket <c>members</c>, context of an addition, element of GET /members.</summary>
     public static byte[] WriteMember(Member member) => Build(json => WriteMember(json, member));

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 
@@ -8,8 +7,7 @@ namespace Netcd.Core.Membership;
 /// Validates and compares peer and client URLs. Flags, API requests and the offline tools all use these rules, so they
 /// accept the same URLs as etcd and report the same errors.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MemberUrls
+internal static class MemberUrls
 {
     /// <summary>Parses an http or https URL with a port and no path, or a unix or unixs URL.</summary>
     /// <param name="text">The URL. Surrounding white space is ignored.</param>

@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Raft;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>One change of the membership, as proposed in and read from a raft ConfChange. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MembershipChange
+internal sealed class MembershipChange
 {
     private const int AddNode = 0;
     private const int RemoveNode = 1;

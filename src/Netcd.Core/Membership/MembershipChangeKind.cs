@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Membership;
 
 /// <summary>What a configuration change means for the membership.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MembershipChangeKind
+internal enum MembershipChangeKind
 {
     /// <summary>A new voter (raft type 0).</summary>
     Add,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Membership;
 
 /// <summary>Why a membership change is refused when it is applied.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MembershipError
+internal enum MembershipError
 {
     /// <summary>It is not.</summary>
     None,

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>Texts and API errors of <see cref="MembershipError"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MembershipErrors
+internal static class MembershipErrors
 {
     /// <summary>etcd's text, as peers and logs see it.</summary>
     public static string Text(this MembershipError error) => error switch

@@ -1,11 +1,7 @@
-using System.ComponentModel;
-
-
 namespace Netcd.Core.Membership;
 
 /// <summary>Where membership lives in the v2 tree and in the backend.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MembershipPaths
+internal static class MembershipPaths
 {
     /// <summary>One directory per member.</summary>
     public const string Members = "/0/members";

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Backend;
 using Netcd.Core.V2;
@@ -7,8 +6,7 @@ using Netcd.Core.V2;
 namespace Netcd.Core.Membership;
 
 /// <summary>Reads the membership out of its two copies. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MembershipReader
+internal static class MembershipReader
 {
     /// <summary>Members, removed ids and cluster version of the v2 tree: the truth in directories of 3.4 and 3.5.</summary>
     /// <exception cref="InvalidDataException">The tree holds something that etcd would not have written.</exception>

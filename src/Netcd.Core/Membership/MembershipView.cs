@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>The membership at one moment. Immutable; any thread.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MembershipView
+internal sealed class MembershipView
 {
     /// <summary>Nobody.</summary>
     public static readonly MembershipView Empty = new();
@@ -47,9 +45,6 @@ public sealed class MembershipView
 
     /// <summary>Ids of the learners, ascending.</summary>
     public ImmutableArray<ulong> Learners() => Select(learners: true);
-
-    /// <summary>All peer URLs, sorted.</summary>
-    public string[] PeerUrls() => Sorted(static member => member.PeerUrls);
 
     /// <summary>All client URLs, sorted.</summary>
     public string[] ClientUrls() => Sorted(static member => member.ClientUrls);

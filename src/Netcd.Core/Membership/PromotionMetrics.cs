@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Membership;
 
 /// <summary>Counts learners that this member, as the leader, has made voters or refused to. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PromotionMetrics(MetricRegistry registry)
+internal sealed class PromotionMetrics(MetricRegistry registry)
 {
     private readonly Counter _successes = registry.Counter(
         "etcd_server_learner_promote_successes", "The total number of successful learner promotions while this member is leader.");

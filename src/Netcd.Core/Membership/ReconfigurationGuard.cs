@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Membership;
 
 /// <summary>The part of <c>--strict-reconfig-check</c> that counts started members: a change must leave a quorum of them. Pure functions.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ReconfigurationGuard
+internal static class ReconfigurationGuard
 {
     /// <summary>How many voters decide among so many.</summary>
     public static int Quorum(int voters) => (voters / 2) + 1;

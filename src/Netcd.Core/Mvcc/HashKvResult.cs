@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Mvcc;
@@ -9,8 +8,7 @@ namespace Netcd.Core.Mvcc;
 /// <param name="CompactRevision">The last compaction before that revision, or -1 if there was none.</param>
 /// <param name="HashRevision">The revision up to which the history was hashed.</param>
 /// <param name="CurrentRevision">The store revision at the time of the request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct HashKvResult(EtcdError Error, uint Hash, long CompactRevision, long HashRevision, long CurrentRevision)
+internal readonly record struct HashKvResult(EtcdError Error, uint Hash, long CompactRevision, long HashRevision, long CurrentRevision)
 {
     /// <summary>The hash without the empty record of a bumped revision, or null if there is no such record.</summary>
     internal uint? WithoutEmptyRecord { get; init; }

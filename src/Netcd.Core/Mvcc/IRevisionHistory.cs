@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 
 namespace Netcd.Core.Mvcc;
 
 /// <summary>The view of the store that the watch hub needs. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IRevisionHistory
+internal interface IRevisionHistory
 {
     /// <summary>The latest readable revision.</summary>
     long CurrentRevision { get; }

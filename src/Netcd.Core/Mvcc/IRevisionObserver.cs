@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Mvcc;
 
 /// <summary>
 /// Is notified of every store revision in order. It is called on the apply loop after the revision has become readable,
 /// and must not block.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IRevisionObserver
+internal interface IRevisionObserver
 {
     /// <summary>
     /// Receives all changes of one revision in order. The span is valid only during the call, but its elements may be

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 
 namespace Netcd.Core.Mvcc;
@@ -14,8 +13,7 @@ namespace Netcd.Core.Mvcc;
 /// The encoded <c>mvccpb.KeyValue</c> for the event. For a put, these are the stored bytes. For a delete, only the key
 /// and <c>mod_revision</c> are set.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct KeyChange(
+internal readonly record struct KeyChange(
     Revision Revision,
     bool IsDelete,
     bool IsCreate,

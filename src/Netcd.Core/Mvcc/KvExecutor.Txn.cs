@@ -8,7 +8,7 @@ namespace Netcd.Core.Mvcc;
 /// Applies transactions in three phases: evaluate all conditions, including nested ones, check everything that could
 /// reject an operation, and then execute. There is no rollback, so nothing may be written until success is certain.
 /// </summary>
-public sealed partial class KvExecutor
+internal sealed partial class KvExecutor
 {
     private readonly List<bool> _path = [];
 

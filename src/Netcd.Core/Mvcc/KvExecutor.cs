@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Leases;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Primitives;
@@ -13,8 +12,7 @@ namespace Netcd.Core.Mvcc;
 /// <see cref="KvRequestChecks"/> before they were proposed. A logged request that would fail those checks is still
 /// executed, the same way on every member.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases)
+internal sealed partial class KvExecutor(MvccStore store, ILeaseAttachments leases)
 {
     private const int PreviousPairField = 2;
     private const int DeletedField = 2;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
@@ -7,8 +6,7 @@ namespace Netcd.Core.Mvcc;
 /// <summary>
 /// Validates key-value requests before they are proposed or served. The checks do not depend on any state. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class KvRequestChecks
+internal static class KvRequestChecks
 {
     /// <summary>Checks a range request.</summary>
     public static EtcdError Range(in RangeRequestView request) =>

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Mvcc;
 
 /// <summary>The outcome of one key-value request. Dispose it after the response has been written.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct KvResult : IDisposable
+internal readonly struct KvResult : IDisposable
 {
     private readonly PooledBuffer? _body;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Mvcc;
 
 /// <summary>Settings of the store.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MvccOptions
+internal sealed record MvccOptions
 {
     /// <summary>The number of records examined in one compaction batch (<c>--compaction-batch-limit</c>).</summary>
     public int CompactionBatchLimit { get; init; } = 1000;

@@ -8,7 +8,7 @@ namespace Netcd.Core.Mvcc;
 /// <summary>
 /// Decides when an <see cref="IndexCheckpoint"/> is saved and loaded. <see cref="CheckpointJob"/> does the saving.
 /// </summary>
-public sealed partial class MvccStore
+internal sealed partial class MvccStore
 {
     // A checkpoint is due after a sixteenth of the index has changed, so its cost per write is the same at every size.
     private const int ChangedShare = 16;

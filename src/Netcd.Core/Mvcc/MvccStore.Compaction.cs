@@ -4,7 +4,7 @@ using Netcd.Protocol.Errors;
 namespace Netcd.Core.Mvcc;
 
 /// <summary>Applies compaction entries. <see cref="CompactionJob"/> does the removal.</summary>
-public sealed partial class MvccStore
+internal sealed partial class MvccStore
 {
     private const int KeptHashes = 10;
 

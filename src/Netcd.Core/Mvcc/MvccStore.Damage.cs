@@ -8,7 +8,7 @@ using Netcd.Storage;
 namespace Netcd.Core.Mvcc;
 
 /// <summary>Finds out which keys a damaged database page affects.</summary>
-public sealed partial class MvccStore
+internal sealed partial class MvccStore
 {
     /// <summary>Returns the first keys whose current value is damaged. It reads all values. Thread-safe.</summary>
     internal List<byte[]> FindDamagedKeys(int limit)

@@ -4,7 +4,7 @@ using Netcd.Protocol.Errors;
 namespace Netcd.Core.Mvcc;
 
 /// <summary>Reads the history, for watches and for HashKV.</summary>
-public sealed partial class MvccStore
+internal sealed partial class MvccStore
 {
     /// <inheritdoc/>
     public bool ScanHistory(long from, long to, HistoryVisitor visit)

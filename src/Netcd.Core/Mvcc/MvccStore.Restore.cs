@@ -4,7 +4,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Mvcc;
 
 /// <summary>Rebuilds the store from the database.</summary>
-public sealed partial class MvccStore
+internal sealed partial class MvccStore
 {
     private void Restore()
     {

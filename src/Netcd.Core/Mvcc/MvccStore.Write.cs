@@ -11,7 +11,7 @@ namespace Netcd.Core.Mvcc;
 /// The write transaction, which has one main revision and a sub revision for each changed key. Call these members on
 /// the apply loop, inside a backend entry.
 /// </summary>
-public sealed partial class MvccStore
+internal sealed partial class MvccStore
 {
     /// <summary>The capacity that the list of changes keeps between two batches.</summary>
     private const int MaxKeptChanges = 1 << 16;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Leases;
 using Netcd.Core.Mvcc.Index;
@@ -14,8 +13,7 @@ namespace Netcd.Core.Mvcc;
 /// A member's multi-version key-value store. <see cref="KvExecutor"/> writes to it on the apply loop. Reads are
 /// thread-safe and see the state that was last published.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class MvccStore : IRevisionHistory, IBackendObserver
+internal sealed partial class MvccStore : IRevisionHistory, IBackendObserver
 {
     private readonly IWorld _world;
     private readonly BackendStore _backend;

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Mvcc;
 
 /// <summary>Estimates how many bytes a request adds to the database, for the space quota.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class QuotaCost
+internal static class QuotaCost
 {
     /// <summary>The cost of a lease grant.</summary>
     public const long LeaseGrant = 64;
@@ -18,12 +16,6 @@ public static class QuotaCost
 
     /// <summary>Returns the cost of a transaction's more expensive branch, including nested transactions.</summary>
     public static long Txn(in TxnRequestView request) => Txn(request, isDeep: true);
-
-    /// <summary>
-    /// Returns the cost of a transaction at apply time. etcd 3.5 ignores nested transactions there, so every member
-    /// must do the same.
-    /// </summary>
-    public static long AppliedTxn(in TxnRequestView request) => Txn(request, isDeep: false);
 
     /// <summary>Returns a cost that no request of this length exceeds, because each put takes at least a byte.</summary>
     internal static long UpperBound(int requestBytes) => (requestBytes + 1L) * (PairOverhead + 1);

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Mvcc;
 /// A range read whose keys were found in one published state. The pairs stay in storage until <see cref="WriteBody"/>
 /// or <see cref="WriteNext"/> copies them. Dispose it promptly, because it prevents pages from being reused.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct RangeRead : IDisposable
+internal ref struct RangeRead : IDisposable
 {
     private readonly MvccStore _store;
     private MvccView? _view;

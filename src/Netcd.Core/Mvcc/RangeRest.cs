@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Primitives;
@@ -12,8 +11,7 @@ namespace Netcd.Core.Mvcc;
 /// The remainder of a large response, which is copied from storage as it is sent. It holds one state of the store, and
 /// so prevents pages from being reused, until it is written or disposed. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RangeRest : IDisposable, ILargeBody
+internal sealed class RangeRest : IDisposable, ILargeBody
 {
     private readonly Lock _lock = new();
     private readonly MvccStore _store;

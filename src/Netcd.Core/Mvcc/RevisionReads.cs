@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
@@ -12,8 +11,7 @@ namespace Netcd.Core.Mvcc;
 /// of them reach the same outcome.
 /// </para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RevisionReads
+internal sealed class RevisionReads
 {
     private const int SuccessField = 2;
     private const int FailureField = 3;

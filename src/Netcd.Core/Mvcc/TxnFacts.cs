@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Mvcc;
 
 /// <summary>Classifies transactions to decide how they are executed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TxnFacts
+internal static class TxnFacts
 {
     /// <summary>
     /// Returns whether both branches contain only ranges. Such a transaction does not go through the Raft log.

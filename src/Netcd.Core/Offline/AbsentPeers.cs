@@ -79,6 +79,21 @@ internal class AbsentPeers : IPeerTransport, IPeerCalls
     /// <inheritdoc/>
     public Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<LeaseTimeToLiveResponse>();
 
+    public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
+        Task.FromResult(PeerResult<bool>.Of(false));
+
+    public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
+        string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
+        Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));
+
+    public Task<PeerResult<ImmutableArray<Member>>> PromoteWithTokenAsync(
+        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
+        PromoteAsync(url, id, timeout, cancellation);
+
+    public async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
+        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
+
     private static Task<PeerResult<T>> NoAnswer<T>() =>
         Task.FromResult(PeerResult<T>.NoAnswer("peers are not contacted during offline operations"));
 }

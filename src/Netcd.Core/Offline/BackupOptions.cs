@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Offline;
 
 /// <summary>What is copied where by <see cref="DataDirectoryBackup"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BackupOptions
+internal sealed record BackupOptions
 {
     /// <summary>The data directory to copy.</summary>
     public required string DataDirectory { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.V2;
 using Netcd.Storage.Disk;
@@ -6,8 +5,7 @@ using Netcd.Storage.Disk;
 namespace Netcd.Offline;
 
 /// <summary>Reads keys out of what etcd 0.4 saved: a snapshot file (<c>.ss</c>), or the bare state that its migration API gives.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ClassicSnapshotFile
+internal static class ClassicSnapshotFile
 {
     /// <summary>Reads a file.</summary>
     /// <exception cref="OfflineException">There is no such file, or it is damaged.</exception>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Storage.Disk;
@@ -7,8 +6,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Offline;
 
 /// <summary>Compares what is left of a cluster, and makes a database of the most complete log. The survivors are only read.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClusterRecovery
+internal sealed class ClusterRecovery
 {
     /// <summary>Picks the best.</summary>
     /// <exception cref="OfflineException">None can be used, or they have different histories.</exception>

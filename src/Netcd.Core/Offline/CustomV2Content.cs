@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.V2;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
@@ -11,8 +10,7 @@ namespace Netcd.Offline;
 /// Tells whether a data directory holds keys of the v2 API in its newest snapshot, or requests of that API in the log behind it: etcd 3.6 does
 /// not start on such a directory.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CustomV2Content
+internal static class CustomV2Content
 {
     private const string AuthPrefix = "/2";
 

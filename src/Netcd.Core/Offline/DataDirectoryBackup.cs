@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Apply;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
@@ -20,8 +19,7 @@ namespace Netcd.Offline;
 /// <param name="disk">Where the files are.</param>
 /// <param name="clock">Time for ids and file names.</param>
 /// <param name="log">Takes messages.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DataDirectoryBackup(BackupOptions options, IDisk disk, TimeProvider clock, ILog log)
+internal sealed class DataDirectoryBackup(BackupOptions options, IDisk disk, TimeProvider clock, ILog log)
 {
     private const string UnfinishedSuffix = ".unfinished";
     private const int CopyBlock = 1 << 20;

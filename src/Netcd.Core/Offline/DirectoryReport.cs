@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
@@ -12,8 +11,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Offline;
 
 /// <summary>What a data directory holds, and everything that would keep a member from starting on it. Reads all of it, changes nothing.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DirectoryReport
+internal sealed record DirectoryReport
 {
     /// <summary>Begins the problems of .snap files. If a member needs such a file, the log has a problem too.</summary>
     internal const string SnapshotProblem = "snapshot: ";

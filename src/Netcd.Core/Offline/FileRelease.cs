@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
@@ -6,8 +5,7 @@ using Netcd.Core.Membership;
 namespace Netcd.Offline;
 
 /// <summary>Which release of etcd a database is of.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FileRelease
+internal static class FileRelease
 {
     /// <summary>The storage version, else the version of the cluster; null: the database tells neither.</summary>
     internal static EtcdVersion? VersionOf(BoltReader reader)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
 using Netcd.Core.Mvcc;
@@ -14,8 +13,7 @@ namespace Netcd.Offline;
 /// <param name="Hash">CRC-32C of the history.</param>
 /// <param name="HashRevision">Last revision that was hashed.</param>
 /// <param name="CompactRevision">Last compaction, -1 when there was none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryHash(uint Hash, long HashRevision, long CompactRevision)
+internal sealed record HistoryHash(uint Hash, long HashRevision, long CompactRevision)
 {
     /// <summary>The release of etcd that the database is of; null: it does not tell.</summary>
     public EtcdVersion? Version { get; private init; }

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Core.World;
 
 namespace Netcd.Offline;
 
 /// <summary>The world of a member that runs for a moment inside a tool, on the thread of its caller.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IToolWorld : IWorld
+internal interface IToolWorld : IWorld
 {
     /// <summary>Lets the member's loops run until a condition holds, which is looked at between their turns.</summary>
     void Run(Func<bool> until);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.Membership;
 using Netcd.Core.V2;
@@ -15,8 +14,7 @@ namespace Netcd.Offline;
 /// <param name="disk">Where the files are.</param>
 /// <param name="clock">Time for file names.</param>
 /// <param name="log">Takes messages.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LegacyMigration(IDisk disk, TimeProvider clock, ILog log)
+internal sealed class LegacyMigration(IDisk disk, TimeProvider clock, ILog log)
 {
     private const string Token = "etcd-cluster";
     private const string Unfinished = "/member.migrating";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Bootstrap;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
@@ -8,8 +7,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Offline;
 
 /// <summary>Opens database files that no member has open.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class OfflineDatabase
+internal static class OfflineDatabase
 {
     private static readonly BoltOptions Reading = new() { ReadOnly = true };
     private static readonly BoltOptions Writing = new() { GrowthStep = 0 };

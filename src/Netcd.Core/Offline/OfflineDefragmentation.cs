@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
@@ -10,8 +9,7 @@ namespace Netcd.Offline;
 /// <summary>Rewrites the database of a data directory without its free space. The old file stays until the new one is complete and on disk.</summary>
 /// <param name="Before">Bytes of the file before.</param>
 /// <param name="After">Bytes of the file after.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OfflineDefragmentation(long Before, long After)
+internal sealed record OfflineDefragmentation(long Before, long After)
 {
     /// <summary>A member that starts removes files of this name, should this process be killed.</summary>
     private const string TemporaryName = "db.tmp.offline";

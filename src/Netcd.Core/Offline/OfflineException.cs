@@ -1,8 +1,5 @@
-using System.ComponentModel;
-
 namespace Netcd.Offline;
 
 /// <summary>What was asked for makes no sense with these files, or they are damaged. Nothing was changed.</summary>
 /// <param name="message">The text for people, in etcd's words where it has some.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OfflineException(string message) : Exception(message);
+internal sealed class OfflineException(string message) : Exception(message);

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Offline;
 
 /// <summary>Checks snapshot files.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SnapshotFile
+internal static class SnapshotFile
 {
     /// <summary>Verifies the checksum at the end of a snapshot.</summary>
     /// <param name="disk">The disk that has the file.</param>

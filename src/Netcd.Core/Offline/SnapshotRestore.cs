@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
@@ -20,8 +19,7 @@ namespace Netcd.Offline;
 /// <param name="disk">Where the files are.</param>
 /// <param name="clock">Time for file names.</param>
 /// <param name="log">Takes messages.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, TimeProvider clock, ILog log)
+internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, TimeProvider clock, ILog log)
 {
     private const string UnfinishedSuffix = ".restoring";
 

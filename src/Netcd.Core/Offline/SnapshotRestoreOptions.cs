@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Offline;
 
 /// <summary>Settings of a restore.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotRestoreOptions
+internal sealed record SnapshotRestoreOptions
 {
     /// <summary>The snapshot file.</summary>
     public required string SnapshotPath { get; init; }

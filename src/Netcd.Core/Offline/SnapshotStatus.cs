@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Backend;
@@ -20,8 +19,7 @@ namespace Netcd.Offline;
 /// <param name="TotalSize">Size of the database in bytes.</param>
 /// <param name="StorageVersion">The storage version that the database names; empty: none, as before 3.6.</param>
 /// <param name="Version">The release of etcd that the database is of; null: it does not tell.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotStatus(uint Hash, long Revision, int TotalRecords, int TotalKeys, long TotalSize, string StorageVersion, EtcdVersion? Version)
+internal sealed record SnapshotStatus(uint Hash, long Revision, int TotalRecords, int TotalKeys, long TotalSize, string StorageVersion, EtcdVersion? Version)
 {
     /// <summary>Checks a file and looks through it.</summary>
     /// <param name="disk">Where the file is.</param>

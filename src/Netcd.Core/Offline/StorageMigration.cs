@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Backend;
 using Netcd.Core.Membership;
@@ -16,8 +15,7 @@ namespace Netcd.Offline;
 /// Makes a data directory fit another release of etcd: the storage version in the database, which etcd writes since 3.6, and for 3.7 a log without
 /// entries at which it stops.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class StorageMigration
+internal static class StorageMigration
 {
     /// <summary>The oldest release that a directory can be made for, and the one whose directories have no storage version.</summary>
     public static readonly EtcdVersion Oldest = EtcdVersion.Cluster(3, 5);

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Core.Membership;
 
 namespace Netcd.Offline;
 
 /// <summary>What to migrate, and to what.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageMigrationOptions
+internal sealed record StorageMigrationOptions
 {
     /// <summary>The data directory.</summary>
     public required string DataDirectory { get; init; }

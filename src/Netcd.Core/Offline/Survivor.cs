@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Raft;
@@ -12,8 +11,7 @@ namespace Netcd.Offline;
 
 /// <summary>What is left of one member of a cluster that has lost its quorum.</summary>
 /// <param name="Directory">Its data directory.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Survivor(string Directory)
+internal sealed record Survivor(string Directory)
 {
     /// <summary>Why it cannot be used; empty when it can.</summary>
     public string Problem { get; private init; } = "";

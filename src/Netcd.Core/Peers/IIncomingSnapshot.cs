@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Peers;
 
 /// <summary>
 /// The database of a received snapshot on its way to the disk. One owner; write the parts in order, then complete. Disposing it
 /// before that deletes what was written. The calls block for the disk.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IIncomingSnapshot : IDisposable
+internal interface IIncomingSnapshot : IDisposable
 {
     /// <summary>Appends the next bytes of the database.</summary>
     /// <exception cref="IOException">The disk failed; nothing is installed.</exception>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Peers;
@@ -8,8 +7,7 @@ namespace Netcd.Core.Peers;
 /// Questions to other members, by their peer URL. Nothing throws but cancellation: whatever goes wrong is a result. The caller
 /// bounds each call with <c>timeout</c>. Thread-safe; usable before the transport starts.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IPeerCalls
+internal interface IPeerCalls
 {
     /// <summary>GET /members.</summary>
     Task<PeerResult<PeerMembers>> GetMembersAsync(string url, TimeSpan timeout, CancellationToken cancellation);
@@ -18,13 +16,11 @@ public interface IPeerCalls
     Task<PeerResult<PeerVersions>> GetVersionsAsync(string url, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Asks whether a member runs a netcd release before 0.5.</summary>
-    internal Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
-        Task.FromResult(PeerResult<bool>.Of(false));
+    Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout);
 
     /// <summary>Asks for a member's fingerprint, in a probe that etcd and older releases also accept.</summary>
-    internal Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
-        string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
-        Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));
+    Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
+        string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>GET /downgrade/enabled; no answer from members before 3.5.</summary>
     Task<PeerResult<bool>> IsDowngradeEnabledAsync(string url, TimeSpan timeout, CancellationToken cancellation);
@@ -42,9 +38,8 @@ public interface IPeerCalls
     Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Asks for a promotion with the client's token, which a leader that runs etcd checks again.</summary>
-    internal Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteWithTokenAsync(
-        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
-        PromoteAsync(url, id, timeout, cancellation);
+    Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteWithTokenAsync(
+        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>POST /members/rejoin/ID: asks netcd to replace a member that has lost its data by a learner at the same peer URLs.</summary>
     /// <returns>The members afterwards; a refusal is no answer, with its reason.</returns>
@@ -59,7 +54,6 @@ public interface IPeerCalls
     Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Does the same as <see cref="GetLeaseAsync"/>, but leaves the response encoded.</summary>
-    internal async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
-        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
+    Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
+        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation);
 }

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 
 namespace Netcd.Core.Peers;
 
 /// <summary>This member as the others see it. Thread-safe; nothing blocks but <see cref="IIncomingSnapshot"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IPeerHandler
+internal interface IPeerHandler
 {
     /// <summary>This member.</summary>
     ulong MemberId { get; }
@@ -25,32 +23,26 @@ public interface IPeerHandler
     PeerVersions Versions { get; }
 
     /// <summary>Another member has said which version it runs.</summary>
-    void OnRelease(ulong from, Membership.EtcdVersion version)
-    {
-    }
+    void OnRelease(ulong from, Membership.EtcdVersion version);
 
     /// <summary>Reports whether another member applies TTL updates of v2 directories, which etcd 3.5 refuses.</summary>
-    void OnV2DirectoryUpdates(ulong from, bool isSupported)
-    {
-    }
+    void OnV2DirectoryUpdates(ulong from, bool isSupported);
 
     /// <summary>Reports which program another member runs.</summary>
-    internal void OnProgram(ulong from, PeerProgram program)
-    {
-    }
+    void OnProgram(ulong from, PeerProgram program);
 
     /// <summary>Distinguishes bootstraps that have the same cluster ID. It is 0 while it is not known.</summary>
-    ulong BootstrapId => 0;
+    ulong BootstrapId { get; }
 
     /// <summary>Returns the response to GET /members.</summary>
-    PeerMembers ListMembers() => new(ClusterId, Membership.Members);
+    PeerMembers ListMembers();
 
     /// <summary>Decides whether to serve a Raft request that carries this member's cluster ID.</summary>
     /// <param name="from">The member ID of the sender.</param>
     /// <param name="bootstrapId">The sender's <see cref="BootstrapId"/>, or 0 if it sent none.</param>
     /// <param name="peerUrls">The sender's peer URLs.</param>
     /// <returns>False if the sender belongs to another bootstrap.</returns>
-    bool Admits(ulong from, ulong bootstrapId, IReadOnlyList<string> peerUrls) => true;
+    bool Admits(ulong from, ulong bootstrapId, IReadOnlyList<string> peerUrls);
 
     /// <summary>Takes a raft message of any kind but a snapshot.</summary>
     PeerReceipt Receive(in Message message);
@@ -68,9 +60,7 @@ public interface IPeerHandler
     void ReportUnreachable(ulong id);
 
     /// <summary>Reports that the stream from a peer ended and that the peer then refused a new connection.</summary>
-    void OnConnectionRefused(ulong id)
-    {
-    }
+    void OnConnectionRefused(ulong id);
 
     /// <summary>How the sending of a snapshot ended.</summary>
     void ReportSnapshot(ulong id, bool succeeded);
@@ -85,7 +75,7 @@ public interface IPeerHandler
     PeerResult<PeerHash> HashKv(long revision);
 
     /// <summary>Answers <see cref="IPeerCalls.GetFingerprintAsync"/>.</summary>
-    internal FingerprintAnswer FingerprintFor(FingerprintQuestion question) => FingerprintAnswer.Unsupported;
+    FingerprintAnswer FingerprintFor(FingerprintQuestion question);
 
     /// <summary>Answers <see cref="IPeerCalls.PromoteAsync"/>.</summary>
     ValueTask<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(ulong id);
@@ -100,6 +90,5 @@ public interface IPeerHandler
     ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request);
 
     /// <summary>Answers <see cref="IPeerCalls.GetEncodedLeaseAsync"/>.</summary>
-    internal async ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request) =>
-        (await GetLeaseAsync(request)).Select(EncodedLease.Of);
+    ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request);
 }

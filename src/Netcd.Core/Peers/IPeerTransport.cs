@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Raft;
 
 namespace Netcd.Core.Peers;
@@ -8,8 +7,7 @@ namespace Netcd.Core.Peers;
 /// both ways; a remote is a member that is only known by its URLs (from a message or a list) and can only be sent to.
 /// All members are thread-safe and none blocks for the network, except <see cref="Stop"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IPeerTransport
+internal interface IPeerTransport
 {
     /// <summary>Begins to carry messages. Called once, before anything else; the handler takes messages from now on.</summary>
     void Start(IPeerHandler handler);

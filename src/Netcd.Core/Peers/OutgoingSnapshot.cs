@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Backend;
 using Netcd.Raft;
 using Netcd.Storage.Disk;
@@ -11,8 +10,7 @@ namespace Netcd.Core.Peers;
 /// </summary>
 /// <param name="message">A message of type <see cref="MessageType.MsgSnap"/>.</param>
 /// <param name="database">Becomes the owner's.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OutgoingSnapshot(in Message message, BackendImage database) : IDisposable
+internal sealed class OutgoingSnapshot(in Message message, BackendImage database) : IDisposable
 {
     /// <summary>The message of type <see cref="MessageType.MsgSnap"/>.</summary>
     public Message Message { get; } = message;

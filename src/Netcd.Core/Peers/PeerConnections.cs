@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Core.Membership;
 
 namespace Netcd.Core.Peers;
 
 /// <summary>Questions about which members are connected, as etcd asks them before it changes something. A member is connected to itself. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerConnections(ClusterMembership membership, IPeerTransport peers, TimeProvider clock)
+internal sealed class PeerConnections(ClusterMembership membership, IPeerTransport peers, TimeProvider clock)
 {
     /// <summary>How long a connection must hold before a member counts as healthy.</summary>
     public static readonly TimeSpan HealthyAfter = TimeSpan.FromSeconds(5);

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Peers;
 
 /// <summary>The hash of a member's key-value history.</summary>
@@ -7,8 +5,7 @@ namespace Netcd.Core.Peers;
 /// <param name="CompactRevision">Its last compaction, -1 when there was none.</param>
 /// <param name="CurrentRevision">Its store revision when it answered.</param>
 /// <param name="HashRevision">The asked revision, or the current one; 0 from members up to 3.5, which do not say it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerHash(uint Hash, long CompactRevision, long CurrentRevision, long HashRevision = 0)
+internal sealed record PeerHash(uint Hash, long CompactRevision, long CurrentRevision, long HashRevision = 0)
 {
     /// <summary>The hash without the empty record of a bumped revision, or null. Only netcd reports it.</summary>
     internal uint? WithoutEmptyRecord { get; init; }

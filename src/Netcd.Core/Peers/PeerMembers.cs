@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Core.Membership;
 
 namespace Netcd.Core.Peers;
@@ -7,8 +6,7 @@ namespace Netcd.Core.Peers;
 /// <summary>The cluster as one of its members knows it.</summary>
 /// <param name="ClusterId">Its id.</param>
 /// <param name="Members">Its members, in any order.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Members)
+internal sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Members)
 {
     /// <summary>The oldest revision that an <c>etcdctl backup</c> needs from the member, or null for none.</summary>
     internal long? BackupPosition { get; init; }

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Peers;
 
 /// <summary>What became of a message that a peer brought.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum PeerReceipt
+internal enum PeerReceipt
 {
     /// <summary>Raft will see it.</summary>
     Accepted,

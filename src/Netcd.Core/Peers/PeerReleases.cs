@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Netcd.Core.Membership;
 
 namespace Netcd.Core.Peers;
@@ -7,8 +6,7 @@ namespace Netcd.Core.Peers;
 /// <summary>
 /// The server versions of the other members: they name them whenever they connect, and who has not done so is asked once. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerReleases(ClusterMembership membership, IPeerCalls calls)
+internal sealed class PeerReleases(ClusterMembership membership, IPeerCalls calls)
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(1);
 

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Peers;
 
 /// <summary>What asking another member gave: a value, one of etcd's errors, or no usable answer at all.</summary>
 /// <typeparam name="T">The value.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PeerResult<T>
+internal readonly record struct PeerResult<T>
 {
     private PeerResult(bool isAnswered, EtcdError error, T? value, string reason)
     {

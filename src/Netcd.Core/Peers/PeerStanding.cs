@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Peers;
 
 /// <summary>How far the member list that a member reports can be trusted.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum PeerStanding
+internal enum PeerStanding
 {
     /// <summary>The list reflects the member's data. Upstream etcd and earlier releases always count as this.</summary>
     Settled,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Membership;
 
 namespace Netcd.Core.Peers;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Peers;
 /// With <c>--force-new-cluster</c> the last entry that is replayed, which removes all others; else 0. Members that still run are not called until then:
 /// they may have removed this one, and would tell it to stop.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerSynchronizer(ClusterMembership membership, IPeerTransport peers, ulong isolatedUntil)
+internal sealed class PeerSynchronizer(ClusterMembership membership, IPeerTransport peers, ulong isolatedUntil)
 {
     /// <summary>Connects to the members that are known at the start.</summary>
     /// <param name="applied">Last applied entry.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Membership;
 
 namespace Netcd.Core.Peers;
@@ -7,8 +6,7 @@ namespace Netcd.Core.Peers;
 /// <param name="Server">Its own, e.g. <c>3.5.33</c>.</param>
 /// <param name="Cluster">The cluster's, e.g. <c>3.5.0</c>, or <c>not_decided</c>.</param>
 /// <param name="Storage">Of its database, e.g. <c>3.6.0</c>, or <c>unknown</c>; null from servers that do not tell, which are those up to 3.5.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerVersions(string Server, string Cluster, string? Storage = null)
+internal sealed record PeerVersions(string Server, string Cluster, string? Storage = null)
 {
     /// <summary>What a member says.</summary>
     public static PeerVersions Of(ClusterMembership membership, EtcdVersion? storage) => new(

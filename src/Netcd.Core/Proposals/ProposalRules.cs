@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Core.Auth;
 using Netcd.Core.Leases;
@@ -18,8 +17,7 @@ namespace Netcd.Core.Proposals;
 /// checked while an alarm is active, the reads of a transaction are checked only by the proposing member, and puts in
 /// nested transactions pass when there is no space. Every stricter rule therefore belongs here.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProposalRules
+internal sealed class ProposalRules
 {
     private readonly AuthStore _auth;
     private readonly Lessor _lessor;
@@ -45,14 +43,6 @@ public sealed class ProposalRules
 
     /// <summary>Checks the member's own database, or null if it has none to check.</summary>
     internal DatabaseRules? Database { get; init; }
-
-    /// <summary>Returns whether a request may be proposed without first catching up with the cluster.</summary>
-    public bool Pass(InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller) =>
-        Check(new ProposalRequest(kind, request, caller), out bool isFinal) == EtcdError.None && isFinal;
-
-    /// <summary>Returns why a request must not be proposed, according to what this member knows now.</summary>
-    public EtcdError Check(InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller) =>
-        Check(new ProposalRequest(kind, request, caller), out _);
 
     /// <summary>Runs the rules and returns the first refusal, or <see cref="EtcdError.None"/>.</summary>
     /// <param name="request">The request.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Auth;
@@ -15,8 +14,7 @@ using Netcd.Protocol.Errors;
 namespace Netcd.Core.Proposals;
 
 /// <summary>Puts requests into the replicated log and gives their results back. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Proposer
+internal sealed class Proposer
 {
     /// <summary>The usual <see cref="MaxApplyLag"/>.</summary>
     public const ulong UsualApplyLag = 5000;
@@ -78,9 +76,6 @@ public sealed class Proposer
         InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, in ProposalTerms terms) =>
         CheckAndPropose(kind, body, caller, isCaughtUp: false, terms);
 
-    /// <summary>Proposes a v2 request of a client, within the limits of every client's request.</summary>
-    public ValueTask<ApplyResult> ProposeAsync(V2Request request) => ProposeV2Async(Encode(request), default);
-
     /// <summary>Gives a v2 request its ID and encodes it.</summary>
     internal (ulong Id, byte[] Entry) Encode(V2Request request)
     {
@@ -88,7 +83,7 @@ public sealed class Proposer
         return (id, V2RequestCodec.Encode(request, id));
     }
 
-    /// <inheritdoc cref="ProposeAsync(V2Request)"/>
+    /// <summary>Proposes an encoded v2 request, within the limits of every client's request.</summary>
     internal ValueTask<ApplyResult> ProposeV2Async((ulong Id, byte[] Entry) write, in ProposalTerms terms)
     {
         (ulong id, byte[] entry) = write;

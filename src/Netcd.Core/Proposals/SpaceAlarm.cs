@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Codec;
@@ -8,8 +7,7 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Core.Proposals;
 
 /// <summary>Raises the NOSPACE alarm of this member, at most one proposal at a time. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore alarms)
+internal sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore alarms)
 {
     private bool _wasRaised;
 

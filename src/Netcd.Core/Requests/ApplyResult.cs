@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Requests;
 /// <param name="Revision">Store revision after the entry; the header of the answer carries it.</param>
 /// <param name="Body">Encoded answer without its header, for key-value requests; whoever reads the result disposes it.</param>
 /// <param name="Response">The answer of other requests, or null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ApplyResult(EtcdError Error, long Revision, PooledBuffer? Body = null, object? Response = null)
+internal readonly record struct ApplyResult(EtcdError Error, long Revision, PooledBuffer? Body = null, object? Response = null)
 {
     /// <summary>A request that failed without touching the store.</summary>
     public static ApplyResult Failed(EtcdError error, long revision = 0) => new(error, revision);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Protocol.Codec;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Requests;
 /// The callers that wait for their entries, by request id. Whoever takes a request out of the table (apply, time-out or stop)
 /// is the only one to complete it. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PendingRequests(IWorld world)
+internal sealed class PendingRequests(IWorld world)
 {
     private readonly RequestSlots<Completion<ApplyResult>> _waiting = new();
     private readonly CompletionPool<ApplyResult> _pool = new(world);

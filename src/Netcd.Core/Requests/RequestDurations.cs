@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Netcd.Core.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -11,8 +10,7 @@ namespace Netcd.Core.Requests;
 /// The time that requests take: <c>etcd_server_range_duration_seconds</c> since etcd 3.6, <c>etcd_server_request_duration_seconds</c> since 3.7. For members
 /// that stand for an older release nothing is measured. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RequestDurations
+internal sealed class RequestDurations
 {
     private const string ReadOnlyTxn = "ReadonlyTxn";
 

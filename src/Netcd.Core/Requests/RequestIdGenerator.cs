@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Requests;
 
 /// <summary>
 /// Makes request ids that no other member and no earlier run of this member uses: two bytes of member id,
 /// five bytes of start time in milliseconds, one byte that the counter carries over from. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RequestIdGenerator
+internal sealed class RequestIdGenerator
 {
     private const ulong SuffixMask = (1UL << 48) - 1;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Requests;
 
 /// <summary>How a transaction runs.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum TxnKind
+internal enum TxnKind
 {
     /// <summary>It can change something: through the log.</summary>
     Write,

@@ -60,14 +60,11 @@ internal sealed class RequestScheduler
         Turns = new TurnTimer(world.Clock);
         Outage = new LeaderOutage(world.Clock);
         Responses = new ResourcePool(ContextOf("responses"), Share(MemoryPlan.Responses));
-
-        // Nothing waits in this queue, but dashboards and scripts of earlier releases read its series.
-        _ = ContextOf("reconnects");
         metrics.GaugesFrom("netcd_queued_requests", "The number of requests that wait for a resource.", ["queue"], () =>
         [
             new(["cpu"], Work.Waiting), new(["logins"], Logins.Waiting), new(["responses"], Responses.Waiting),
             new(["uploads"], Uploads.Waiting), new(["writes"], Writes.Waiting), new(["bodies"], Bodies.Waiting),
-            new(["decoding"], Decoding.Waiting), new(["hashes"], Hashes.Waiting), new(["reconnects"], 0),
+            new(["decoding"], Decoding.Waiting), new(["hashes"], Hashes.Waiting),
             new(["leases"], LeaseLists.Waiting), new(["forwards"], Forwards.Waiting),
             new(["gateway"], Openings.Waiting), new(["json"], Conversions.Waiting),
         ]);

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.ComponentModel;
 using System.Text;
 using Netcd.Primitives.GoText;
 
@@ -10,8 +9,7 @@ namespace Netcd.Core.V2;
 /// Writes compact JSON with the bytes of Go's <c>encoding/json</c>: <c>&lt; &gt; &amp;</c>, U+2028 and U+2029 escaped in lower-case hex, other
 /// text as UTF-8, everything that is not valid text as <c>\ufffd</c>. The caller keeps the structure right; depth is unlimited. One thread.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GoJsonWriter(IBufferWriter<byte> output)
+internal sealed class GoJsonWriter(IBufferWriter<byte> output)
 {
     private const int Chunk = 256;
     private static readonly SearchValues<char> Plain = SearchValues.Create(

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Core.V2;
 
 /// <summary>Tells the kinds of normal entries apart. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NormalEntries
+internal static class NormalEntries
 {
     /// <summary>
     /// Field 2 decides: in a v2 request it is the method text, in an InternalRaftRequest a nested v2 request or absent. Asking for

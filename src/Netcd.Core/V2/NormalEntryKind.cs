@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>What the data of a normal log entry is.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum NormalEntryKind
+internal enum NormalEntryKind
 {
     /// <summary>No data: the no-op of a new leader.</summary>
     Empty,

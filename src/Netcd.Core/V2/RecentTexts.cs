@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace Netcd.Core.V2;
 /// thread-safe: keep one per thread.
 /// </summary>
 /// <typeparam name="T">Made from the text alone; immutable.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RecentTexts<T>(Func<string, T> make)
+internal sealed class RecentTexts<T>(Func<string, T> make)
 {
     // A power of two; few enough for every thread to have them.
     private const int Slots = 64;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>Orders strings as Go does: by their UTF-8 bytes. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Utf8Order : IComparer<string>
+internal sealed class Utf8Order : IComparer<string>
 {
     /// <summary>The only instance.</summary>
     public static readonly Utf8Order Instance = new();

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace Netcd.Core.V2;
 /// not. The numbers start behind one entry for the first leader and one for each member that ever joined. Kept in snapshots once
 /// the v1 API was used. The apply loop counts; any thread reads.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V1Counter
+internal sealed class V1Counter
 {
     private ulong _writes;
 

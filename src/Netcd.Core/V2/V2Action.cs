@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>What an event says happened. Names on the wire: <see cref="V2Actions"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum V2Action
+internal enum V2Action
 {
     /// <summary><c>get</c>.</summary>
     Get,

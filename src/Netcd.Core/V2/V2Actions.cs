@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>Names of <see cref="V2Action"/> on the wire.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class V2Actions
+internal static class V2Actions
 {
     /// <summary>The name, e.g. <c>compareAndSwap</c>.</summary>
     public static string Name(this V2Action action) => action switch

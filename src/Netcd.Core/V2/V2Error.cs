@@ -1,14 +1,10 @@
-using System.ComponentModel;
-
-
 namespace Netcd.Core.V2;
 
 /// <summary>An error of the v2 API as a value.</summary>
 /// <param name="Code">Error number; <see cref="V2ErrorCode.None"/> means success.</param>
 /// <param name="Cause">What was wrong: a path, a comparison, a field.</param>
 /// <param name="Index">Store index when it happened; 0 for errors of the request itself.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct V2Error(V2ErrorCode Code, string Cause, ulong Index)
+internal readonly record struct V2Error(V2ErrorCode Code, string Cause, ulong Index)
 {
     /// <summary>etcd's text for <see cref="Code"/>.</summary>
     public string Message => Code switch

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>Error numbers of the v2 API. Text and HTTP status: <see cref="V2Error"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum V2ErrorCode
+internal enum V2ErrorCode
 {
     /// <summary>No error.</summary>
     None = 0,

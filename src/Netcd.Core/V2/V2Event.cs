@@ -1,11 +1,7 @@
-using System.ComponentModel;
-
-
 namespace Netcd.Core.V2;
 
 /// <summary>The outcome of one operation, and what watchers are told. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2Event
+internal sealed class V2Event
 {
     /// <summary>What happened.</summary>
     public required V2Action Action { get; init; }

@@ -1,11 +1,7 @@
-using System.ComponentModel;
-
-
 namespace Netcd.Core.V2;
 
 /// <summary>A node as clients see it in an event. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2NodeView
+internal sealed class V2NodeView
 {
     /// <summary>The characters of a value that are written in one step.</summary>
     internal const int StepLength = 4 << 10;

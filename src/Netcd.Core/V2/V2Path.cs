@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>Rules of v2 key paths. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class V2Path
+internal static class V2Path
 {
     [ThreadStatic]
     private static RecentTexts<string[]>? _components;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>One v2 operation as it stands in the log. Codec: <see cref="V2RequestCodec"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record V2Request
+internal sealed record V2Request
 {
     /// <summary>Read through the log.</summary>
     public const string Get = "QGET";

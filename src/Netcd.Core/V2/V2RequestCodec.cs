@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Core.V2;
 
 /// <summary>Bytes of a <see cref="V2Request"/>: proto2, every field but PrevExist and Refresh always written. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class V2RequestCodec
+internal static class V2RequestCodec
 {
     internal const int V1Field = 18;
     internal const int UpdatesDirectoryField = 19;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.Core.V2;
 
 /// <summary>An event or an error.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct V2Result
+internal readonly struct V2Result
 {
     private V2Result(V2Event? answer, V2Error error)
     {

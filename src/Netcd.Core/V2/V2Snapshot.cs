@@ -1,11 +1,9 @@
 using System.Buffers;
-using System.ComponentModel;
 
 namespace Netcd.Core.V2;
 
 /// <summary>The whole store at one index, ready to be saved while the store moves on. Immutable; any thread.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2Snapshot
+internal sealed class V2Snapshot
 {
     private const ulong Version = 2;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>What <see cref="V2Statistics"/> counts, in the order of the JSON.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum V2Statistic
+internal enum V2Statistic
 {
     /// <summary><c>getsSuccess</c>; each failure counter follows its success counter.</summary>
     Get = 0,

@@ -1,11 +1,7 @@
-using System.ComponentModel;
-
-
 namespace Netcd.Core.V2;
 
 /// <summary>Counters of operations since the data directory was made. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2Statistics
+internal sealed class V2Statistics
 {
     internal const int WatchersSlot = (int)V2Statistic.Expire + 1;
     internal const int Slots = WatchersSlot + 1;

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Netcd.Core.V2;
 
 /// <content>Operations that take nodes away.</content>
-public sealed partial class V2Store
+internal sealed partial class V2Store
 {
     /// <summary>Deletes a file, with <paramref name="directory"/> also an empty directory, with <paramref name="recursive"/> a subtree.</summary>
     public V2Result Delete(string path, bool directory, bool recursive, long now) =>

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Netcd.Core.V2;
 
 /// <content>Taking over the data of etcd 0.x, before the store serves anybody.</content>
-public sealed partial class V2Store
+internal sealed partial class V2Store
 {
     /// <summary>Puts a store of 0.x, which knew no namespaces, below <c>/1</c>.</summary>
     internal void Adopt(V2Snapshot legacy)

@@ -1,7 +1,7 @@
 namespace Netcd.Core.V2;
 
 /// <content>Operations that put values.</content>
-public sealed partial class V2Store
+internal sealed partial class V2Store
 {
     /// <summary>Creates or replaces a node; a directory is never replaced.</summary>
     public V2Result Set(string path, bool directory, string value, V2Ttl ttl, long now) =>

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 
 namespace Netcd.Core.V2;
 
@@ -7,8 +6,7 @@ namespace Netcd.Core.V2;
 /// The v2 key space with its history, watchers and statistics. Writes come from the apply loop only; <see cref="View"/>,
 /// <see cref="Get"/> and <see cref="Watch"/> are for any thread. Paths are full, with the namespace <c>/0</c> or <c>/1</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class V2Store
+internal sealed partial class V2Store
 {
     /// <summary>Most events of the past that <see cref="KeepEvents"/> and snapshots take.</summary>
     public const int MaxEvents = V2EventHistory.MaxCapacity;
@@ -72,11 +70,8 @@ public sealed partial class V2Store
 
     /// <summary>Reads a file and counts that; see <c>V2View.TryWriteFile</c>.</summary>
     /// <returns>The index the file was read at, or null when there is no file.</returns>
-    public ulong? TryWriteFile(string path, long now, GoJsonWriter json, string prefix) =>
-        TryWriteFile(path, now, json, prefix, int.MaxValue);
-
-    /// <summary>Does the same, but also returns null for a value with more characters than a limit.</summary>
-    internal ulong? TryWriteFile(string path, long now, GoJsonWriter json, string prefix, int maxLength)
+    /// <remarks>A value with more than <paramref name="maxLength"/> characters counts as no file.</remarks>
+    public ulong? TryWriteFile(string path, long now, GoJsonWriter json, string prefix, int maxLength)
     {
         V2View view = View;
         if (!view.TryWriteFile(path, now, json, prefix, maxLength))

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Text;
 
 namespace Netcd.Core.V2;
@@ -8,8 +7,7 @@ namespace Netcd.Core.V2;
 /// Lossless exchange between bytes of the wire and .NET strings: etcd's v2 strings are arbitrary bytes, so each byte that is not
 /// part of valid UTF-8 becomes one lone surrogate U+DC80..U+DCFF and turns back into the same byte. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class V2Text
+internal static class V2Text
 {
     private const char EscapeBase = '\uDC00';
 

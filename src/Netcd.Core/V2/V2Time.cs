@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Netcd.Core.V2;
@@ -9,8 +8,7 @@ namespace Netcd.Core.V2;
 /// Time of the v2 store: nanoseconds since the Unix epoch, UTC, 1677 to 2262, as in the entries of the log.
 /// <see cref="Never"/> stands for Go's zero time (no expiry). Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class V2Time
+internal static class V2Time
 {
     /// <summary>No expiry; in JSON <c>0001-01-01T00:00:00Z</c>.</summary>
     public const long Never = long.MinValue;

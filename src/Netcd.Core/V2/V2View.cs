@@ -1,11 +1,7 @@
-using System.ComponentModel;
-
-
 namespace Netcd.Core.V2;
 
 /// <summary>The key space at one index. Immutable; any thread.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2View
+internal sealed class V2View
 {
     internal V2View(V2Node root, ulong index)
     {
@@ -47,12 +43,9 @@ public sealed class V2View
     /// <param name="now">For the TTL shown.</param>
     /// <param name="json">Where to.</param>
     /// <param name="prefix">Cut from the key.</param>
+    /// <param name="maxLength">A value with more characters counts as no file.</param>
     /// <returns>False when there is no file; nothing was written.</returns>
-    public bool TryWriteFile(string path, long now, GoJsonWriter json, string prefix) =>
-        TryWriteFile(path, now, json, prefix, int.MaxValue);
-
-    /// <summary>Does the same, but also returns false for a value with more characters than a limit.</summary>
-    internal bool TryWriteFile(string path, long now, GoJsonWriter json, string prefix, int maxLength)
+    public bool TryWriteFile(string path, long now, GoJsonWriter json, string prefix, int maxLength)
     {
         if (V2Tree.Find(Root, V2Path.Components(path)) is not { IsDirectory: false } file
             || file.Value.Length > maxLength)

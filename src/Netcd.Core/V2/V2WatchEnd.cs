@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>Why a watch ended.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum V2WatchEnd
+internal enum V2WatchEnd
 {
     /// <summary>It did not end.</summary>
     None,

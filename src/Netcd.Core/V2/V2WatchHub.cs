@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.V2;
 
 /// <summary>
 /// Event history and watchers. The apply loop publishes; any thread may watch. One lock, held for at most a scan of the history
 /// or a walk over the watched keys; wake-ups run after it is released, on the apply loop.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2WatchHub
+internal sealed class V2WatchHub
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<V2Watcher>> _watchers = [];

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.Core.V2;
@@ -7,8 +6,7 @@ namespace Netcd.Core.V2;
 /// One watch. Events wait in a queue of 100 (plus what the history gave at the start); a stream that does not keep up is ended.
 /// Any thread may take or cancel.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2Watcher
+internal sealed class V2Watcher
 {
     /// <summary>How many live events may wait.</summary>
     public const int QueueLength = 100;

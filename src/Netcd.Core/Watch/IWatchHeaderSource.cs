@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Watch;
 
 /// <summary>
 /// Provides the IDs and the term for response headers. It is called on connection tasks, so it must be thread-safe and
 /// cheap.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IWatchHeaderSource
+internal interface IWatchHeaderSource
 {
     /// <summary>The current IDs and term.</summary>
     WatchHeaderIds Current { get; }

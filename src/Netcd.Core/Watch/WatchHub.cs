@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Mvcc.Index;
 using Netcd.Core.World;
@@ -14,8 +13,7 @@ namespace Netcd.Core.Watch;
 /// Delivers each change in the store to the watchers of its key. Synced watchers receive it immediately, on the apply
 /// loop. Lagging watchers are served from the store's history by a separate watch loop. README.md describes the locks.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposable
+internal sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposable
 {
     // Limits the work done each time the table's lock is held while a closed stream is removed.
     private const int RemovalsPerHold = 256;

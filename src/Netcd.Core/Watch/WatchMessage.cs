@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Mvcc;
 using Netcd.Primitives.Protobuf;
@@ -11,8 +10,7 @@ namespace Netcd.Core.Watch;
 /// One etcdserverpb.WatchResponse, or a group of responses on one stream that differ only in the watch ID. It holds its
 /// own header fields and refers to events that all streams share. It is immutable and may be written more than once.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct WatchMessage
+internal readonly struct WatchMessage
 {
     private readonly WatchMessageKind _kind;
     private readonly WatchHeaderIds _ids;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Watch;
 
 /// <summary>The limits and intervals of the watch hub. The defaults match etcd's.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WatchOptions
+internal sealed record WatchOptions
 {
     /// <summary>The shortest <see cref="ProgressInterval"/>. Smaller values are raised to it.</summary>
     public static readonly TimeSpan MinProgressInterval = TimeSpan.FromMilliseconds(100);

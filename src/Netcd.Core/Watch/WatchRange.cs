@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Watch;
@@ -9,8 +8,7 @@ namespace Netcd.Core.Watch;
 /// The exclusive end of the range. An empty value selects only <paramref name="Key"/>, and a single zero byte selects
 /// all keys from <paramref name="Key"/> on.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct WatchRange(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> RangeEnd)
+internal readonly record struct WatchRange(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> RangeEnd)
 {
     private static readonly byte[] SmallestKey = [0];
 

@@ -4,7 +4,7 @@ using Netcd.Storage;
 namespace Netcd.Core.Watch;
 
 /// <content>Ends a stream whose events are on a damaged database page.</content>
-public sealed partial class WatchStream
+internal sealed partial class WatchStream
 {
     /// <summary>The error for the client if the member has closed the stream, and otherwise none.</summary>
     public EtcdError Error { get; private set; }

@@ -3,7 +3,7 @@ using Netcd.Core.Mvcc;
 namespace Netcd.Core.Watch;
 
 /// <content>The queue of responses.</content>
-public sealed partial class WatchStream
+internal sealed partial class WatchStream
 {
     private const long NoRound = long.MinValue;
 

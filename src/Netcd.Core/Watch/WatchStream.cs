@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.World;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -13,8 +12,7 @@ namespace Netcd.Core.Watch;
 /// <see cref="TryRead"/>). The two may run concurrently, and any thread may dispose the stream.
 /// </para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class WatchStream : IDisposable
+internal sealed partial class WatchStream : IDisposable
 {
     private const long NoWatch = -1;
 

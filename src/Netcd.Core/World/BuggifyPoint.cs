@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.World;
 
 /// <summary>
 /// Branches that are right whenever they are taken and that circumstances rarely lead to. The simulator takes them at random
 /// (<see cref="IWorld.Buggify"/>); the real world never does. The last ones are asked once, when a member is built.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BuggifyPoint
+internal enum BuggifyPoint
 {
     /// <summary>The raft loop's inbox refuses a peer's message as if it were full.</summary>
     PeerQueueFull,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.World;
 
 /// <summary>A single-threaded piece of a member that sleeps until it is woken.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILoop
+internal interface ILoop
 {
     /// <summary>Makes the loop run another turn. Cheap, thread-safe, may be called from inside a turn; wakes between two turns merge.</summary>
     void Wake();

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Core.World;
@@ -6,8 +5,7 @@ namespace Netcd.Core.World;
 /// <summary>
 /// Everything a member may do to the outside. Production and the simulator implement it; Core has no other way out.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IWorld
+internal interface IWorld
 {
     /// <summary>The only clock and the only source of timers.</summary>
     TimeProvider Clock { get; }
@@ -16,10 +14,10 @@ public interface IWorld
     /// Time as users count it: leases, keys with a time to live, tokens and automatic compaction follow it. The same as <see cref="Clock"/>, but in
     /// tests that move time by hand: elections, retries and limits must go on there.
     /// </summary>
-    TimeProvider ExpiryClock => Clock;
+    TimeProvider ExpiryClock { get; }
 
     /// <summary>The same time as <see cref="Clock"/>, for timers that do nothing but wake the Raft loop.</summary>
-    internal TimeProvider TickClock => Clock;
+    TimeProvider TickClock { get; }
 
     /// <summary>The only file system.</summary>
     IDisk Disk { get; }
@@ -28,21 +26,13 @@ public interface IWorld
     Random Random { get; }
 
     /// <summary>The bytes that the heap may use. They can change. Large buffers get a share of them.</summary>
-    long AvailableMemory => long.MaxValue;
+    long AvailableMemory { get; }
 
     /// <summary>The number of threads that can compute at the same time.</summary>
-    int ProcessorCount => 1;
+    int ProcessorCount { get; }
 
     /// <summary>Reports that long-lived buffers of this total size have become garbage. Thread-safe.</summary>
-    void OnMemoryReleased(long bytes)
-    {
-    }
-
-    /// <summary>Is never called.</summary>
-    [Obsolete("A member does not influence garbage collections.")]
-    void OnMemoryRetained(long bytes)
-    {
-    }
+    void OnMemoryReleased(long bytes);
 
     /// <summary>Fills a buffer with bytes that nobody can guess, for tokens and salts. Thread-safe.</summary>
     void FillSecret(Span<byte> buffer);
@@ -58,10 +48,10 @@ public interface IWorld
     ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never);
 
     /// <summary>Delivers a completion soon, and never inside of the turn that calls this. Thread-safe.</summary>
-    void Deliver(ICompletion completion) => completion.Deliver(onThisThread: false);
+    void Deliver(ICompletion completion);
 
     /// <summary>Whether to take a rare branch now, for no other reason than to test it. Never in production. Thread-safe.</summary>
-    bool Buggify(BuggifyPoint point) => false;
+    bool Buggify(BuggifyPoint point);
 
     /// <summary>Runs work that may take long (compaction scans, snapshot sending) away from every loop.</summary>
     void RunInBackground(string name, Action work);
@@ -69,13 +59,11 @@ public interface IWorld
     /// <summary>
     /// Blocks work that <see cref="RunInBackground"/> runs. A world in which such work takes no time returns at once.
     /// </summary>
-    void PauseBackground(TimeSpan time)
-    {
-    }
+    void PauseBackground(TimeSpan time);
 
     /// <summary>Returns the same time as a clock, with cheaper timers for periodic checks that never block.</summary>
-    internal TimeProvider ForPolling(TimeProvider clock) => clock;
+    TimeProvider ForPolling(TimeProvider clock);
 
     /// <summary>Blocks until a task has completed, and returns false if a time limit has passed first.</summary>
-    internal bool Block(Task task, TimeSpan limit) => task.Wait(limit);
+    bool Block(Task task, TimeSpan limit);
 }

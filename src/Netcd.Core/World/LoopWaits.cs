@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.World;
 
 /// <summary>How long a loop's turns may wait for the disk.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LoopWaits
+internal enum LoopWaits
 {
     /// <summary>Turns never wait.</summary>
     Never,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Client;
 using Netcd.Client.Kv;
 using Netcd.Protocol.Errors;
@@ -11,8 +10,7 @@ namespace Netcd.WebConsole.Cluster;
 
 /// <summary>Members as a client of the cluster finds them: asked for with its rights, reached at their client URLs.</summary>
 /// <param name="client">The client.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberInspector
+internal sealed class ClientSource(EtcdClient client) : IClusterSource, IMemberInspector
 {
     private static readonly TimeSpan ListDelay = TimeSpan.FromSeconds(1);
 

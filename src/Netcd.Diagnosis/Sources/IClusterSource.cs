@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Client;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.WebConsole.Cluster;
 
 /// <summary>Finds the members of the cluster that a console shows. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IClusterSource
+internal interface IClusterSource
 {
     /// <summary>The members, as far as this side knows them without a quorum.</summary>
     /// <exception cref="Netcd.Rpc.RpcException">Nobody tells.</exception>

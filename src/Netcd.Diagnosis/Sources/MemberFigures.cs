@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using Netcd.Protocol.Rpc;
 using static Netcd.WebConsole.Cluster.MetricsPage;
@@ -6,8 +5,7 @@ using static Netcd.WebConsole.Cluster.MetricsPage;
 namespace Netcd.WebConsole.Cluster;
 
 /// <summary>What the metrics page of a member tells; null where it does not. Counters begin at the member's start.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberFigures
+internal sealed record MemberFigures
 {
     /// <summary>The metrics that are read.</summary>
     public static IReadOnlyList<string> Names { get; } =

@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -10,8 +9,7 @@ namespace Netcd.WebConsole.Cluster;
 
 /// <summary>The metrics page of a server, and what its delivery told.</summary>
 /// <param name="text">The page in UTF-8.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetricsPage(ReadOnlyMemory<byte> text)
+internal sealed class MetricsPage(ReadOnlyMemory<byte> text)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 

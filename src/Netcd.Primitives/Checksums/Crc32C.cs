@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -7,8 +6,7 @@ using System.Runtime.Intrinsics.X86;
 namespace Netcd.Primitives.Checksums;
 
 /// <summary>CRC-32 with the Castagnoli polynomial, in the chaining form of Go's <c>crc32.Update</c>. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Crc32C
+internal static class Crc32C
 {
     /// <summary>Bytes of each of the three streams that are computed at once: one instruction has a latency of three cycles.</summary>
     /// <remarks>Twelve stripes cover all but 64 bytes of a database page.</remarks>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Netcd.Primitives.GoText;
 
 /// <summary>Go's text form of a duration. Pure and thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GoDuration
+internal static class GoDuration
 {
     private const long Nanosecond = 1;
     private const long Microsecond = 1000 * Nanosecond;

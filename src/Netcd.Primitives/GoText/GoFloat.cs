@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
 namespace Netcd.Primitives.GoText;
 
 /// <summary>Go's shortest text of a floating-point number. Pure, thread-safe, no allocation.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GoFloat
+internal static class GoFloat
 {
     /// <summary>Room for every text <see cref="FormatG"/> produces, in bytes.</summary>
     public const int MaxUtf8LengthG = 32;

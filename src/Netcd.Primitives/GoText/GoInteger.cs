@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Netcd.Primitives.GoText;
 
 /// <summary>Integers as Go's strconv reads them, with its error texts. Pure and thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GoInteger
+internal static class GoInteger
 {
     /// <summary>Reads a signed number of 64 bits.</summary>
     /// <param name="text">The number.</param>

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
 namespace Netcd.Primitives.GoText;
 
 /// <summary>Strings in Go's JSON. Pure and thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GoJson
+internal static class GoJson
 {
     /// <summary>A quoted string. Besides what JSON demands, <c>&lt;</c>, <c>&gt;</c>, <c>&amp;</c> and the two Unicode line separators are escaped.</summary>
     public static string Quote(string text)

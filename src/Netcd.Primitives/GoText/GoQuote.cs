@@ -5,7 +5,7 @@ using System.Text;
 namespace Netcd.Primitives.GoText;
 
 /// <summary>Go's <c>%q</c>: a string in double quotes with escapes. Pure and thread-safe.</summary>
-static partial class GoQuote
+internal static class GoQuote
 {
     /// <summary>The quoted text.</summary>
     public static string Quote(string text)

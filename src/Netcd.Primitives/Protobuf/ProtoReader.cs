@@ -7,7 +7,7 @@ namespace Netcd.Primitives.Protobuf;
 /// Anything malformed ends the walk and sets <see cref="IsMalformed"/>.
 /// </summary>
 /// <param name="message">The encoded message, without its length prefix.</param>
-ref partial struct ProtoReader(ReadOnlySpan<byte> message)
+internal ref struct ProtoReader(ReadOnlySpan<byte> message)
 {
     private const int MaxGroupDepth = 32;
     private const int MaxVarintBytes = 10;

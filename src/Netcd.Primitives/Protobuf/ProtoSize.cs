@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 namespace Netcd.Primitives.Protobuf;
 
 /// <summary>Encoded sizes in bytes.</summary>
-static partial class ProtoSize
+internal static class ProtoSize
 {
     /// <summary>Of a number.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

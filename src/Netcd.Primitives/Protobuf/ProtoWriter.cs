@@ -5,7 +5,7 @@ namespace Netcd.Primitives.Protobuf;
 
 /// <summary>Writes fields forward into a span that is large enough; sizes come from <see cref="ProtoSize"/>.</summary>
 /// <param name="target">Where to write.</param>
-ref partial struct ProtoWriter(Span<byte> target)
+internal ref struct ProtoWriter(Span<byte> target)
 {
     private readonly Span<byte> _target = target;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>An <c>etcdserverpb.CompactionRequest</c> parsed in place.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct CompactionRequestView
+internal ref struct CompactionRequestView
 {
     /// <summary>Revision to compact to.</summary>
     public long Revision;

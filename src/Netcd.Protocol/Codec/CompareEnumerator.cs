@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>Walks the compares of a transaction that parsed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct CompareEnumerator
+internal ref struct CompareEnumerator
 {
     private readonly int _field;
     private ProtoReader _reader;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>An <c>etcdserverpb.Compare</c> parsed in place.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct CompareView
+internal ref struct CompareView
 {
     /// <summary>0 EQUAL, 1 GREATER, 2 LESS, 3 NOT_EQUAL.</summary>
     public int Result;

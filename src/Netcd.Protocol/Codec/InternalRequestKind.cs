@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Protocol.Codec;
 
 /// <summary>What an <c>InternalRaftRequest</c> asks for; the numbers are its field numbers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum InternalRequestKind
+internal enum InternalRequestKind
 {
     /// <summary>No known request is set.</summary>
     None = 0,

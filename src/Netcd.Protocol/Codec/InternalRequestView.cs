@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>The envelope of a v3 raft entry, <c>etcdserverpb.InternalRaftRequest</c>, parsed in place.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct InternalRequestView
+internal ref struct InternalRequestView
 {
     private const int IdField = 1;
     private const int HeaderField = 100;

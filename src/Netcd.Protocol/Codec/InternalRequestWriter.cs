@@ -1,13 +1,11 @@
 using System.Buffers;
-using System.ComponentModel;
 using Netcd.Primitives;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>Wraps an already encoded request into an <c>InternalRaftRequest</c>, in the field order of the generated code.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class InternalRequestWriter
+internal static class InternalRequestWriter
 {
     private const int HeaderField = 100;
 

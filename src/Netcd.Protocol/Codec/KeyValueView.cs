@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>An <c>mvccpb.KeyValue</c>: parsed in place, or filled in and encoded.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct KeyValueView
+internal ref struct KeyValueView
 {
     /// <summary>Key.</summary>
     public ReadOnlySpan<byte> Key;

@@ -1,13 +1,11 @@
 using System.Buffers;
-using System.ComponentModel;
 using Netcd.Primitives;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>A growing byte buffer over pooled arrays. One owner; after <see cref="Dispose"/> nothing it handed out may be used.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
+internal sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 {
     private byte[] _array;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>An <c>etcdserverpb.PutRequest</c> parsed in place.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct PutRequestView
+internal ref struct PutRequestView
 {
     /// <summary>Key.</summary>
     public ReadOnlySpan<byte> Key;

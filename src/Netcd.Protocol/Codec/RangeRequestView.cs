@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>An <c>etcdserverpb.RangeRequest</c> parsed in place.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct RangeRequestView
+internal ref struct RangeRequestView
 {
     /// <summary>First key.</summary>
     public ReadOnlySpan<byte> Key;

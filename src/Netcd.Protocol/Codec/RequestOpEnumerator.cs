@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Protocol.Codec;
 
 /// <summary>Walks the operations of one branch of a transaction that parsed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct RequestOpEnumerator
+internal ref struct RequestOpEnumerator
 {
     private readonly ReadOnlySpan<byte> _outermost;
     private readonly ReadOnlySpan<RequestOpRecord> _records;

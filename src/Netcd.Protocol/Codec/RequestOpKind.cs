@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Protocol.Codec;
 
 /// <summary>What an operation of a transaction does; the numbers are the fields of <c>RequestOp</c> and <c>ResponseOp</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RequestOpKind
+internal enum RequestOpKind
 {
     /// <summary>Nothing set.</summary>
     None = 0,

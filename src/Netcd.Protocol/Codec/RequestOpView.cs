@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Protocol.Codec;
 
 /// <summary>An <c>etcdserverpb.RequestOp</c> of a transaction that parsed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly ref struct RequestOpView
+internal readonly ref struct RequestOpView
 {
     private readonly ReadOnlySpan<byte> _outermost;
     private readonly ReadOnlySpan<RequestOpRecord> _records;

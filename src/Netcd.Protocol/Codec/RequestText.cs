@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Membership;
@@ -6,8 +5,7 @@ using Netcd.Protocol.Membership;
 namespace Netcd.Protocol.Codec;
 
 /// <summary>Requests as etcd shows them in its log: values are never shown, only their sizes. Pure and thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RequestText
+internal static class RequestText
 {
     /// <summary>A range.</summary>
     public static string Of(in RangeRequestView request)

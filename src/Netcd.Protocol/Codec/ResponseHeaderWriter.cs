@@ -1,12 +1,10 @@
 using System.Buffers;
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Protocol.Codec;
 
 /// <summary>Writes <c>etcdserverpb.ResponseHeader</c> as field 1 of a response; the rest of the response follows it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ResponseHeaderWriter
+internal static class ResponseHeaderWriter
 {
     private const int HeaderField = 1;
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 
 namespace Netcd.Protocol.Codec;
 
@@ -7,8 +6,7 @@ namespace Netcd.Protocol.Codec;
 /// An <c>etcdserverpb.TxnRequest</c>. Parsing validates and decodes the whole tree once; compares and operations are then walked
 /// in place. Dispose what <see cref="TryParse"/> gave once, after use; views taken from it end with it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct TxnRequestView
+internal ref struct TxnRequestView
 {
     /// <summary>Deepest nesting that is accepted; etcd's operation limit allows 128 levels.</summary>
     public const int MaxDepth = 200;

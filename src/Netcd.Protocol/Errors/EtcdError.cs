@@ -1,7 +1,7 @@
 namespace Netcd.Protocol.Errors;
 
 /// <summary>Every error the v3 API answers by name. Text and code: <see cref="EtcdErrors"/>.</summary>
-public enum EtcdError
+internal enum EtcdError
 {
     /// <summary>No error.</summary>
     None,

@@ -4,7 +4,7 @@ namespace Netcd.Protocol.Errors;
 /// gRPC code and exact message of each <see cref="EtcdError"/>, as etcd 3.5 sends them; clients compare both.
 /// Rows with code 2 (Unknown) are errors that real servers send unmapped.
 /// </summary>
-public static class EtcdErrors
+internal static class EtcdErrors
 {
     /// <summary>The gRPC status code, 0 to 16.</summary>
     public static int Code(this EtcdError error) => Row(error).Code;

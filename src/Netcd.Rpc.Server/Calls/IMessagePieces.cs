@@ -1,11 +1,9 @@
 using System.Buffers;
-using System.ComponentModel;
 
 namespace Netcd.Rpc.Calls;
 
 /// <summary>A large message that is made piece by piece, see <see cref="RpcCall.WriteInPiecesAsync"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IMessagePieces
+internal interface IMessagePieces
 {
     /// <summary>The message without its large fields, for interceptors. It is empty if there is no such form.</summary>
     ReadOnlyMemory<byte> Summary => default;

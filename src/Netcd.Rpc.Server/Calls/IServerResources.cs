@@ -1,28 +1,12 @@
-using System.ComponentModel;
 using System.Net;
 
 namespace Netcd.Rpc.Calls;
 
 /// <summary>Decides when the clients of a server may use its memory and its processors. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IServerResources
+internal interface IServerResources
 {
     /// <summary>The response bytes that may wait in all connections before each is limited to a few.</summary>
     long MaxOutputBytes { get; }
-
-    /// <summary>Is not used.</summary>
-    [Obsolete("The server does not slow down bursts of calls.")]
-    bool IsFlooded => false;
-
-    /// <summary>Is not used.</summary>
-    [Obsolete("The server does not slow down bursts of calls.")]
-    bool IsFair => false;
-
-    /// <summary>Is never called.</summary>
-    [Obsolete("The server does not slow down bursts of calls.")]
-    void OnCallsRetained(int calls)
-    {
-    }
 
     /// <summary>Reserves memory for a large request. Its upload is held back until the task completes.</summary>
     /// <returns>The reservation, or an <see cref="IUploadMemory"/>. It is disposed when the call ends.</returns>

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Rpc.Calls;
 
 /// <summary>A reservation of <see cref="IServerResources.ReserveUploadAsync"/> that follows its request.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IUploadMemory : IDisposable
+internal interface IUploadMemory : IDisposable
 {
     /// <summary>Reports how many bytes of the request have arrived. This may abort the call.</summary>
     void OnArrived(int bytes);

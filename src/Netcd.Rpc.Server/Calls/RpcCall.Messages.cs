@@ -5,7 +5,7 @@ using Netcd.Rpc.Wire;
 namespace Netcd.Rpc.Calls;
 
 // What handlers and interceptors do with the messages of a call.
-public sealed partial class RpcCall
+internal sealed partial class RpcCall
 {
     /// <summary>Bytes in front of each message.</summary>
     public const int MessageGap = MessageFrame.PrefixSize;

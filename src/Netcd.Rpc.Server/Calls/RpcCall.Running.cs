@@ -7,7 +7,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Rpc.Calls;
 
 // The way of a call through the server. Run is the hot path: it ends synchronously when the request is there and the handler does.
-public sealed partial class RpcCall
+internal sealed partial class RpcCall
 {
     private static readonly RpcStatus ClientGone = new(RpcStatusCode.Canceled, "context canceled");
 

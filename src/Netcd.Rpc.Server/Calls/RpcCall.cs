@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
@@ -13,8 +12,7 @@ namespace Netcd.Rpc.Calls;
 /// <see cref="Cancellation"/>, <see cref="Abort"/> and the read-only properties may be used from any thread while the call lasts.
 /// Objects of unary calls are used again for the next call: keep none beyond the handler.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class RpcCall : IStreamHandler
+internal sealed partial class RpcCall : IStreamHandler
 {
     private readonly Http2Stream _stream;
     private readonly Http2Connection _connection;
@@ -46,19 +44,6 @@ public sealed partial class RpcCall : IStreamHandler
     /// <summary>The server as the client calls it: host and port; empty when it did not say.</summary>
     public string Authority => _stream.Head.Authority;
 
-    /// <summary>All request headers: metadata plus the headers of the protocol, in the order of the wire.</summary>
-    public IEnumerable<KeyValuePair<string, string>> Metadata
-    {
-        get
-        {
-            for (int i = 0; i < _stream.Head.Fields.Length; i++)
-            {
-                HeaderField header = _stream.Head.Fields[i];
-                yield return new(header.Name, header.Value);
-            }
-        }
-    }
-
     /// <summary>Free for interceptors and handlers, for example the authenticated user.</summary>
     public object? State { get; set; }
 
@@ -88,9 +73,6 @@ public sealed partial class RpcCall : IStreamHandler
 
     /// <summary>Whether the client has left, the deadline has passed or the call was aborted.</summary>
     public bool IsOver => _lifetime.IsOver || _stream.IsOver;
-
-    /// <summary>Whether the call uses the first stream of its connection.</summary>
-    public bool IsFirstOfConnection => _stream.Id == 1;
 
     /// <summary>Whether the connection uses TLS.</summary>
     public bool IsTls => _connection.IsTls;

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Rpc.Calls;
 
 /// <summary>
 /// Sees every call of a server that has a method: for metrics, authentication, <c>hasleader</c>. Methods run on the thread of the call
 /// and must not block. An interceptor that is not registered costs nothing.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class RpcInterceptor
+internal abstract class RpcInterceptor
 {
     /// <summary>Before the handler. <see cref="RpcCall.Fail(RpcStatusCode, string)"/> answers the call without running the handler.</summary>
     public virtual void OnStarted(RpcCall call)

@@ -1,11 +1,9 @@
 using System.Buffers;
-using System.ComponentModel;
 
 namespace Netcd.Rpc.Calls;
 
 /// <summary>One entry of a <see cref="RpcServiceTable"/>. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RpcMethod
+internal sealed class RpcMethod
 {
     internal RpcMethod(string path, RpcMethodKind kind, int index, Func<RpcCall, ReadOnlySequence<byte>, ValueTask>? oneRequest, Func<RpcCall, ValueTask>? stream)
     {

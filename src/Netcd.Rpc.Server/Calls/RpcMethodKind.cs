@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Rpc.Calls;
 
 /// <summary>Who sends how many messages in a call.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RpcMethodKind
+internal enum RpcMethodKind
 {
     /// <summary>One request, one response.</summary>
     Unary,

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Frozen;
-using System.ComponentModel;
 using Google.Protobuf;
 
 namespace Netcd.Rpc.Calls;
@@ -9,8 +8,7 @@ namespace Netcd.Rpc.Calls;
 /// The methods of one or more listeners. Filled at start, then frozen by the server; not thread-safe while it is filled.
 /// Paths are full wire paths such as <c>/etcdserverpb.KV/Put</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RpcServiceTable
+internal sealed class RpcServiceTable
 {
     private readonly Dictionary<string, RpcMethod> _methods = new(StringComparer.Ordinal);
     private FrozenDictionary<string, RpcMethod>? _frozen;

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Google.Protobuf;
 
 namespace Netcd.Rpc.Calls;
 
 /// <summary>Request messages of a stream, decoded. One reader at a time.</summary>
 /// <typeparam name="T">Message type.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct RpcStreamReader<T>
+internal readonly struct RpcStreamReader<T>
     where T : class, IMessage<T>
 {
     private readonly RpcCall _call;

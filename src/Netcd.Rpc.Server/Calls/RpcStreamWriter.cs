@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Google.Protobuf;
 
 namespace Netcd.Rpc.Calls;
 
 /// <summary>Response messages of a stream. One writer at a time.</summary>
 /// <typeparam name="T">Message type.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct RpcStreamWriter<T>
+internal readonly struct RpcStreamWriter<T>
     where T : class, IMessage<T>
 {
     private readonly RpcCall _call;

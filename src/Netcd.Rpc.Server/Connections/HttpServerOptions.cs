@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Rpc.Connections;
 
 /// <summary>Settings of HTTP connections, whatever is served on them. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class HttpServerOptions
+internal abstract class HttpServerOptions
 {
     /// <summary>Open calls per connection; more are refused by HTTP/2. Default: no limit.</summary>
     public uint MaxConcurrentStreams { get; init; } = uint.MaxValue;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Text;
 using Netcd.Rpc.Calls;
 
@@ -8,8 +7,7 @@ namespace Netcd.Rpc.Health;
 /// <summary>
 /// <c>grpc.health.v1.Health</c> with Check, List and Watch. The messages are so small that they are coded by hand. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HealthService
+internal sealed class HealthService
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, ServingStatus> _statuses = new(StringComparer.Ordinal) { [""] = ServingStatus.Serving };

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Rpc.Health;
 
 /// <summary>Answers of the health service, with the numbers of its message.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ServingStatus
+internal enum ServingStatus
 {
     /// <summary>Not known.</summary>
     Unknown = 0,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.IO.Pipelines;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
@@ -12,8 +11,7 @@ namespace Netcd.Rpc.Http;
 /// One HTTP request that is not gRPC, and its response. Belongs to the handler; the object serves the next request of the connection
 /// when the handler is done, so keep it no longer.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HttpExchange
+internal sealed class HttpExchange
 {
     /// <summary>The bytes of a body that a handler can read before it must decide whether to hold it back.</summary>
     public const int SmallBody = 60 << 10;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Rpc.Http;
 
 /// <summary>Answers everything on a port that is not gRPC: health, version, metrics, JSON gateway, v2 API, peer streams.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IHttpHandler
+internal interface IHttpHandler
 {
     /// <summary>
     /// Answers one request. The response ends when the returned task ends. Called concurrently from pool threads. An exception

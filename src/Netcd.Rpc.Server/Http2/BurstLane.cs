@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace Netcd.Rpc.Http2;
@@ -9,8 +8,7 @@ namespace Netcd.Rpc.Http2;
 /// processor whenever it changes threads. A piece must be short, and must neither throw nor wait for another piece.
 /// </remarks>
 /// <param name="threads">The number of pieces that run concurrently.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BurstLane(int threads) : IThreadPoolWorkItem
+internal sealed class BurstLane(int threads) : IThreadPoolWorkItem
 {
     // A lane that is never empty must still let the other work of a small pool run.
     private const int PiecesPerRun = 8;

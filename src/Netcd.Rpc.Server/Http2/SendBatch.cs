@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Rpc.Http2;
 
 /// <summary>
 /// Collects the output of calls on this thread between <see cref="Begin"/> and <see cref="End"/>, so that many small
 /// responses on one connection share a write. The code in between must call <see cref="HandOver"/> before it blocks.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SendBatch
+internal static class SendBatch
 {
     private const int MaxDeferredBytes = 64 << 10;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -6,8 +5,7 @@ using System.Net.Sockets;
 namespace Netcd.Rpc.Server;
 
 /// <summary>Addresses to listen at in the form of etcd's flags: <c>http</c>, <c>https</c>, <c>unix</c> and <c>unixs</c> URLs.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ListenUrl
+internal static class ListenUrl
 {
     /// <summary>Where a URL listens.</summary>
     /// <param name="url">For example <c>http://127.0.0.1:2379</c>, <c>https://[::]:2379</c>, <c>unix://run/etcd.sock</c> (relative) or <c>unix:///run/etcd.sock</c>.</param>

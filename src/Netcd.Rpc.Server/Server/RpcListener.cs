@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -10,8 +9,7 @@ using Netcd.Rpc.Http;
 namespace Netcd.Rpc.Server;
 
 /// <summary>One address a server listens at, and what is served there.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RpcListener
+internal sealed class RpcListener
 {
     /// <summary>Creates a listener.</summary>
     /// <param name="endPoint">An <see cref="IPEndPoint"/> (port 0: the system chooses) or a <see cref="UnixDomainSocketEndPoint"/>.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
@@ -10,8 +9,7 @@ namespace Netcd.Rpc.Server;
 /// <summary>
 /// gRPC and HTTP on one or more ports: HTTP/2 and simple HTTP/1.1 by connections of its own, the rest by Kestrel. Start it once, stop it once. Handlers run on pool threads.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RpcServer : IAsyncDisposable
+internal sealed class RpcServer : IAsyncDisposable
 {
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(3650);
 

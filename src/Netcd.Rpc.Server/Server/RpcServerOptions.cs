@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
 
 namespace Netcd.Rpc.Server;
 
 /// <summary>Settings of a <see cref="RpcServer"/>. Read once, when the server is created; what concerns gRPC calls when it opens for them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RpcServerOptions : HttpServerOptions
+internal sealed class RpcServerOptions : HttpServerOptions
 {
     /// <summary>
     /// Whether the ports open before gRPC calls can be answered: other requests are served at once, calls wait for

@@ -1,5 +1,4 @@
 using System.Collections.ObjectModel;
-using System.ComponentModel;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
@@ -9,8 +8,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Rpc.Certificates;
 
 /// <summary>A certificate with its key and the intermediate certificates that are sent along. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CertificateSource
+internal sealed class CertificateSource
 {
     // Before version 1.23, Go refuses a handshake message above 64 KiB. OpenSSL's limit is 100 KiB.
     private const int MaxSentBytes = 60_000;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
@@ -13,8 +12,7 @@ namespace Netcd.Rpc.Certificates;
 /// Decides whether the certificate of a handshake is trusted. If the chain's policy has its own trusted certificates,
 /// the rules are those of Go, on every platform. Otherwise, the platform verifies the chain. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CertificateTrust
+internal static class CertificateTrust
 {
     /// <summary>The start of the reason for refusing a certificate that no trusted CA has issued.</summary>
     public const string UnknownAuthority = Prefix + ChainVerifier.UnknownAuthority;

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Rpc.Certificates;
 
 /// <summary>
 /// Makes TLS work for a user who has neither <c>HOME</c> nor an entry in <c>/etc/passwd</c>. Whenever .NET builds a
 /// certificate chain, it looks for a store below the home directory, and throws if there is no such directory.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class HomeDirectory
+internal static class HomeDirectory
 {
     /// <summary>Sets <c>HOME</c> to <c>/</c> if the user has no home directory, as container runtimes do.</summary>
     public static void EnsureDefined()

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Telemetry.Logging;
@@ -7,8 +6,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Rpc.Certificates;
 
 /// <summary>What a PEM file said at one moment. Every failure names the file and what is wrong with it. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PemFile
+internal sealed class PemFile
 {
     private static readonly ConcurrentDictionary<string, PemFile> Pipes = new();
 

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates.Verification;
 
 namespace Netcd.Rpc.Certificates;
 
 /// <summary>Compares the names in a certificate with a host, by Go's rules. Pure.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ServerNames
+internal static class ServerNames
 {
     /// <summary>Says, in Go's words, that a certificate is not for a host.</summary>
     public static string Mismatch(X509Certificate2 certificate, string host) =>

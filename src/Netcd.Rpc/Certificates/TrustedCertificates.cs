@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Telemetry.Logging;
@@ -6,8 +5,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Rpc.Certificates;
 
 /// <summary>The authorities whose certificates count: each one of a file, root or not. <see cref="CertificateTrust"/> judges by them. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TrustedCertificates
+internal sealed class TrustedCertificates
 {
     private static readonly Oid ServerUse = new("1.3.6.1.5.5.7.3.1");
     private static readonly Oid ClientUse = new("1.3.6.1.5.5.7.3.2");

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Rpc.Certificates;
@@ -8,8 +7,7 @@ namespace Netcd.Rpc.Certificates;
 /// reliably, and a handshake costs far more. A change that cannot be used is logged once, and what was there stays. Thread-safe.
 /// </summary>
 /// <typeparam name="T">The object.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WatchedFiles<T>
+internal sealed class WatchedFiles<T>
     where T : class
 {
     // Files that belong together may be exchanged between two reads.

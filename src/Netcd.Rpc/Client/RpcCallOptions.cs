@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Rpc.Client;
 
 /// <summary>Settings of one call.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RpcCallOptions
+internal readonly record struct RpcCallOptions
 {
     /// <summary>How long the call may take; null: no limit. Sent to the server as <c>grpc-timeout</c>.</summary>
     public TimeSpan? Timeout { get; init; }

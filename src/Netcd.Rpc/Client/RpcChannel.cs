@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
@@ -13,8 +12,7 @@ namespace Netcd.Rpc.Client;
 /// streams that the server or a proxy allows on it, there are more connections.
 /// Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RpcChannel : IDisposable
+internal sealed class RpcChannel : IDisposable
 {
     private readonly EndPoint _endPoint;
     private readonly RpcChannelOptions _options;

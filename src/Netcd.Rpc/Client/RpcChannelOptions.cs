@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 
 namespace Netcd.Rpc.Client;
 
 /// <summary>Settings of a <see cref="RpcChannel"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RpcChannelOptions
+internal sealed class RpcChannelOptions
 {
     /// <summary>TLS settings; null: clear text, unless <see cref="NextTls"/> is set.</summary>
     public SslClientAuthenticationOptions? Tls { get; init; }

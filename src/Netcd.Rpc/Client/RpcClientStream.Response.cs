@@ -7,7 +7,7 @@ using Netcd.Rpc.Wire;
 namespace Netcd.Rpc.Client;
 
 // The response: headers, messages, trailers.
-public sealed partial class RpcClientStream
+internal sealed partial class RpcClientStream
 {
     private SequencePosition _messageEnd;
     private bool _holdsMessage;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Pipelines;
 using Google.Protobuf;
@@ -11,8 +10,7 @@ namespace Netcd.Rpc.Client;
 /// <summary>
 /// An open call at the client. One task may write while another one reads. Disposing cancels the call when it is still open.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class RpcClientStream : IAsyncDisposable
+internal sealed partial class RpcClientStream : IAsyncDisposable
 {
     private readonly RpcChannel _channel;
     private readonly HttpRequestMessage _request;

@@ -5,7 +5,7 @@ namespace Netcd.Rpc.Client;
 /// <summary>An open call on Protobuf messages, see <see cref="RpcClientStream"/>.</summary>
 /// <typeparam name="TRequest">Request message.</typeparam>
 /// <typeparam name="TResponse">Response message.</typeparam>
-public sealed class RpcClientStream<TRequest, TResponse> : IAsyncDisposable
+internal sealed class RpcClientStream<TRequest, TResponse> : IAsyncDisposable
     where TRequest : class, IMessage<TRequest>
     where TResponse : class, IMessage<TResponse>
 {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
@@ -6,8 +5,7 @@ using System.Net.Sockets;
 namespace Netcd.Rpc.Connections;
 
 /// <summary>Lets a listener on <c>0.0.0.0</c> or <c>::</c> accept both IPv4 and IPv6, as Go's listeners do.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DualStack
+internal static class DualStack
 {
     /// <summary>Creates a TCP socket for listening. On a host without IPv6, both wildcards mean IPv4.</summary>
     /// <param name="endPoint">The address that the user has configured.</param>

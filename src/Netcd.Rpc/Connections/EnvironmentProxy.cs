@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 
@@ -8,8 +7,7 @@ namespace Netcd.Rpc.Connections;
 /// Chooses a proxy from <c>HTTP_PROXY</c>, <c>HTTPS_PROXY</c> and <c>NO_PROXY</c> by the rules that Go documents, so
 /// that the variables mean the same as for etcd and Kubernetes. .NET's own rules know neither networks nor <c>*</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EnvironmentProxy : IWebProxy, ICredentials
+internal sealed class EnvironmentProxy : IWebProxy, ICredentials
 {
     private readonly Uri? _http;
     private readonly Uri? _https;

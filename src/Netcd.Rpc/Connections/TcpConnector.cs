@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 
@@ -8,8 +7,7 @@ namespace Netcd.Rpc.Connections;
 /// Opens outgoing connections. The addresses of a host name are raced as RFC 8305 describes, because the runtime tries
 /// them one after another, and a silent address would use up the whole timeout. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TcpConnector
+internal static class TcpConnector
 {
     // The connection attempt delay that the RFC recommends.
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);

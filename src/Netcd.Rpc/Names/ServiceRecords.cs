@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Net;
 
 namespace Netcd.Rpc.Names;
 
 /// <summary>Looks up SRV records, which .NET's own resolver cannot. A server that does not answer or cannot tell is followed by the next one.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ServiceRecords
+internal static class ServiceRecords
 {
     private const byte ServiceType = 33;
 

@@ -3,9 +3,6 @@ namespace Netcd.Rpc.Wire;
 /// <summary>Values of metadata whose name ends in <c>-bin</c>: base64, padding optional.</summary>
 internal static class BinaryHeader
 {
-    /// <summary>Header value for bytes, without padding as grpc-go sends it.</summary>
-    public static string Encode(ReadOnlySpan<byte> value) => Convert.ToBase64String(value).TrimEnd('=');
-
     /// <summary>Bytes of a header value.</summary>
     /// <returns>False when the value is not base64.</returns>
     public static bool TryDecode(string header, out byte[] value)

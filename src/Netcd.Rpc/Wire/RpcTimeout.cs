@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Netcd.Rpc.Wire;
 
 /// <summary>The header <c>grpc-timeout</c>: up to 8 digits and a unit. Pure and thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RpcTimeout
+internal static class RpcTimeout
 {
     /// <summary>Most digits the protocol allows.</summary>
     public const int MaxDigits = 8;

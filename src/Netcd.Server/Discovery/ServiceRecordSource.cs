@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Primitives.GoText;
@@ -11,8 +10,7 @@ namespace Netcd.Network.Discovery;
 /// <summary><c>--discovery-srv DOMAIN</c>: the founders as DNS SRV records name them. The record of this member's own address gets its name, the others are numbered.</summary>
 /// <param name="find">Looks up the <c>host:port</c> targets of a service in a domain.</param>
 /// <param name="log">Log of what was found.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ServiceRecordSource(Func<string, string, IReadOnlyList<string>> find, ILog log)
+internal sealed class ServiceRecordSource(Func<string, string, IReadOnlyList<string>> find, ILog log)
 {
     /// <summary>Asks the machine's name servers.</summary>
     public ServiceRecordSource(ILog log)

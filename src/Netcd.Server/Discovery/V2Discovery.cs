@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Text.Json;
 using Netcd.Core.Bootstrap;
@@ -17,8 +16,7 @@ namespace Netcd.Network.Discovery;
 /// <param name="proxy">HTTP proxy, empty for none.</param>
 /// <param name="log">Log of retries and of who is found.</param>
 /// <param name="clock">Time of retries.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V2Discovery(string url, string proxy, ILog log, TimeProvider clock) : IClusterDiscovery
+internal sealed class V2Discovery(string url, string proxy, ILog log, TimeProvider clock) : IClusterDiscovery
 {
     private const int MaxRetries = 8;
     private const int KeyNotFound = 100;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Client;
 using Netcd.Client.Kv;
 using Netcd.Core.Bootstrap;
@@ -13,8 +12,7 @@ using MemberIds = Netcd.Core.Membership.MemberIds;
 namespace Netcd.Network.Discovery;
 
 /// <summary><c>--discovery-token</c> and <c>--discovery-endpoints</c>: the founders register below <c>/_etcd/registry/TOKEN</c> of another v3 cluster.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class V3Discovery(DiscoveryV3Options options, ILog log, TimeProvider clock) : IClusterDiscovery
+internal sealed class V3Discovery(DiscoveryV3Options options, ILog log, TimeProvider clock) : IClusterDiscovery
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Api;
 using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Errors;
@@ -12,8 +11,7 @@ namespace Netcd.Server.Grpc;
 /// is a learner, has a fault of its own, or has been without a leader for two election timeouts. A call whose metadata
 /// <c>hasleader</c> asks for a leader is refused after one election timeout. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MemberGuard : RpcInterceptor, IDisposable
+internal sealed class MemberGuard : RpcInterceptor, IDisposable
 {
     // Without a leader, the checks are this much more frequent, because a lease renewal may be waiting to move.
     private const int FasterWithoutLeader = 4;

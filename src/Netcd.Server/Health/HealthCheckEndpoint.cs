@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Netcd.Network.Http;
 using Netcd.Primitives.GoText;
@@ -9,8 +8,7 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Server.Health;
 
 /// <summary>/livez, /readyz, or one of their checks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HealthCheckEndpoint : IHttpHandler
+internal sealed class HealthCheckEndpoint : IHttpHandler
 {
     private readonly string _kind;
     private readonly string _path;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Http;
@@ -11,8 +10,7 @@ namespace Netcd.Server.Health;
 /// <param name="health">The member.</param>
 /// <param name="registry">Where successes and failures are counted.</param>
 /// <param name="log">Where failures are told.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HealthEndpoint(IMemberHealth health, MetricRegistry registry, ILog log) : IHttpHandler
+internal sealed class HealthEndpoint(IMemberHealth health, MetricRegistry registry, ILog log) : IHttpHandler
 {
     private readonly Counter _successes = registry.Counter("etcd_server_health_success", "The total number of successful health checks");
     private readonly Counter _failures = registry.Counter("etcd_server_health_failures", "The total number of failed health checks");

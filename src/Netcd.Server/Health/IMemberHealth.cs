@@ -1,26 +1,24 @@
-using System.ComponentModel;
 using Netcd.Core.Alarms;
 
 namespace Netcd.Server.Health;
 
 /// <summary>What the health endpoints ask a member. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IMemberHealth
+internal interface IMemberHealth
 {
     /// <summary>Whether the member is not there yet: nothing can be read, and a restart would only begin anew.</summary>
-    bool IsStarting => false;
+    bool IsStarting { get; }
 
     /// <summary>Whether the member knows a leader.</summary>
     bool HasLeader { get; }
 
     /// <summary>A sentence that says how the member's disk has stalled, or null while it responds.</summary>
-    string? DiskStall => null;
+    string? DiskStall { get; }
 
     /// <summary>A sentence that says that the member's database is damaged, or null if no damage is known.</summary>
-    string? Damage => null;
+    string? Damage { get; }
 
     /// <summary>A sentence that says that a majority disagrees with the member's keys, or null.</summary>
-    internal string? Divergence => null;
+    string? Divergence { get; }
 
     /// <summary>Whether the member is a learner.</summary>
     bool IsLearner { get; }
@@ -29,7 +27,7 @@ public interface IMemberHealth
     IReadOnlyList<AlarmRecord> Alarms { get; }
 
     /// <summary>Waits, for an election timeout at most, if the leader has just been lost.</summary>
-    ValueTask WaitForElectionAsync() => default;
+    ValueTask WaitForElectionAsync();
 
     /// <summary>Reads as a client would, with all rights.</summary>
     /// <param name="isSerializable">From local data; otherwise through the leader.</param>

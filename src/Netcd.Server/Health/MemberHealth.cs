@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Alarms;
 using Netcd.Core.Api;
 using Netcd.Protocol.Errors;
@@ -6,8 +5,7 @@ using Netcd.Protocol.Errors;
 namespace Netcd.Server.Health;
 
 /// <summary>The health of a real member.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MemberHealth(ClusterApi cluster, MaintenanceApi maintenance) : IMemberHealth
+internal sealed class MemberHealth(ClusterApi cluster, MaintenanceApi maintenance) : IMemberHealth
 {
     /// <inheritdoc/>
     public bool HasLeader => cluster.HasLeader;
@@ -42,4 +40,6 @@ public sealed class MemberHealth(ClusterApi cluster, MaintenanceApi maintenance)
         EtcdError error = await maintenance.TryReadAsync(isSerializable);
         return error == EtcdError.None ? null : error.Message();
     }
+
+    public bool IsStarting => false;
 }

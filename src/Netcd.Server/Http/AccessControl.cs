@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using Netcd.Network.Tls;
 using Netcd.Rpc.Http;
 using Netcd.Server.Hosting;
@@ -12,8 +11,7 @@ namespace Netcd.Network.Http;
 /// <param name="options">The rules.</param>
 /// <param name="next">Who answers what they let through.</param>
 /// <param name="log">Log of refusals.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog log) : IHttpHandler
+internal sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog log) : IHttpHandler
 {
     private const string Any = "*";
     private const string IgnoredName = "CommonName of client sending a request against gateway will be ignored and not used as expected";

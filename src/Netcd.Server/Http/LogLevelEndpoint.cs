@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 using Netcd.Network.Http;
 using Netcd.Rpc.Http;
@@ -10,8 +9,7 @@ namespace Netcd.Server.Http;
 /// <summary>PUT /config/local/log with <c>{"Level":"DEBUG"}</c>: changes the level while the server runs, as in etcd 3.4. Only with <c>--enable-pprof</c>.</summary>
 /// <param name="level">The level.</param>
 /// <param name="log">Log of changes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogLevelEndpoint(LogLevelSwitch level, ILog log) : IHttpHandler
+internal sealed class LogLevelEndpoint(LogLevelSwitch level, ILog log) : IHttpHandler
 {
     private const long MaxBody = 4096;
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.IO.Compression;
 using Netcd.Rpc.Http;
 using Netcd.Telemetry.Metrics;
@@ -7,8 +6,7 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Network.Http;
 
 /// <summary>/metrics.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetricsEndpoint : IHttpHandler
+internal sealed class MetricsEndpoint : IHttpHandler
 {
     private readonly MetricRegistry _registry;
     private readonly Gauge _inFlight;

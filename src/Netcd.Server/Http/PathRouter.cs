@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using Netcd.Rpc.Http;
 
 namespace Netcd.Network.Http;
@@ -7,8 +6,7 @@ namespace Netcd.Network.Http;
 /// <summary>Finds the endpoint of a path. Other paths go to the fallback; without one they get 404, or are sent to their clean form.</summary>
 /// <param name="endpoints">An endpoint for each path; a path that ends in <c>/</c> stands for all below it, too, and is where the path without the slash is sent.</param>
 /// <param name="fallback">Answers what is no endpoint; null for none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PathRouter(IEnumerable<KeyValuePair<string, IHttpHandler>> endpoints, IHttpHandler? fallback = null) : IHttpHandler
+internal sealed class PathRouter(IEnumerable<KeyValuePair<string, IHttpHandler>> endpoints, IHttpHandler? fallback = null) : IHttpHandler
 {
     private readonly KeyValuePair<string, IHttpHandler>[] _trees = [.. endpoints.Where(static endpoint => endpoint.Key.EndsWith('/'))];
     private readonly FrozenDictionary<string, IHttpHandler> _endpoints = endpoints.ToFrozenDictionary(StringComparer.Ordinal);

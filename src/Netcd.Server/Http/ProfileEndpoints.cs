@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using Netcd.Network.Http;
@@ -12,8 +11,7 @@ namespace Netcd.Server.Http;
 /// A process compiled to machine code cannot walk its own stacks as Go's can, so tools that read Go's format read nothing here.
 /// </summary>
 /// <param name="clock">Measures the windows.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProfileEndpoints(TimeProvider clock) : IHttpHandler
+internal sealed class ProfileEndpoints(TimeProvider clock) : IHttpHandler
 {
     /// <summary>Where they are.</summary>
     public const string Path = "/debug/pprof/";

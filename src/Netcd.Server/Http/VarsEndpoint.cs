@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using Netcd.Network.Http;
 using Netcd.Rpc.Http;
@@ -10,8 +9,7 @@ namespace Netcd.Server.Http;
 
 /// <summary>/debug/vars: the command line, the file limit, memory and the raft state.</summary>
 /// <param name="raftStatus">The raft state as JSON.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class VarsEndpoint(Func<string> raftStatus) : IHttpHandler
+internal sealed class VarsEndpoint(Func<string> raftStatus) : IHttpHandler
 {
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange) =>

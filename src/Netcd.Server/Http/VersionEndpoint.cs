@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Peers;
 using Netcd.Rpc.Http;
 
@@ -6,8 +5,7 @@ namespace Netcd.Network.Http;
 
 /// <summary>/version.</summary>
 /// <param name="versions">What there is to say; null while the server does not know yet which cluster it belongs to.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class VersionEndpoint(Func<PeerVersions?> versions) : IHttpHandler
+internal sealed class VersionEndpoint(Func<PeerVersions?> versions) : IHttpHandler
 {
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange)

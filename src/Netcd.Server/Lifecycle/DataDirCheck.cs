@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Primitives.GoText;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
@@ -6,8 +5,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Network.Startup;
 
 /// <summary>Inspects the data directory before a member opens it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DataDirCheck
+internal static class DataDirCheck
 {
     private const string MemberFolder = "member";
     private const string ProxyFolder = "proxy";

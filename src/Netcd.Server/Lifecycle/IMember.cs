@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Server.Hosting;
 
 namespace Netcd.Network.Startup;
 
 /// <summary>A server that a process can start and stop.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IMember
+internal interface IMember
 {
     /// <summary>
     /// Completes when the member has stopped. It fails with a <see cref="MemberFaultedException"/> after a fatal error.

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
@@ -8,8 +7,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Server.Logging;
 
 /// <summary><c>--log-outputs=systemd/journal</c>: each line is an entry of journald with its level as priority. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class JournalSink : ILogSink, IDisposable
+internal sealed class JournalSink : ILogSink, IDisposable
 {
     /// <summary>Where journald listens.</summary>
     public const string DefaultSocket = "/run/systemd/journal/socket";

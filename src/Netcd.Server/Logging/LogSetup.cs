@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Sockets;
 using Netcd.Primitives.GoText;
 using Netcd.Server.Hosting;
@@ -7,8 +6,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Server.Logging;
 
 /// <summary>Builds the log of a server from its options.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LogSetup
+internal static class LogSetup
 {
     /// <summary>A log on standard error, level info: what etcd uses until the settings are known.</summary>
     public static ZapJsonLog Default(StandardStreams streams, TimeProvider clock) =>

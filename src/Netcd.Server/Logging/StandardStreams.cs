@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Logging;
@@ -6,8 +5,7 @@ namespace Netcd.Server.Logging;
 /// <summary>Standard output and error of a process, written line by line.</summary>
 /// <param name="Output">Standard output.</param>
 /// <param name="Error">Standard error.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StandardStreams(Stream Output, Stream Error)
+internal sealed record StandardStreams(Stream Output, Stream Error)
 {
     /// <summary>Whether a person reads standard error as it comes.</summary>
     public bool IsWatched { get; init; }

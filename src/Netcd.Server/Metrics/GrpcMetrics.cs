@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -7,8 +6,7 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Server.Metrics;
 
 /// <summary>The grpc_server_* series, one set per method, found by the method's number; and the bytes of all messages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GrpcMetrics : RpcInterceptor
+internal sealed class GrpcMetrics : RpcInterceptor
 {
     private static readonly double[] LatencyBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
     private static readonly string[] Labels = ["grpc_type", "grpc_service", "grpc_method"];

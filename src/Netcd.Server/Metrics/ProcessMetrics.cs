@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Server.Metrics;
 
 /// <summary>The <c>process_*</c> and <c>os_*</c> series.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ProcessMetrics
+internal static class ProcessMetrics
 {
     /// <summary>Registers them.</summary>
     public static void Register(MetricRegistry registry)

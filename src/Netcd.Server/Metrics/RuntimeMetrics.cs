@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Network.Settings;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Metrics;
@@ -6,8 +5,7 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Server.Metrics;
 
 /// <summary>The <c>go_*</c> series that dashboards plot, with the closest figures of .NET.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RuntimeMetrics
+internal static class RuntimeMetrics
 {
     /// <summary>Registers them.</summary>
     public static void Register(MetricRegistry registry)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Api;
 using Netcd.Core.Membership;
 using Netcd.Network.Settings;
@@ -9,8 +8,7 @@ using BuildInfo = Netcd.Network.Settings.BuildInfo;
 namespace Netcd.Server.Metrics;
 
 /// <summary>Series about the server as a whole: identity, version, quota; and those that etcd exports from the start although nothing moves them yet.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ServerMetrics
+internal static class ServerMetrics
 {
     /// <summary>Registers what can be told without a member.</summary>
     public static void RegisterProcess(MetricRegistry registry)

@@ -1,4 +1,3 @@
-using Netcd.Core.Bootstrap;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Hosting;
@@ -74,12 +73,8 @@ public sealed record EtcdOptions
     /// <summary>Settings for metrics, profiling and tracing.</summary>
     public MonitoringOptions Monitoring { get; init; } = new();
 
-    /// <summary>
-    /// Member settings that no other section has, such as <see cref="MemberOptions.Release"/>. The server derives the
-    /// other properties of <see cref="MemberOptions"/> from the sections above. If you give one of those a conflicting
-    /// value here, startup fails with a <see cref="MemberStartException"/> that names the property to set instead.
-    /// </summary>
-    public MemberOptions Member { get; init; } = MemberDefaults.Create();
+    /// <summary>Settings that belong to no other section, such as the emulated version of etcd.</summary>
+    public LocalMemberOptions Member { get; init; } = new();
 
     /// <summary>How often the leader checks the members' versions during a downgrade.</summary>
     public TimeSpan DowngradeCheckInterval { get; init; } = MemberDefaults.Values.DowngradeCheckInterval;

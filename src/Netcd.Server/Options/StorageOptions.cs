@@ -20,10 +20,6 @@ public sealed record StorageOptions
     /// <summary>The number of writes that triggers a database commit. Zero means 10,000.</summary>
     public int BatchLimit { get; init; }
 
-    /// <summary>Had no effect: free pages are tracked in one way, and the files are the same.</summary>
-    [Obsolete("This option has no effect. netcd has one freelist implementation, and the file format is the same.")]
-    public string FreelistType { get; init; } = "map";
-
     /// <summary>Whether to skip syncing to disk. Acknowledged writes can then be lost if the machine crashes.</summary>
     public bool UnsafeNoFsync { get; init; }
 
@@ -40,8 +36,4 @@ public sealed record StorageOptions
 
     /// <summary>Whether the gRPC health service reports the member as not serving during defragmentation.</summary>
     public bool StopGrpcOnDefrag { get; init; }
-
-    /// <summary>Had no effect: reads inside transactions never copy.</summary>
-    [Obsolete("This option has no effect. Reads inside transactions never copy the buffer.")]
-    public bool TxnModeWriteWithSharedBuffer { get; init; } = true;
 }

@@ -32,10 +32,6 @@ public sealed record UrlOptions
     /// <summary>Whether other processes may listen on the same ports (<c>SO_REUSEPORT</c>).</summary>
     public bool ReusePort { get; init; }
 
-    /// <summary>Had no effect: every listener binds although old connections linger (SO_REUSEADDR), as etcd's do.</summary>
-    [Obsolete("This option has no effect. Listeners always bind, even while old connections are in TIME_WAIT.")]
-    public bool ReuseAddress { get; init; }
-
     /// <inheritdoc/>
     public bool Equals(UrlOptions? other) => other is not null
         && ListenPeer.SequenceEqual(other.ListenPeer) && ListenClient.SequenceEqual(other.ListenClient)

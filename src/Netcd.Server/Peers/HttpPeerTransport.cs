@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using Netcd.Classic.Statistics;
 using Netcd.Core.Membership;
 using Netcd.Core.Peers;
@@ -15,8 +14,7 @@ namespace Netcd.Server.Peers;
 /// etcd's peer transport: HTTP/1.1 to and from the peer ports of the other members. What the port answers is in
 /// <see cref="Endpoints.PeerEndpoints"/>, which looks up peers here. Thread-safe; <see cref="Send"/> never waits.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HttpPeerTransport(PeerHttpClient http, PeerMetrics metrics, ILog log, PeerStatistics? statistics = null) : IPeerTransport
+internal sealed class HttpPeerTransport(PeerHttpClient http, PeerMetrics metrics, ILog log, PeerStatistics? statistics = null) : IPeerTransport
 {
     // Anybody who knows the cluster's id can make itself a remote, so there must be an end to it.
     private const int MaxRemotes = 64;

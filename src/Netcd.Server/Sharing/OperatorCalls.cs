@@ -45,13 +45,9 @@ internal sealed class OperatorCalls(ClusterApi cluster, LocalReports local, Peer
 
         Member? member = cluster.Membership.Find(id);
         MemberReport report = member is null ? new() { Problem = "it is not a member" }
-            : http is null ? new() { IsUnsupported = true, Problem = "it has no peer port" }
-            : await PostAsync(http, member, request);
-        if (report.IsUnsupported && request.Inspect is null)
-        {
-            report = await CallAsync(member!, request);
-        }
-
+            : http is not null ? await PostAsync(http, member, request)
+            : request.Inspect is null ? await CallAsync(member, request)
+            : NoPeerPort();
         (report.Id, report.Name) = (id, member?.Name ?? "");
         return report;
     }
@@ -73,7 +69,7 @@ internal sealed class OperatorCalls(ClusterApi cluster, LocalReports local, Peer
     private static MemberReport ReportOf(HttpStatusCode status, byte[] body) => status switch
     {
         HttpStatusCode.OK => MemberReport.Parser.ParseFrom(body),
-        HttpStatusCode.NotFound => new() { IsUnsupported = true, Problem = "it runs etcd or netcd before 0.4" },
+        HttpStatusCode.NotFound => new() { IsUnsupported = true, Problem = "it runs etcd or an older release of netcd" },
         HttpStatusCode.ServiceUnavailable => new() { Problem = "it is starting" },
         _ => new()
         {
@@ -110,7 +106,9 @@ internal sealed class OperatorCalls(ClusterApi cluster, LocalReports local, Peer
         return new MemberReport { Problem = problem };
     }
 
-    // netcd 0.3 has these calls only as gRPC methods, which need root if authentication is enabled.
+    private static MemberReport NoPeerPort() => new() { IsUnsupported = true, Problem = "it has no peer port" };
+
+    // Members without a peer port have only the gRPC methods, which need root if authentication is enabled.
     private async Task<MemberReport> CallAsync(Member member, OperatorRequest request)
     {
         try
@@ -124,14 +122,9 @@ internal sealed class OperatorCalls(ClusterApi cluster, LocalReports local, Peer
                 ? report
                 : new() { Problem = "its address leads to another member" };
         }
-        catch (RpcException e) when (e.Code == RpcStatusCode.Unimplemented)
-        {
-            return new() { IsUnsupported = true, Problem = "it runs etcd or an older release of netcd" };
-        }
         catch (RpcException e) when (e.Message.Contains("user name is empty", StringComparison.Ordinal))
         {
-            const string Problem = "it runs netcd 0.3, which needs a user; repeat the command at its own endpoint";
-            return new() { IsUnsupported = true, Problem = http is null ? "it has no peer port" : Problem };
+            return NoPeerPort();
         }
         catch (Exception e) when (e is RpcException or ArgumentException or IOException)
         {

@@ -100,11 +100,6 @@ public sealed class EtcdServer : IAsyncDisposable
         await DiskWait.LeaveServingThread();
         ILog log = dependencies.Log;
         MetricRegistry metrics = dependencies.Metrics;
-        if (MemberSettings.FirstConflict(options) is { Length: > 0 } overwritten)
-        {
-            throw new MemberStartException(overwritten);
-        }
-
         if (options.MemoryLock && LibC.LockMemory() is { Length: > 0 } error)
         {
             throw new MemberStartException(
@@ -159,14 +154,14 @@ public sealed class EtcdServer : IAsyncDisposable
     }
 
     /// <summary>The member that the server runs.</summary>
-    public EtcdMember Member { get; }
+    internal EtcdMember Member { get; }
 
     /// <summary>The settings with which a restart binds the same ports, even if the system chose them.</summary>
     internal EtcdOptions OptionsForRestart =>
         BoundPorts.Keep(_options, _listeners.Clients.Listeners, _listeners.Peers.Listeners);
 
     /// <summary>The client and metrics listeners, with the ports that were bound.</summary>
-    public IEnumerable<RpcListener> ClientListeners => _listeners.Clients.Listeners.Where(static listener => listener.BoundEndPoint is not null);
+    internal IEnumerable<RpcListener> ClientListeners => _listeners.Clients.Listeners.Where(static listener => listener.BoundEndPoint is not null);
 
     /// <summary>
     /// Starts the member, waits until it has published its attributes to the cluster, and then serves clients.

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Sockets;
 using Netcd.Classic.Standby;
 using Netcd.Core.Bootstrap;
@@ -20,8 +19,7 @@ namespace Netcd.Server.Lifetime;
 /// Runs a server with the behavior of etcd 0.4. It is a standby while the cluster has enough members, and can switch
 /// between standby and member at run time.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HostedClassic(EtcdOptions options, IDisk disk, ILog log, MetricRegistry metrics) : IMember
+internal sealed class HostedClassic(EtcdOptions options, IDisk disk, ILog log, MetricRegistry metrics) : IMember
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);

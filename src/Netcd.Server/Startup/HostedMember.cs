@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Sockets;
 using Netcd.Classic.Standby;
 using Netcd.Core.Bootstrap;
@@ -22,8 +21,7 @@ namespace Netcd.Server.Lifetime;
 /// removed, restarts it when it asks for that, and reports errors that a user can fix as
 /// <see cref="MemberStartException"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, MetricRegistry metrics) : IMember
+internal sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, MetricRegistry metrics) : IMember
 {
     // This keeps a disk that damages every new copy from causing a busy loop.
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(100);

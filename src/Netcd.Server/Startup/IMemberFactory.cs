@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
@@ -7,8 +6,7 @@ using IMember = Netcd.Network.Startup.IMember;
 namespace Netcd.Server.Lifetime;
 
 /// <summary>Creates the member of a process.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IMemberFactory
+internal interface IMemberFactory
 {
     /// <summary>Creates a member without starting it or doing any I/O.</summary>
     /// <param name="options">The validated settings.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Netcd.Classic.V2Proxy;
 using Netcd.Network.Discovery;
@@ -24,8 +23,7 @@ namespace Netcd.Server.Lifetime;
 /// <param name="factory">Creates the member.</param>
 /// <param name="signals">Delivers SIGINT and SIGTERM.</param>
 /// <param name="notifySocket">The value of <c>NOTIFY_SOCKET</c>, or null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ServerProcess(
+internal sealed class ServerProcess(
     EtcdOptions options, ILog log, MetricRegistry metrics, IMemberFactory factory, ISignalSource signals, string? notifySocket)
 {
     private const int Failed = 1;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Netcd.Classic.Timers;
 using Netcd.Core.Peers;
 using Netcd.Raft;
@@ -7,8 +6,7 @@ using Netcd.Raft;
 namespace Netcd.Classic.Statistics;
 
 /// <summary>What /v2/stats tells about the traffic between members. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerStatistics(TimeProvider clock)
+internal sealed class PeerStatistics(TimeProvider clock)
 {
     private readonly ConcurrentDictionary<ulong, FollowerStatistics> _followers = new();
 

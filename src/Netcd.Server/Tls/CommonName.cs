@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates.Verification;
@@ -6,8 +5,7 @@ using Netcd.Rpc.Certificates.Verification;
 namespace Netcd.Network.Tls;
 
 /// <summary>The common name of a certificate's subject.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CommonName
+internal static class CommonName
 {
     /// <summary>Returns the name, or an empty string if there is none. Of several, the last counts, as in Go.</summary>
     public static string Of(X509Certificate2 certificate)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -9,8 +8,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Network.Tls;
 
 /// <summary>TLS of the client or the peer port, for connections that come in and that go out. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TlsEndpoint
+internal sealed class TlsEndpoint
 {
     private readonly Lazy<EndpointCertificates> _certificates;
     private readonly SslProtocols _versions;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Threading.Channels;
@@ -15,8 +14,7 @@ namespace Netcd.Server.Tracing;
 /// <summary>
 /// Sends spans to a collector: a batch when it is full, or five seconds after its first span. Thread-safe; disposing sends what is left.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TraceExporter : IAsyncDisposable
+internal sealed class TraceExporter : IAsyncDisposable
 {
     private const string Path = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
     private const int DefaultPort = 4317;

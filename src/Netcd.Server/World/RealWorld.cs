@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using Netcd.Core.World;
 using Netcd.Primitives;
@@ -8,8 +7,7 @@ using Netcd.Storage.Disk;
 namespace Netcd.Server.World;
 
 /// <summary>The world of a production member: system clock, real disk, threads and the thread pool.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RealWorld : IWorld, IDisposable
+internal sealed class RealWorld : IWorld, IDisposable
 {
     private const int WaitingThreads = 6;
 
@@ -72,12 +70,6 @@ public sealed class RealWorld : IWorld, IDisposable
     public void OnMemoryReleased(long bytes) => ProcessHeap.OnReleased(bytes);
 
     /// <inheritdoc/>
-    [Obsolete("A member does not influence garbage collections.")]
-    public void OnMemoryRetained(long bytes)
-    {
-    }
-
-    /// <inheritdoc/>
     public void FillSecret(Span<byte> buffer) => RandomNumberGenerator.Fill(buffer);
 
     /// <inheritdoc/>
@@ -104,4 +96,8 @@ public sealed class RealWorld : IWorld, IDisposable
 
     /// <inheritdoc/>
     TimeProvider IWorld.ForPolling(TimeProvider clock) => TimerThread.ForPolling(clock);
+
+    public bool Buggify(BuggifyPoint point) => false;
+
+    public bool Block(Task task, TimeSpan limit) => task.Wait(limit);
 }

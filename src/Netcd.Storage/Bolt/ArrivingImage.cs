@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Checksums;
 using Netcd.Storage.Bolt.Paging;
 using Netcd.Storage.Bolt.Space;
@@ -10,8 +9,7 @@ namespace Netcd.Storage.Bolt;
 /// Checks the leaves of an image and computes its checksums while it is being received, because reading the file again
 /// would take as long as receiving it. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ArrivingImage
+internal sealed class ArrivingImage
 {
     private readonly PageBitmap _soundLeaves = new();
     private readonly List<uint> _checksums = [];

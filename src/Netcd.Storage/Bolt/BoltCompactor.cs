@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Bolt;
 
 /// <summary>Copies a database into a new, densely packed file, as defragmentation does.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BoltCompactor
+internal static class BoltCompactor
 {
     /// <summary>
     /// Copies every bucket of a snapshot in order, filling pages to 90% and committing every 10,000 keys. The new file

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Paging;
 using Netcd.Storage.Bolt.Tree;
 
@@ -8,8 +7,7 @@ namespace Netcd.Storage.Bolt;
 /// Iterates over the entries of one bucket in key order. Not thread-safe. In a write transaction, a Put or Delete in
 /// the same bucket invalidates the position, so call First, Last or Seek before using the cursor again.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BoltCursor
+internal sealed class BoltCursor
 {
     private readonly BoltTransaction _transaction;
     private readonly BucketRoot _root;

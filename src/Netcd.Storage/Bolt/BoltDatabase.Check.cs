@@ -5,7 +5,7 @@ using Netcd.Storage.Bolt.Space;
 namespace Netcd.Storage.Bolt;
 
 /// <summary>Consistency check of the whole file.</summary>
-public sealed partial class BoltDatabase
+internal sealed partial class BoltDatabase
 {
     /// <summary>
     /// Checks the last commit: every page must be free or used exactly once, keys must be sorted and within their

@@ -6,7 +6,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Storage.Bolt;
 
 /// <summary>Keeps and verifies the checksums of the pages if <see cref="BoltOptions.Checksums"/> is set.</summary>
-public sealed partial class BoltDatabase
+internal sealed partial class BoltDatabase
 {
     private readonly IDisk _disk;
     private readonly ChecksumLedger? _ledger;

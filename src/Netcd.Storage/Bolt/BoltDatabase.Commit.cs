@@ -15,7 +15,7 @@ namespace Netcd.Storage.Bolt;
 /// meta page refers to, so a crash at any point leaves a valid state.
 /// </para>
 /// </summary>
-public sealed partial class BoltDatabase
+internal sealed partial class BoltDatabase
 {
     private const long RemapStep = 1L << 30;
 

@@ -7,7 +7,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Storage.Bolt;
 
 /// <summary>Locks, creates and loads the database file.</summary>
-public sealed partial class BoltDatabase
+internal sealed partial class BoltDatabase
 {
     /// <summary>Opens a database. Unless it is opened read-only, a missing or empty file is created.</summary>
     /// <exception cref="InvalidDatabaseException">The file is not a valid database.</exception>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Checksums;
 using Netcd.Storage.Bolt.Paging;
 using Netcd.Storage.Bolt.Space;
@@ -12,8 +11,7 @@ namespace Netcd.Storage.Bolt;
 /// A key-value database in bbolt's file format. Any number of threads can read snapshots, and there is one writer at a
 /// time.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class BoltDatabase : IDisposable
+internal sealed partial class BoltDatabase : IDisposable
 {
     private readonly ILog _log;
     private readonly RefCounted<IDiskFile> _file;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Bolt;
 
 /// <summary>The fields of a meta page, for inspection.</summary>
@@ -10,5 +8,4 @@ namespace Netcd.Storage.Bolt;
 /// <param name="HighWater">First page that was never used.</param>
 /// <param name="TransactionId">Number of the commit.</param>
 /// <param name="Checksum">Checksum over the other fields.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct BoltMeta(int PageSize, uint Flags, ulong RootPage, ulong FreelistPage, ulong HighWater, ulong TransactionId, ulong Checksum);
+internal readonly record struct BoltMeta(int PageSize, uint Flags, ulong RootPage, ulong FreelistPage, ulong HighWater, ulong TransactionId, ulong Checksum);

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Bolt;
 
 /// <summary>The options for opening a database file. The defaults match etcd's.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BoltOptions
+internal sealed record BoltOptions
 {
     /// <summary>Opens for reading only, under a shared lock; the file must exist.</summary>
     public bool ReadOnly { get; init; }

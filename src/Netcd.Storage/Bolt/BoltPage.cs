@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Bolt;
 
 /// <summary>The header of a page, for inspection.</summary>
@@ -7,5 +5,4 @@ namespace Netcd.Storage.Bolt;
 /// <param name="Kind">The page type. A freed page keeps its old header.</param>
 /// <param name="Count">Number of elements.</param>
 /// <param name="Overflow">The number of overflow pages that follow it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct BoltPage(ulong Id, BoltPageKind Kind, int Count, uint Overflow);
+internal readonly record struct BoltPage(ulong Id, BoltPageKind Kind, int Count, uint Overflow);

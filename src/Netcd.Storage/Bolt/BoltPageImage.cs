@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Paging;
 
 namespace Netcd.Storage.Bolt;
@@ -7,8 +6,7 @@ namespace Netcd.Storage.Bolt;
 /// <summary>
 /// A copy of one page and its overflow pages, for inspection. The page may be in use, free or damaged.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BoltPageImage
+internal sealed class BoltPageImage
 {
     private readonly byte[] _bytes;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Bolt;
 
 /// <summary>The type of a page. The values are those stored in the file.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BoltPageKind
+internal enum BoltPageKind
 {
     /// <summary>The page was never written, or is an overflow page.</summary>
     Unknown = 0,

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Paging;
 
 namespace Netcd.Storage.Bolt;
 
 /// <summary>The base of read and write transactions, which holds the committed state that they start from.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class BoltTransaction : IDisposable
+internal abstract class BoltTransaction : IDisposable
 {
     private Snapshot? _snapshot;
 

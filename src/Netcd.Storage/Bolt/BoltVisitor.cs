@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Bolt;
 
 /// <summary>Receives one entry of a bucket. The spans are valid until the transaction ends.</summary>
@@ -7,5 +5,4 @@ namespace Netcd.Storage.Bolt;
 /// <param name="value">Value; empty for a nested bucket.</param>
 /// <param name="isBucket">Whether the entry is a nested bucket.</param>
 /// <returns>False to stop.</returns>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate bool BoltVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool isBucket);
+internal delegate bool BoltVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool isBucket);

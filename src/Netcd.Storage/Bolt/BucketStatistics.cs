@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Bolt;
 
 /// <summary>Size and shape of one bucket, without the buckets nested in it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BucketStatistics
+internal sealed record BucketStatistics
 {
     /// <summary>Levels of the tree; 1 for a single leaf, 0 for an inline bucket.</summary>
     public int Depth { get; internal set; }

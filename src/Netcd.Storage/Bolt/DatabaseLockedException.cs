@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Bolt;
 
 /// <summary>Another process has the database file open.</summary>
 /// <param name="path">The file.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DatabaseLockedException(string path) : IOException($"{path} is locked: another process has the database open")
+internal sealed class DatabaseLockedException(string path) : IOException($"{path} is locked: another process has the database open")
 {
     /// <summary>The file.</summary>
     public string Path { get; } = path;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Paging;
 
 namespace Netcd.Storage.Bolt;
@@ -8,8 +7,7 @@ namespace Netcd.Storage.Bolt;
 /// tree, because keys that were written in sequence have adjacent revisions. Use it with only one reader and one
 /// bucket.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct LeafPosition
+internal ref struct LeafPosition
 {
     private PageView _leaf;
     private int _next;

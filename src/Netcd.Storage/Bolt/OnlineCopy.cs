@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Paging;
 
 namespace Netcd.Storage.Bolt;
@@ -11,8 +10,7 @@ namespace Netcd.Storage.Bolt;
 /// <param name="bucket">
 /// The name of a top-level bucket without nested buckets. During the copy, it may change only by appending keys.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OnlineCopy(BoltDatabase target, byte[] bucket)
+internal sealed class OnlineCopy(BoltDatabase target, byte[] bucket)
 {
     private byte[] _last = [];
     private byte[] _next = [];

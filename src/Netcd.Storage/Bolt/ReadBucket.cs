@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Paging;
 
 namespace Netcd.Storage.Bolt;
@@ -6,8 +5,7 @@ namespace Netcd.Storage.Bolt;
 /// <summary>
 /// A bucket in a read transaction, valid until the transaction ends. It is thread-safe, and only cursors allocate.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct ReadBucket
+internal readonly struct ReadBucket
 {
     private const int MaxPrefetch = 1024;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Checking;
 using Netcd.Storage.Bolt.Paging;
 using Netcd.Storage.Bolt.Space;
@@ -10,8 +9,7 @@ namespace Netcd.Storage.Bolt;
 /// A snapshot of the database. Any number of threads may read it concurrently. Its spans are valid until it is
 /// disposed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ReadTransaction : BoltTransaction
+internal sealed class ReadTransaction : BoltTransaction
 {
     private const int ChunkSize = 256 << 10;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Tree;
 
 namespace Netcd.Storage.Bolt;
@@ -8,8 +7,7 @@ namespace Netcd.Storage.Bolt;
 /// the commit rewrites them to free space nearer the start. The data does not change. Only top-level buckets are
 /// processed, and only the writer may use this class.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TailMove
+internal sealed class TailMove
 {
     private readonly ulong _limit;
     private byte[] _bucket = [];

@@ -5,7 +5,7 @@ using Netcd.Storage.Bolt.Tree;
 namespace Netcd.Storage.Bolt;
 
 /// <summary>Handles nested buckets, and stores a bucket as pages or as an inline value at commit.</summary>
-public sealed partial class WriteBucket
+internal sealed partial class WriteBucket
 {
     private Dictionary<byte[], WriteBucket>? _opened;
     private ulong _sequence;

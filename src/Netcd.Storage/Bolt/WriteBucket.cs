@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Storage.Bolt.Paging;
 using Netcd.Storage.Bolt.Tree;
 
 namespace Netcd.Storage.Bolt;
 
 /// <summary>A bucket inside the write transaction. Reads see the transaction's own changes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class WriteBucket
+internal sealed partial class WriteBucket
 {
     private readonly WriteTransaction _transaction;
     private readonly WriteBucket? _parent;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Storage.Bolt.Paging;
 using Netcd.Storage.Bolt.Tree;
@@ -9,8 +8,7 @@ namespace Netcd.Storage.Bolt;
 /// The database's only write transaction. It may move between threads, but is not thread-safe. Nothing is written to
 /// disk before <see cref="Commit"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WriteTransaction : BoltTransaction
+internal sealed class WriteTransaction : BoltTransaction
 {
     private readonly BoltDatabase _database;
 

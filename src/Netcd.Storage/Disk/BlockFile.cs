@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Netcd.Primitives.Checksums;
 
 namespace Netcd.Storage.Disk;
@@ -9,8 +8,7 @@ namespace Netcd.Storage.Disk;
 /// so far (four bytes each, little-endian) and its content. Not thread-safe.
 /// </summary>
 /// <param name="file">The file, which is closed when this object is disposed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BlockFile(IDiskFile file) : IDisposable
+internal sealed class BlockFile(IDiskFile file) : IDisposable
 {
     private const int HeaderSize = 2 * sizeof(uint);
     private const int ReadAhead = 16 << 20;

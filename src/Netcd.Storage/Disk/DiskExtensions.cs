@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk;
 
 /// <summary>Helpers for users of a disk.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DiskExtensions
+internal static class DiskExtensions
 {
     private const int CopyBlock = 1 << 20;
     private const int PermissionDenied = 13;

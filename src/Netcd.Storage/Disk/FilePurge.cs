@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Disk;
@@ -6,8 +5,7 @@ namespace Netcd.Storage.Disk;
 /// <summary>
 /// Deletes the oldest WAL and snapshot files beyond a limit. etcd runs such a purge every 30 seconds.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FilePurge
+internal static class FilePurge
 {
     /// <summary>Deletes the oldest unlocked WAL segments until only <paramref name="keep"/> remain.</summary>
     /// <param name="disk">The disk that holds the files.</param>

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk;
 
 /// <summary>
 /// The file system operations that netcd uses, implemented by the real and the simulated disk. All calls are
 /// synchronous and may block, and failures are reported as <see cref="IOException"/>. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDisk
 {
     /// <summary>Whether a regular file of this name exists.</summary>
@@ -42,19 +39,19 @@ public interface IDisk
     /// Opens a file for reads that go to the device instead of the page cache, if the system supports that.
     /// </summary>
     /// <exception cref="FileNotFoundException">It does not exist.</exception>
-    IDiskFile OpenUncached(string path) => Open(path, OpenMode.Read);
+    IDiskFile OpenUncached(string path);
 
     /// <summary>
     /// Returns the free bytes on the file system of a directory, or null if that cannot be determined.
     /// </summary>
-    long? FreeBytes(string directory) => null;
+    long? FreeBytes(string directory);
 
     /// <summary>
     /// Describes another process that has a file open, such as <c>process 17 (etcd)</c>, for messages about a locked
     /// file. Returns null if that cannot be determined.
     /// </summary>
-    string? DescribeUser(string path) => null;
+    string? DescribeUser(string path);
 
     /// <summary>Returns whether a WAL segment is known to be locked, without taking its lock.</summary>
-    bool IsLocked(string path) => false;
+    bool IsLocked(string path);
 }

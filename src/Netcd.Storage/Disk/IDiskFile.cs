@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk;
 
 /// <summary>
 /// An open file. Reads and writes at different offsets may run concurrently. The other members are not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDiskFile : IDisposable
 {
     /// <summary>The path with which the file was opened.</summary>

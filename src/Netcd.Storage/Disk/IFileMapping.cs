@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk;
 
 /// <summary>A read-only view of a file that follows its growth. Thread-safe for reading; disposing it invalidates every span handed out.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IFileMapping : IDisposable
 {
     /// <summary>Bytes the view can cover at most.</summary>

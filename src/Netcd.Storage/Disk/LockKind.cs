@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk;
 
 /// <summary>
 /// The two kinds of file lock that etcd takes. netcd must use the same kinds, so that it and etcd exclude each other
 /// from a data directory.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LockKind
 {
     /// <summary>Open-file-description lock over the whole file (fcntl F_OFD_SETLK): WAL segments.</summary>

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk;
 
 /// <summary>How <see cref="IDisk.Open"/> opens a file.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum OpenMode
 {
     /// <summary>Existing file, reading only.</summary>

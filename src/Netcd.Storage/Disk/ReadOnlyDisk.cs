@@ -29,6 +29,10 @@ internal sealed class ReadOnlyDisk(IDisk disk) : IDisk
 
     public void SyncDirectory(string path) => throw Refusal(path);
 
+    public IDiskFile OpenUncached(string path) => Open(path, OpenMode.Read);
+
+    public bool IsLocked(string path) => false;
+
     private static InvalidOperationException Refusal(string path) => new($"{path} must only be read");
 
     private sealed class UnlockedFile(IDiskFile file) : IDiskFile

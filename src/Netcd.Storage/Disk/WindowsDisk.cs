@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk;
 
 /// <summary>
@@ -17,8 +15,7 @@ namespace Netcd.Storage.Disk;
 /// </para>
 /// </summary>
 /// <param name="disk">The disk that has those rules.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WindowsDisk(IDisk disk) : IDisk
+internal sealed class WindowsDisk(IDisk disk) : IDisk
 {
     private const int PermissionDenied = 13;
     private const int Busy = 16;
@@ -195,4 +192,8 @@ public sealed class WindowsDisk(IDisk disk) : IDisk
             _discarded.Add(discarded);
         }
     }
+
+    IDiskFile IDisk.OpenUncached(string path) => ((IDisk)this).Open(path, OpenMode.Read);
+
+    public string? DescribeUser(string path) => null;
 }

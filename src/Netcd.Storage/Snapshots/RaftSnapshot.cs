@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Storage.Snapshots;
@@ -8,8 +7,7 @@ namespace Netcd.Storage.Snapshots;
 /// <param name="Index">Index of that entry.</param>
 /// <param name="ConfState">The encoded Raft ConfState.</param>
 /// <param name="Data">The content, which is the v2 store as JSON.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftSnapshot(ulong Term, ulong Index, ReadOnlyMemory<byte> ConfState, ReadOnlyMemory<byte> Data)
+internal sealed record RaftSnapshot(ulong Term, ulong Index, ReadOnlyMemory<byte> ConfState, ReadOnlyMemory<byte> Data)
 {
     /// <summary>Encodes the bytes that precede the content.</summary>
     /// <param name="length">Bytes of the content.</param>

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Globalization;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
@@ -13,8 +12,7 @@ namespace Netcd.Storage.Snapshots;
 /// <param name="clock">Clock for durations.</param>
 /// <param name="log">The log.</param>
 /// <param name="metrics">Records durations, if it is not null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SnapshotDirectory(IDisk disk, string directory, TimeProvider clock, ILog log, SnapshotMetrics? metrics = null)
+internal sealed class SnapshotDirectory(IDisk disk, string directory, TimeProvider clock, ILog log, SnapshotMetrics? metrics = null)
 {
     private const string Suffix = ".snap";
     private const int Digits = 16;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Storage.Snapshots;
 
 /// <summary>The metrics of saving <c>.snap</c> files under etcd's names. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SnapshotMetrics
+internal sealed class SnapshotMetrics
 {
     /// <summary>Registers the metrics.</summary>
     public SnapshotMetrics(MetricRegistry registry)

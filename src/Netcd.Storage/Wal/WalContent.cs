@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Wal;
 
 /// <summary>The contents of a WAL, starting at a snapshot mark.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WalContent
+internal sealed class WalContent
 {
     internal WalContent(WalMetadata metadata, WalHardState state, IReadOnlyList<WalEntry> entries, IReadOnlyList<WalSnapshotMark> marks, ulong lastIndex)
     {

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Wal;
 
 /// <summary>
@@ -9,5 +7,4 @@ namespace Netcd.Storage.Wal;
 /// <param name="Term">Term in which it was proposed.</param>
 /// <param name="Index">Position in the log.</param>
 /// <param name="Data">The payload, which is empty for a new leader's first entry.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct WalEntry(int Type, ulong Term, ulong Index, ReadOnlyMemory<byte> Data);
+internal readonly record struct WalEntry(int Type, ulong Term, ulong Index, ReadOnlyMemory<byte> Data);

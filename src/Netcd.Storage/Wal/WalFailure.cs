@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Wal;
 
 /// <summary>The reason why a WAL cannot be used.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WalFailure
+internal enum WalFailure
 {
     /// <summary>No segment can contain the requested snapshot mark, or the sequence of segments has a gap.</summary>
     NotFound,

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Storage.Wal;
 
 /// <summary>The WAL metrics, under etcd's names. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WalMetrics
+internal sealed class WalMetrics
 {
     /// <summary>Registers the metrics.</summary>
     public WalMetrics(MetricRegistry registry)

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Wal;
 
 /// <summary>The settings for writing a WAL.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WalOptions
+internal sealed class WalOptions
 {
     /// <summary>Clock for durations in metrics and log lines.</summary>
     public required TimeProvider Clock { get; init; }

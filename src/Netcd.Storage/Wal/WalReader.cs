@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Wal;
 
 /// <summary>Reads a WAL without locking or changing it. A torn tail is treated as the end. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WalReader
+internal static class WalReader
 {
     /// <summary>Reads everything from a snapshot mark on.</summary>
     /// <param name="disk">The disk that holds the WAL.</param>
@@ -53,12 +51,6 @@ public static class WalReader
         });
         return [.. marks.Where((m, i) => m.Index <= state.Commit && segments[i] >= names.FindLastIndex(n => n.FirstIndex <= m.Index))];
     }
-
-    /// <summary>Checks a log from a snapshot mark on.</summary>
-    /// <returns>The newest hard state.</returns>
-    /// <exception cref="WalException">The WAL is damaged or does not contain the mark.</exception>
-    public static WalHardState Verify(IDisk disk, string directory, WalSnapshotMark start, ILog log) =>
-        ReadAll(disk, directory, start, log).State;
 
     private static void Scan(IDisk disk, string directory, List<WalFileName> names, bool reuseBlocks, Action<WalRecord, int> visit)
     {

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Wal;
 
 /// <summary>Verifies a WAL that is in use as it is on the disk, a part at a time. Not thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WalScrub : IDisposable
+internal sealed class WalScrub : IDisposable
 {
     private readonly List<IDiskFile> _files = [];
     private readonly RecordDecoder? _decoder;

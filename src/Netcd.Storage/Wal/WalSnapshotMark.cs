@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Wal;
 
 /// <summary>
@@ -10,8 +8,7 @@ namespace Netcd.Storage.Wal;
 /// <param name="ConfState">
 /// The encoded Raft ConfState. It is empty in marks written by etcd 3.4 and in the mark at index 0.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct WalSnapshotMark(ulong Index, ulong Term, ReadOnlyMemory<byte> ConfState = default)
+internal readonly record struct WalSnapshotMark(ulong Index, ulong Term, ReadOnlyMemory<byte> ConfState = default)
 {
     /// <inheritdoc/>
     public bool Equals(WalSnapshotMark other) => Index == other.Index && Term == other.Term;

@@ -3,7 +3,7 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Wal;
 
-public sealed partial class WriteAheadLog
+internal sealed partial class WriteAheadLog
 {
     /// <summary>
     /// Creates a WAL that contains a checksum record, the metadata and a mark at index 0. It is built under a temporary

@@ -3,7 +3,7 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Wal;
 
-public sealed partial class WriteAheadLog
+internal sealed partial class WriteAheadLog
 {
     /// <summary>Makes all records durable and returns the position after the last one.</summary>
     /// <param name="startsSegment">Whether to continue in a new segment, however short the current one is.</param>

@@ -3,7 +3,7 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Wal;
 
-public sealed partial class WriteAheadLog
+internal sealed partial class WriteAheadLog
 {
     /// <summary>
     /// Opens a WAL for appending. This locks its segments, reads everything from a mark on, repairs a torn tail (once,

@@ -4,7 +4,7 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Storage.Wal;
 
-public sealed partial class WriteAheadLog
+internal sealed partial class WriteAheadLog
 {
     private WalSnapshotMark _newestMark;
     private volatile StrongBox<WalSnapshotMark> _durableSnapshot = new();

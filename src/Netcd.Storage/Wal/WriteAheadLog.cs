@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Primitives;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Failpoints;
@@ -15,8 +14,7 @@ namespace Netcd.Storage.Wal;
 /// After a write or sync has failed, every further write throws. The state on disk is then unknown, so the member must
 /// stop.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class WriteAheadLog : IDisposable
+internal sealed partial class WriteAheadLog : IDisposable
 {
     /// <summary>
     /// A batch larger than this is written in parts before it is synced. This keeps the buffer in the processor's

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Diagnostics;
 
 namespace Netcd.Telemetry.Failpoints;
 
 /// <summary>A place in the code that a test build can be told to fail at.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Failpoint
+internal static class Failpoint
 {
     /// <summary>Does what the point was told to do: nothing, sleep, or end the process; <c>return</c> does nothing. Not compiled into ordinary builds. Any thread.</summary>
     /// <param name="name">One of <see cref="FailpointTable.Names"/>.</param>

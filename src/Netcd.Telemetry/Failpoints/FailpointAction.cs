@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Failpoints;
 
 /// <summary>What happens at a point. The names are gofail's terms.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum FailpointAction
+internal enum FailpointAction
 {
     /// <summary>Nothing.</summary>
     Off,

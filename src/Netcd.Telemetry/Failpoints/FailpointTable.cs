@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Failpoints;
 
 /// <summary>What each point has to do now. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FailpointTable
+internal sealed class FailpointTable
 {
     /// <summary>All points, by name. etcd's names where the place is the same.</summary>
     public static readonly IReadOnlyList<string> Names =

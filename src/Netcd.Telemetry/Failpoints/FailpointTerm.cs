@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.RegularExpressions;
@@ -11,8 +10,7 @@ namespace Netcd.Telemetry.Failpoints;
 /// <param name="Count">How often at most, null for ever.</param>
 /// <param name="Sleep">How long, for <see cref="FailpointAction.Sleep"/>.</param>
 /// <param name="Text">Which text, for <see cref="FailpointAction.Return"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record FailpointTerm(FailpointAction Action, double Percent, int? Count, TimeSpan Sleep, string Text = "")
+internal sealed partial record FailpointTerm(FailpointAction Action, double Percent, int? Count, TimeSpan Sleep, string Text = "")
 {
     /// <summary>Reads a chain of terms, <c>TERM->TERM</c>: the first that still counts acts.</summary>
     /// <param name="chain">For example <c>1*sleep("1s")->panic</c>.</param>

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Logging;
 
 /// <summary>Reports failures of tasks that no caller awaits, or that are awaited only at shutdown.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BackgroundTasks
+internal static class BackgroundTasks
 {
     /// <summary>Logs an error as soon as the task fails. A task that is canceled is not reported.</summary>
     /// <param name="task">The running task.</param>

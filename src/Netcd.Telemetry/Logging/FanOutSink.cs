@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Logging;
 
 /// <summary>A sink that writes every line to several others.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FanOutSink(params ILogSink[] sinks) : ILogSink
+internal sealed class FanOutSink(params ILogSink[] sinks) : ILogSink
 {
     /// <inheritdoc/>
     public bool Write(ReadOnlySpan<byte> line)

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Logging;
 
 /// <summary>Where log lines go. Implementations are thread-safe and never throw.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ILog
 {
     /// <summary>Whether a line of this level would be written at all.</summary>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace Netcd.Telemetry.Logging;
 
 /// <summary>Call forms for each level: <c>log.Info("saved snapshot", [("path", path)])</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LogExtensions
+internal static class LogExtensions
 {
     /// <summary>Writes a line of level debug.</summary>
     public static void Debug(this ILog log, string message, ReadOnlySpan<LogField> fields = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>

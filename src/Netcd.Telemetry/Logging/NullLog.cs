@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Logging;
 
 /// <summary>A log that drops everything.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NullLog : ILog
 {
     /// <summary>The only instance.</summary>

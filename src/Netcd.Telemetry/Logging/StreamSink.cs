@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Logging;
 
 /// <summary>A sink into a stream, for example standard error. Each line is flushed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StreamSink(Stream stream) : ILogSink
+internal sealed class StreamSink(Stream stream) : ILogSink
 {
     private readonly Lock _lock = new();
 

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Logging;
 
 /// <summary>
 /// A log in etcd's zap layout: <c>{"level":"info","ts":"2006-01-02T15:04:05.999999Z","caller":"folder/file.cs:12","msg":"…","key":value}</c>,
 /// or the console layout with tabs. Thread-safe; one reused buffer per thread.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ZapJsonLog : ILog
+internal sealed class ZapJsonLog : ILog
 {
     [ThreadStatic]
     private static LogLine? _threadLine;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Metrics;
 
 /// <summary>A number that only grows. Thread-safe, no allocation.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Counter
+internal sealed class Counter
 {
     private long _value;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Metrics;
 
 /// <summary>A number that goes up and down. Thread-safe, no allocation.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Gauge
+internal sealed class Gauge
 {
     private double _value;
 

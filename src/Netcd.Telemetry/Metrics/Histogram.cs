@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Metrics;
 
 /// <summary>Counts observations in buckets with inclusive upper bounds. Thread-safe, no allocation per observation.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Histogram
+internal sealed class Histogram
 {
     private readonly double[] _bounds;
     private readonly long[] _counts;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Metrics;
 
 /// <summary>All series of one metric name. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class MetricFamily
+internal abstract class MetricFamily
 {
     private protected MetricFamily(string name, string help, string type, string[] labelNames)
     {

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Telemetry.Metrics;
 
 /// <summary>A metric whose series, labels included, are asked for at each scrape.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetricFamilyFrom : MetricFamily
+internal sealed class MetricFamilyFrom : MetricFamily
 {
     private readonly Func<IReadOnlyList<KeyValuePair<string[], double>>> _read;
 

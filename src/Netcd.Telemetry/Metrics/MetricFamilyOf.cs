@@ -1,12 +1,10 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 
 namespace Netcd.Telemetry.Metrics;
 
 /// <summary>A metric with labels: one <typeparamref name="T"/> per combination of label values.</summary>
 /// <typeparam name="T"><see cref="Counter"/>, <see cref="Gauge"/>, <see cref="Histogram"/> or a function that is asked at each scrape.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetricFamilyOf<T> : MetricFamily
+internal sealed class MetricFamilyOf<T> : MetricFamily
     where T : class
 {
     private readonly ConcurrentDictionary<string[], T> _series = new(LabelValuesComparer.Instance);
@@ -48,16 +46,6 @@ public sealed class MetricFamilyOf<T> : MetricFamily
             // The key is a copy, because the caller may reuse its array.
             _text = null;
             return _series.GetOrAdd([.. labelValues], static (_, create) => create(), _create);
-        }
-    }
-
-    /// <summary>Drops a series, for example of a removed peer.</summary>
-    public void Remove(params string[] labelValues)
-    {
-        lock (_gate)
-        {
-            _text = null;
-            _series.TryRemove(labelValues, out _);
         }
     }
 

@@ -1,13 +1,11 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Text;
 using Netcd.Primitives.GoText;
 
 namespace Netcd.Telemetry.Metrics;
 
 /// <summary>The metrics page in Prometheus' text format 0.0.4, as Go's client library writes it: names, labels and series in ascending order, Go's numbers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PrometheusText
+internal static class PrometheusText
 {
     /// <summary>Media type of the page.</summary>
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.WebConsole.Cluster;
 
 /// <summary>What only a member of netcd knows and no call of etcd tells. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IMemberInsight
+internal interface IMemberInsight
 {
     /// <summary>Requests to this member that took long, the newest first.</summary>
     IReadOnlyList<SlowCall> SlowCalls { get; }
@@ -29,13 +26,11 @@ public interface IMemberInsight
 /// <param name="Duration">How long it took.</param>
 /// <param name="Client">Address of who asked.</param>
 /// <param name="Stages">Where the time went, as far as it is known.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SlowCall(DateTimeOffset At, string What, byte[]? Key, TimeSpan Duration, string Client, IReadOnlyList<KeyValuePair<string, TimeSpan>> Stages);
+internal sealed record SlowCall(DateTimeOffset At, string What, byte[]? Key, TimeSpan Duration, string Client, IReadOnlyList<KeyValuePair<string, TimeSpan>> Stages);
 
 /// <summary>What a client asks for at present.</summary>
 /// <param name="Address">Its address without the port.</param>
 /// <param name="User">Its etcd user; null: none.</param>
 /// <param name="RequestsPerSecond">Calls that end, and messages of streams.</param>
 /// <param name="BytesPerSecond">Sent to it and received from it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClientLoad(string Address, string? User, double RequestsPerSecond, double BytesPerSecond);
+internal sealed record ClientLoad(string Address, string? User, double RequestsPerSecond, double BytesPerSecond);

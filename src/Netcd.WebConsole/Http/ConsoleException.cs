@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.WebConsole.Http;
 
 /// <summary>A request that cannot be answered as asked.</summary>
@@ -7,8 +5,7 @@ namespace Netcd.WebConsole.Http;
 /// <param name="code">Its kind, for programs.</param>
 /// <param name="error">What happened.</param>
 /// <param name="remedy">What to do; null: nothing is known to help.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConsoleException(int status, string code, string error, string? remedy = null) : Exception(error)
+internal sealed class ConsoleException(int status, string code, string error, string? remedy = null) : Exception(error)
 {
     /// <summary>Status of the response.</summary>
     public int Status { get; } = status;

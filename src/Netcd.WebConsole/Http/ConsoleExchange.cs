@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Client;
 
 namespace Netcd.WebConsole.Http;
 
 /// <summary>One HTTP request to the console and its response, whoever has the port. Belongs to its handler; not thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class ConsoleExchange
+internal abstract class ConsoleExchange
 {
     /// <summary>Request method, upper case.</summary>
     public abstract string Method { get; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -12,8 +11,7 @@ namespace Netcd.WebConsole.Local;
 /// Serves a console at an address that only this machine reaches. Others on the machine could reach it too, with the rights of whoever started it: so a
 /// browser has to come first by the address that has the secret.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LocalServer : IAsyncDisposable
+internal sealed class LocalServer : IAsyncDisposable
 {
     private const int Attempts = 10;
     private const string Api = "/console/api";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Client;
 using Netcd.WebConsole.Cluster;
 
@@ -6,8 +5,7 @@ namespace Netcd.WebConsole.Sessions;
 
 /// <summary>What a console stands in front of.</summary>
 /// <param name="Client">Settings of clients for the cluster; their user is who looks without having signed in.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsoleSettings(EtcdClientOptions Client)
+internal sealed record ConsoleSettings(EtcdClientOptions Client)
 {
     /// <summary>Where the members are; null: each viewer asks for them with their own rights.</summary>
     public IClusterSource? Source { get; init; }

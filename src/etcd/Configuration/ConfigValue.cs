@@ -32,10 +32,11 @@ internal static class ConfigValue
                 return TryReadNumber(spec, node, 0, uint.MaxValue, "uint32", out value, out error);
             case FlagKind.Int or FlagKind.Int64:
                 return TryReadNumber(spec, node, long.MinValue, long.MaxValue, spec.Kind == FlagKind.Int ? "int" : "int64", out value, out error);
-            case FlagKind.Duration when spec.IsOwn && !IsScrubIntervalInNanoseconds(spec, node):
+            case FlagKind.Duration when spec.IsOwn:
                 // etcd reads a bare number as nanoseconds. Nobody who writes "backup-keep: 30" means that.
                 text = node.Text;
-                error = node.Kind == YamlKind.String ? "" : $"{spec.ConfigKey} needs a unit, as in 30s, 30m or 720h";
+                error = node.Kind == YamlKind.String || text == "0" ? ""
+                    : $"{spec.ConfigKey} needs a unit, as in 30s, 30m or 720h";
                 return error.Length == 0;
             case FlagKind.Duration:
                 return TryReadNumber(spec, node, long.MinValue, long.MaxValue, "time.Duration", out value, out error);
@@ -57,11 +58,6 @@ internal static class ConfigValue
     /// <summary>The error text of a wrong type.</summary>
     public static string Unmarshal(string what, string place, string type) =>
         $"error unmarshaling JSON: while decoding JSON: json: cannot unmarshal {what} into {place} of type {type}";
-
-    // Release 0.6.0 and earlier accepted only this form. A number below a second was meant in another unit.
-    private static bool IsScrubIntervalInNanoseconds(FlagSpec spec, YamlNode node) =>
-        spec.Name == "scrub-interval" && node.Kind == YamlKind.Number
-        && long.TryParse(node.Text, CultureInfo.InvariantCulture, out long number) && number is 0 or >= 1_000_000_000;
 
     private static bool TryReadNumber(FlagSpec spec, YamlNode node, Int128 minimum, Int128 maximum, string type, out FlagValue? value, out string error)
     {

@@ -1,5 +1,4 @@
 using Netcd.Backup.Recording;
-using Netcd.Core.Bootstrap;
 using Netcd.Server.Hosting;
 
 namespace Netcd.Etcd.Flags;
@@ -8,7 +7,8 @@ namespace Netcd.Etcd.Flags;
 internal static class Into
 {
     /// <summary>Settings that only the member itself reads: the place for most new flags.</summary>
-    public static SetOption Member(Func<MemberOptions, FlagValue, MemberOptions> set) => (o, v) => o with { Member = set(o.Member, v) };
+    public static SetOption Member(Func<LocalMemberOptions, FlagValue, LocalMemberOptions> set) =>
+        (o, v) => o with { Member = set(o.Member, v) };
 
     /// <summary><see cref="EtcdOptions.Urls"/>.</summary>
     public static SetOption Urls(Func<UrlOptions, FlagValue, UrlOptions> set) => (o, v) => o with { Urls = set(o.Urls, v) };

@@ -10,7 +10,7 @@ public sealed class OwnDurationTests
     [InlineData("backup-full-interval: 1.5", "backup-full-interval needs a unit")]
     [InlineData("backup-keep: \"30\"", "add a unit")]
     [InlineData("scrub-interval: 24", "scrub-interval needs a unit")]
-    [InlineData("scrub-interval: 86400000", "scrub-interval needs a unit")]
+    [InlineData("scrub-interval: 3600000000000", "scrub-interval needs a unit")]
     [InlineData("scrub-interval: 24ms", "--scrub-interval must be 0 or at least 100ms")]
     [InlineData("audit-log-maxsize: 2GB", "write the number of megabytes: 2048")]
     [InlineData("backup-keep: 30ms", "--backup-keep must be at least 1s")]
@@ -24,8 +24,7 @@ public sealed class OwnDurationTests
     [Theory]
     [InlineData("24h", 24)]
     [InlineData("0", 0)]
-    [InlineData("3600000000000", 1)]
-    public void The_scrub_interval_takes_a_unit_or_the_nanoseconds_of_earlier_releases(string text, int hours) =>
+    public void The_scrub_interval_takes_a_unit_or_zero(string text, int hours) =>
         Assert.Equal(TimeSpan.FromHours(hours), Start.WithFile($"scrub-interval: {text}").Options.Member.ScrubInterval);
 
     [Theory]

@@ -17,7 +17,7 @@ using Netcd.TestSupport;
 namespace Netcd.Core.Tests.Auth;
 
 /// <summary>An auth store over buckets in memory, changed as the apply loop changes it.</summary>
-public sealed class AuthFixture
+internal sealed class AuthFixture
 {
     public AuthFixture()
     {

@@ -73,7 +73,7 @@ public sealed class PasswordHashingTests
     }
 
     /// <summary>Keeps background work until the test does it.</summary>
-    private sealed class HeldWorld : IWorld
+    private sealed class HeldWorld : PlainWorld
     {
         private readonly Queue<Action> _held = new();
 
@@ -90,17 +90,17 @@ public sealed class PasswordHashingTests
             }
         }
 
-        public TimeProvider Clock => TimeProvider.System;
+        public override TimeProvider Clock => TimeProvider.System;
 
-        public IDisk Disk => throw new NotSupportedException();
+        public override IDisk Disk => throw new NotSupportedException();
 
-        public Random Random { get; } = new(1);
+        public override Random Random { get; } = new(1);
 
-        public void FillSecret(Span<byte> buffer) => Random.NextBytes(buffer);
+        public override void FillSecret(Span<byte> buffer) => Random.NextBytes(buffer);
 
-        public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => throw new NotSupportedException();
+        public override ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => throw new NotSupportedException();
 
-        public void RunInBackground(string name, Action work)
+        public override void RunInBackground(string name, Action work)
         {
             lock (_held)
             {

@@ -42,7 +42,7 @@ public sealed class LaggingMemberTests
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, EtcdError.TooManyRequests)]
-    public void Backlog_of_other_clients_refuses_a_write_only_without_fair_scheduling(bool isFair, EtcdError? error)
+    internal void Backlog_of_other_clients_refuses_a_write_only_without_fair_scheduling(bool isFair, EtcdError? error)
     {
         TestMember member = Start(new TestCluster(1, 1, o => o with { FairScheduling = isFair }), writes: 6000);
 

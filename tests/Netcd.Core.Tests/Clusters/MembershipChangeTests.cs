@@ -340,11 +340,11 @@ public sealed class MembershipChangeTests
         TestCluster cluster = new TestCluster(20, 3, static o => o with { Release = EtcdRelease.V36 }).Start();
         cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.ClusterVersion == EtcdVersion.Parse("3.6.0")));
         EtcdMember member = cluster.Members[0].Member!;
-        Assert.Equal(EtcdError.InvalidDowngradeTargetVersion, cluster.Do(() => member.Downgrades.EnableAsync("3.3").InStep()));
-        Assert.Equal(EtcdError.NoInflightDowngrade, cluster.Do(() => member.Downgrades.CancelAsync().InStep()));
-        Assert.Equal(EtcdError.None, cluster.Do(() => member.Downgrades.EnableAsync("3.5").InStep()));
-        Assert.Equal(EtcdError.DowngradeInProgress, cluster.Do(() => member.Downgrades.ValidateAsync("3.5.0").InStep()));
+        Assert.Equal(EtcdError.InvalidDowngradeTargetVersion, cluster.Do(() => member.Maintenance.EnableAsync("3.3").InStep()));
+        Assert.Equal(EtcdError.NoInflightDowngrade, cluster.Do(() => member.Maintenance.CancelAsync().InStep()));
+        Assert.Equal(EtcdError.None, cluster.Do(() => member.Maintenance.EnableAsync("3.5").InStep()));
+        Assert.Equal(EtcdError.DowngradeInProgress, cluster.Do(() => member.Maintenance.ValidateAsync("3.5.0").InStep()));
         cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.Downgrade is { Enabled: true, TargetVersion: "3.5.0" }));
-        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Members[1].Member!.Downgrades.CancelAsync().InStep()));
+        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Members[1].Member!.Maintenance.CancelAsync().InStep()));
     }
 }

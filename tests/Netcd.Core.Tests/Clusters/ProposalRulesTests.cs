@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Core.Auth;
 using Netcd.Core.Proposals;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -31,6 +32,6 @@ public sealed class ProposalRulesTests
     {
         var put = new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8(key) } };
         var txn = new TxnRequest { Success = { new RequestOp { RequestTxn = new TxnRequest { Success = { put } } } } };
-        return (await member.Member!.Kv.TxnAsync(default, new(txn.ToByteArray()))).Error;
+        return (await member.Member!.Kv.TxnAsync(default(Credentials), new(txn.ToByteArray()))).Error;
     }
 }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Core.Auth;
 using Netcd.Core.LocalMember;
 using Netcd.Core.Mvcc;
 using Netcd.Core.Requests;
@@ -22,7 +23,7 @@ public sealed class SlicedRangeTests
         foreach (int[] chunk in Enumerable.Range(0, Keys).Chunk(100))
         {
             var txn = new TxnRequest { Success = { chunk.Select(i => PutOf(i * 7919 % Keys, i % 777)) } };
-            _cluster.Do(() => Member.Kv.TxnAsync(default, new(txn.ToByteArray())).InStep());
+            _cluster.Do(() => Member.Kv.TxnAsync(default(Credentials), new(txn.ToByteArray())).InStep());
         }
     }
 

@@ -123,6 +123,17 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string to, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => handler.GetLeaseAsync(request));
 
+    public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
+        Task.FromResult(PeerResult<bool>.Of(false));
+
+    public Task<PeerResult<ImmutableArray<Member>>> PromoteWithTokenAsync(
+        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
+        PromoteAsync(url, id, timeout, cancellation);
+
+    public async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
+        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
+
     private async Task<PeerResult<T>> AskAsync<T>(string to, Func<IPeerHandler, ValueTask<PeerResult<T>>> ask)
     {
         network.CallsOnTheWay++;

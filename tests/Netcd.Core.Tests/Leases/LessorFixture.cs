@@ -10,7 +10,7 @@ using Netcd.TestSupport;
 namespace Netcd.Core.Tests.Leases;
 
 /// <summary>A lessor on a manual clock whose proposals are applied at once, unless the test holds them back.</summary>
-public sealed class LessorFixture : ILeaseProposer, IDisposable
+internal sealed class LessorFixture : ILeaseProposer, IDisposable
 {
     public static readonly TimeSpan Tick = LeaseClock.Interval;
 

@@ -15,44 +15,6 @@ public sealed class AutoCompactorTests : IDisposable
 
     public void Dispose() => _compactors.ForEach(c => c.Dispose());
 
-#pragma warning disable CS0618 // Programs can still use this released type.
-    [Fact]
-    public void Above_a_size_the_history_is_halved_until_it_fits_but_the_last_seconds_stay()
-    {
-        List<long> compacted = [0];
-        using var compactor = new SizeCompactor(300, _time, () => (_revision - compacted[^1], compacted[^1], _revision), (revision, _) =>
-        {
-            compacted.Add(revision);
-            return default;
-        }, NullLog.Instance);
-        compactor.Start();
-        foreach (long revision in (long[])[100, 200, 1000, 1000, 1000, 1000])
-        {
-            _revision = revision;
-            _time.Advance(TimeSpan.FromSeconds(10));
-        }
-
-        Assert.Equal([0, 200, 600, 800], compacted);
-    }
-
-    [Fact]
-    public void Compaction_by_size_reaches_the_newest_revision()
-    {
-        long compacted = 6;
-        using var compactor = new SizeCompactor(1, _time, () => (2, compacted, 7), (revision, _) =>
-        {
-            compacted = revision;
-            return default;
-        }, NullLog.Instance);
-        compactor.Start();
-
-        _time.Advance(TimeSpan.FromSeconds(10));
-        _time.Advance(TimeSpan.FromSeconds(10));
-
-        Assert.Equal(7, compacted);
-    }
-#pragma warning restore CS0618
-
     [Theory]
     [InlineData(10)]
     [InlineData(59)]

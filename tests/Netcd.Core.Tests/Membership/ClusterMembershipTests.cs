@@ -109,7 +109,7 @@ public sealed class ClusterMembershipTests
     [InlineData("update 1 http://a:1", MembershipError.None, EtcdError.None)]
     [InlineData("update 1 http://b:1", MembershipError.PeerUrlExists, EtcdError.PeerUrlExists)]
     [InlineData("update 5 http://new:1", MembershipError.IdNotFound, EtcdError.MemberNotFound)]
-    public void Changes_are_validated_as_etcd_does(string change, MembershipError error, EtcdError answer)
+    internal void Changes_are_validated_as_etcd_does(string change, MembershipError error, EtcdError answer)
     {
         Apply(Voter(1, "http://a:1"));
         Apply(Learner(2, "http://b:1"));

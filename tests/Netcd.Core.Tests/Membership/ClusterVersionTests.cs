@@ -57,7 +57,7 @@ public sealed class ClusterVersionTests
     [InlineData("new", "3.5.0", false, EtcdError.WrongDowngradeVersionFormat)]
     [InlineData("3.4", null, false, EtcdError.ClusterVersionUnavailable)]
     [InlineData("3.4", "3.5.0", true, EtcdError.DowngradeInProgress)]
-    public void A_downgrade_goes_one_minor_version_down(string target, string? cluster, bool running, EtcdError error)
+    internal void A_downgrade_goes_one_minor_version_down(string target, string? cluster, bool running, EtcdError error)
     {
         MembershipView view = new MembershipView().With(clusterVersion: Version(cluster), downgrade: new DowngradeInfo(running, "3.4.0"));
         Assert.Equal(error, ClusterVersionRules.ValidateDowngrade(view, ClusterVersionRules.ParseDowngradeTarget(target)));

@@ -29,7 +29,7 @@ public sealed class MemberJsonTests
     [InlineData(0, 17266076684688953718, """{"id":17266076684688953718,"peerURLs":null,"isPromote":true}""", MembershipChangeKind.Promote)]
     [InlineData(1, 17266076684688953718, "", MembershipChangeKind.Remove)]
     [InlineData(2, 17266076684688953718, """{"id":17266076684688953718,"peerURLs":["http://127.0.0.1:1"]}""", MembershipChangeKind.Update)]
-    public void Contexts_of_configuration_changes_read_and_write_the_same(int type, ulong id, string context, MembershipChangeKind kind)
+    internal void Contexts_of_configuration_changes_read_and_write_the_same(int type, ulong id, string context, MembershipChangeKind kind)
     {
         var change = MembershipChange.Parse(type, id, Encoding.UTF8.GetBytes(context));
         Assert.Equal((kind, id, type, context), (change.Kind, change.Id, change.RaftType, Encoding.UTF8.GetString(change.ToContext())));

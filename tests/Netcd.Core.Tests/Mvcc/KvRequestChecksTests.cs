@@ -16,7 +16,7 @@ public class KvRequestChecksTests
     [InlineData("a", 3, 0, EtcdError.InvalidSortOption)]
     [InlineData("a", 0, 5, EtcdError.InvalidSortOption)]
     [InlineData("a", -1, 0, EtcdError.InvalidSortOption)]
-    public void Ranges(string key, int order, int target, EtcdError expected)
+    internal void Ranges(string key, int order, int target, EtcdError expected)
     {
         var request = new RangeRequest { Key = Bytes(key), SortOrder = (RangeRequest.Types.SortOrder)order, SortTarget = (RangeRequest.Types.SortTarget)target };
         Assert.True(RangeRequestView.TryParse(request.ToByteArray(), out var view));
@@ -29,7 +29,7 @@ public class KvRequestChecksTests
     [InlineData("a", "v", 0, true, false, EtcdError.ValueProvided)]
     [InlineData("a", "", 5, false, true, EtcdError.LeaseProvided)]
     [InlineData("a", "", 0, true, true, EtcdError.None)]
-    public void Puts(string key, string value, long lease, bool ignoreValue, bool ignoreLease, EtcdError expected)
+    internal void Puts(string key, string value, long lease, bool ignoreValue, bool ignoreLease, EtcdError expected)
     {
         var request = new PutRequest { Key = Bytes(key), Value = Bytes(value), Lease = lease, IgnoreValue = ignoreValue, IgnoreLease = ignoreLease };
         Assert.True(PutRequestView.TryParse(request.ToByteArray(), out var view));

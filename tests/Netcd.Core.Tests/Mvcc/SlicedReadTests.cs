@@ -71,7 +71,7 @@ public sealed class SlicedReadTests : IDisposable
     [InlineData(1, 0, EtcdError.None)]
     [InlineData(0, 0, EtcdError.None)]
     [InlineData(0, 300, EtcdError.Compacted)]
-    public void Transaction_starts_again_if_a_compaction_passes_it(int compares, long at, EtcdError expectedError)
+    internal void Transaction_starts_again_if_a_compaction_passes_it(int compares, long at, EtcdError expectedError)
     {
         var txn = new TxnRequest { Compare = { Enumerable.Repeat(AllAreNew, compares) } };
         txn.Success.Add(Enumerable.Repeat(Op(new(All) { Revision = at }), compares == 0 ? 2 : 0));

@@ -16,7 +16,7 @@ public sealed partial class FailpointTests
     [InlineData("sleep(100)", FailpointAction.Sleep, 100)]
     [InlineData("sleep(\"1s\")", FailpointAction.Sleep, 1000)]
     [InlineData(" sleep(\"1.5s\")\n", FailpointAction.Sleep, 1500)]
-    public void Reads_the_terms_of_gofail(string text, FailpointAction action, double milliseconds)
+    internal void Reads_the_terms_of_gofail(string text, FailpointAction action, double milliseconds)
     {
         Assert.True(FailpointTerm.TryParse(text, out IReadOnlyList<FailpointTerm>? terms));
         Assert.Equal([new FailpointTerm(action, 100, null, TimeSpan.FromMilliseconds(milliseconds))], terms);

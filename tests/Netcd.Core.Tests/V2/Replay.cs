@@ -10,7 +10,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Tests.V2;
 
 /// <summary>A recording of a real etcd server (testdata/README.md) and what this store makes of its log.</summary>
-public sealed partial class Replay
+internal sealed partial class Replay
 {
     private readonly List<Answer> _answers = [];
 

@@ -75,7 +75,7 @@ public sealed class V2RequestTests
     [InlineData("22", NormalEntryKind.Malformed)]
     [InlineData("1001", NormalEntryKind.Malformed)]
     [InlineData("FFFFFF", NormalEntryKind.Malformed)]
-    public void Entries_are_told_apart(string hex, NormalEntryKind kind)
+    internal void Entries_are_told_apart(string hex, NormalEntryKind kind)
     {
         Assert.Equal(kind, NormalEntries.KindOf(Convert.FromHexString(hex)));
     }

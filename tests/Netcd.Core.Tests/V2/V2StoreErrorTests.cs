@@ -13,7 +13,7 @@ public sealed class V2StoreErrorTests
         _store.Set("/1/empty", true, "", V2Ttl.Permanent, 0);
     }
 
-    public static TheoryData<string, V2ErrorCode, string> Operations => new()
+    internal static TheoryData<string, V2ErrorCode, string> Operations => new()
     {
         { "get /1/none/x", V2ErrorCode.KeyNotFound, "/1/none" },
         { "get /1/dir/none", V2ErrorCode.KeyNotFound, "/1/dir/none" },
@@ -53,7 +53,7 @@ public sealed class V2StoreErrorTests
 
     [Theory]
     [MemberData(nameof(Operations))]
-    public void A_refused_operation_says_why_and_changes_nothing(string operation, V2ErrorCode code, string cause)
+    internal void A_refused_operation_says_why_and_changes_nothing(string operation, V2ErrorCode code, string cause)
     {
         byte[] before = WithoutStatistics();
         V2Result result = Run(operation);
@@ -90,7 +90,7 @@ public sealed class V2StoreErrorTests
     [InlineData(V2ErrorCode.WatcherCleared, 400, "watcher is cleared due to etcd recovery")]
     [InlineData(V2ErrorCode.EventIndexCleared, 400, "The event in requested index is outdated and cleared")]
     [InlineData(V2ErrorCode.RefreshTtlRequired, 400, "A TTL must be provided on refresh")]
-    public void Errors_have_the_status_and_text_of_etcd(V2ErrorCode code, int status, string message)
+    internal void Errors_have_the_status_and_text_of_etcd(V2ErrorCode code, int status, string message)
     {
         var error = new V2Error(code, "", 0);
         Assert.Equal((status, message), (error.HttpStatus, error.Message));

@@ -39,7 +39,7 @@ public sealed class V2StoreTests
         _store.Set("/1/directory", true, "", V2Ttl.Permanent, Now);
         ulong before = _store.Statistics.Successes(V2Statistic.Get);
         var written = new ArrayBufferWriter<byte>();
-        Assert.Equal(isFile ? _store.Index : null, _store.TryWriteFile(path, Now, new GoJsonWriter(written), "/1"));
+        Assert.Equal(isFile ? _store.Index : null, _store.TryWriteFile(path, Now, new GoJsonWriter(written), "/1", int.MaxValue));
         Assert.Equal(before + (isFile ? 1UL : 0), _store.Statistics.Successes(V2Statistic.Get));
         var expected = new ArrayBufferWriter<byte>();
         if (isFile)

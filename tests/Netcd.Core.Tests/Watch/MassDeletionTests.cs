@@ -34,7 +34,7 @@ public sealed class MassDeletionTests : IWatchHeaderSource, IDisposable
         _stream = _hub.OpenStream();
     }
 
-    public WatchHeaderIds Current => new(1, 2, 3);
+    WatchHeaderIds IWatchHeaderSource.Current => new(1, 2, 3);
 
     [Theory]
     [InlineData("m00007", "", 1, false)]

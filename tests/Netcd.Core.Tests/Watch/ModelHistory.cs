@@ -7,7 +7,7 @@ using Netcd.Protocol.Mvcc;
 namespace Netcd.Core.Tests.Watch;
 
 /// <summary>A store in memory that keeps every change and can compact. Thread-safe.</summary>
-public sealed class ModelHistory : IRevisionHistory
+internal sealed class ModelHistory : IRevisionHistory
 {
     private readonly Lock _lock = new();
     private readonly List<KeyChange[]> _revisions = [];

@@ -30,7 +30,7 @@ public sealed class PreviousValueTests : IWatchHeaderSource, IDisposable
         _fixture.Store.Observe(_hub);
     }
 
-    public WatchHeaderIds Current => new(1, 2, 3);
+    WatchHeaderIds IWatchHeaderSource.Current => new(1, 2, 3);
 
     [Theory]
     [InlineData(false)]

@@ -12,7 +12,7 @@ namespace Netcd.Core.Tests.Watch;
 /// A client of one stream that believes nothing: it compares each response with the history and checks that watches are ordered,
 /// unique, reliable, atomic, resumable and bookmarkable, and that ended ones stay silent.
 /// </summary>
-public sealed class WatchChecker(ModelHistory history)
+internal sealed class WatchChecker(ModelHistory history)
 {
     private readonly Dictionary<long, Watch> _watches = [];
 

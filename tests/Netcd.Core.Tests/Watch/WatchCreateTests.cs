@@ -107,7 +107,7 @@ public sealed class WatchCreateTests : IDisposable
     [InlineData(EtcdError.InvalidAuthToken, "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token")]
     [InlineData(EtcdError.UserEmpty, "rpc error: code = InvalidArgument desc = etcdserver: user name is empty")]
     [InlineData(EtcdError.AuthOldRevision, "rpc error: code = InvalidArgument desc = etcdserver: revision of auth store is old")]
-    public void A_refused_permission_answers_the_text_of_a_grpc_error_and_keeps_the_stream(EtcdError error, string text)
+    internal void A_refused_permission_answers_the_text_of_a_grpc_error_and_keeps_the_stream(EtcdError error, string text)
     {
         WatchStream stream = _fixture.Hub.OpenStream();
         stream.Create(WatchFixture.Request("a"), error);

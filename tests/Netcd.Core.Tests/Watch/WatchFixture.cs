@@ -13,7 +13,7 @@ using Netcd.TestSupport;
 namespace Netcd.Core.Tests.Watch;
 
 /// <summary>A hub over a model store in a world that moves step by step.</summary>
-public sealed class WatchFixture : IWatchHeaderSource, IDisposable
+internal sealed class WatchFixture : IWatchHeaderSource, IDisposable
 {
     public WatchFixture(WatchOptions? options = null, Action<ModelHistory>? prepare = null, long memory = long.MaxValue)
     {

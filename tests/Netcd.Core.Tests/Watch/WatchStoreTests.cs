@@ -11,7 +11,7 @@ namespace Netcd.Core.Tests.Watch;
 /// <summary>The hub over the real store, compared with the model.</summary>
 public sealed class WatchStoreTests : IWatchHeaderSource
 {
-    public WatchHeaderIds Current => new(1, 2, 3);
+    WatchHeaderIds IWatchHeaderSource.Current => new(1, 2, 3);
 
     [Theory]
     [InlineData(1)]

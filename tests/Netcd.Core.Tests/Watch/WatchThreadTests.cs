@@ -11,7 +11,7 @@ namespace Netcd.Core.Tests.Watch;
 /// <summary>Real threads: one writes, one is the watch loop, and two per client stream.</summary>
 public sealed class WatchThreadTests : IWatchHeaderSource
 {
-    public WatchHeaderIds Current => new(1, 2, 3);
+    WatchHeaderIds IWatchHeaderSource.Current => new(1, 2, 3);
 
     [Fact]
     public async Task Watches_stay_exact_while_writers_readers_cancels_and_compactions_race()

@@ -40,23 +40,23 @@ public sealed class MemberStartTests
     }
 
     /// <summary>Replaces the turn of the apply loop, to run it at a moment that only another thread could.</summary>
-    private sealed class ApplyTurnWorld(IWorld world, Func<Action, Action> replace) : IWorld
+    private sealed class ApplyTurnWorld(IWorld world, Func<Action, Action> replace) : PlainWorld
     {
-        public TimeProvider Clock => world.Clock;
+        public override TimeProvider Clock => world.Clock;
 
-        public IDisk Disk => world.Disk;
+        public override IDisk Disk => world.Disk;
 
-        public Random Random => world.Random;
+        public override Random Random => world.Random;
 
-        public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits) =>
+        public override ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits) =>
             world.CreateLoop(name, name == "apply" ? replace(turn) : turn, onFault, waits);
 
-        public void Deliver(ICompletion completion) => world.Deliver(completion);
+        public override void Deliver(ICompletion completion) => world.Deliver(completion);
 
-        public void FillSecret(Span<byte> buffer) => world.FillSecret(buffer);
+        public override void FillSecret(Span<byte> buffer) => world.FillSecret(buffer);
 
-        public void RunInBackground(string name, Action work) => world.RunInBackground(name, work);
+        public override void RunInBackground(string name, Action work) => world.RunInBackground(name, work);
 
-        bool IWorld.Block(Task task, TimeSpan limit) => world.Block(task, limit);
+        public override bool Block(Task task, TimeSpan limit) => world.Block(task, limit);
     }
 }

@@ -3,7 +3,7 @@ using Netcd.Core.Backend;
 namespace Netcd.Core.Tests.World;
 
 /// <summary>The small buckets in memory.</summary>
-public sealed class MemoryBackend : IBackendReader, IBackendWriter
+internal sealed class MemoryBackend : IBackendReader, IBackendWriter
 {
     private readonly Dictionary<BucketId, SortedDictionary<byte[], byte[]>> _buckets = [];
 

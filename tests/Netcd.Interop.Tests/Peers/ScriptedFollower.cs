@@ -155,6 +155,33 @@ internal sealed class ScriptedFollower : IPeerHandler, IAsyncDisposable
         _http.Dispose();
     }
 
+    public void OnRelease(ulong from, EtcdVersion version)
+    {
+    }
+
+    public void OnV2DirectoryUpdates(ulong from, bool isSupported)
+    {
+    }
+
+    public void OnProgram(ulong from, PeerProgram program)
+    {
+    }
+
+    public ulong BootstrapId => 0;
+
+    public PeerMembers ListMembers() => new(ClusterId, Membership.Members);
+
+    public bool Admits(ulong from, ulong bootstrapId, IReadOnlyList<string> peerUrls) => true;
+
+    public void OnConnectionRefused(ulong id)
+    {
+    }
+
+    public FingerprintAnswer FingerprintFor(FingerprintQuestion question) => FingerprintAnswer.Unsupported;
+
+    public async ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request) =>
+        (await GetLeaseAsync(request)).Select(EncodedLease.Of);
+
     private Message Acknowledge(in Message message, in Message answer)
     {
         lock (_lock)

@@ -34,7 +34,7 @@ public sealed class KeyRequestTests
     [InlineData("refresh=true", V2ErrorCode.RefreshTtlRequired, "No TTL value set")]
     [InlineData("value=%zz", V2ErrorCode.InvalidForm, "invalid URL escape \"%zz\"")]
     [InlineData("a;b", V2ErrorCode.InvalidForm, "invalid semicolon separator in query")]
-    public void The_first_mistake_is_named(string query, V2ErrorCode code, string cause) =>
+    internal void The_first_mistake_is_named(string query, V2ErrorCode code, string cause) =>
         Assert.Equal(new V2Error(code, cause, 0), KeyRequest.Parse("PUT", "/1/k", RequestForm.OfQuery(query.AsMemory()), Now, out _));
 
     [Theory]

@@ -18,7 +18,7 @@ public sealed class LostDataProtocolTests
     [InlineData(PeerStanding.Settled)]
     [InlineData(PeerStanding.Empty)]
     [InlineData(PeerStanding.Replaying)]
-    public async Task Member_list_carries_its_standing(PeerStanding standing)
+    internal async Task Member_list_carries_its_standing(PeerStanding standing)
     {
         await using PeerNode node = await PeerNode.StartAsync(1);
         node.Member.Standing = standing;

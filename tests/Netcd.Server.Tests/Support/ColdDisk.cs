@@ -48,6 +48,14 @@ internal sealed class ColdDisk : IDisk
     public IDiskFile Open(string path, OpenMode mode) =>
         Path.GetFileName(path) == "db" ? new ColdFile(this, _disk.Open(path, mode)) : _disk.Open(path, mode);
 
+    public IDiskFile OpenUncached(string path) => Open(path, OpenMode.Read);
+
+    public long? FreeBytes(string directory) => null;
+
+    public string? DescribeUser(string path) => null;
+
+    public bool IsLocked(string path) => false;
+
     private Task? ResponseFor(ReadOnlySpan<byte> bytes) => bytes.IndexOf("<cold>"u8) >= 0 ? _response?.Task : null;
 
     private void WaitFor(ReadOnlySpan<byte> bytes, ref int count)

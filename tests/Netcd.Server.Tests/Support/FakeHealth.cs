@@ -21,4 +21,10 @@ internal sealed class FakeHealth : IMemberHealth
     public string? LeaderError { get; set; }
 
     public ValueTask<string?> ReadAsync(bool isSerializable) => new(isSerializable ? LocalError : LeaderError);
+
+    public bool IsStarting => false;
+
+    public string? Damage => null;
+
+    public ValueTask WaitForElectionAsync() => default;
 }

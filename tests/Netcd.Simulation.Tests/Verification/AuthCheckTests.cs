@@ -30,14 +30,14 @@ public sealed class AuthCheckTests
     [InlineData(55, 70, EtcdError.None)]
     [InlineData(65, 70, EtcdError.PermissionDenied)]
     [InlineData(30, 40, EtcdError.AuthOldRevision)]
-    public void An_answer_that_fits_some_moment_of_the_request_holds(long invoked, long returned, EtcdError error) =>
+    internal void An_answer_that_fits_some_moment_of_the_request_holds(long invoked, long returned, EtcdError error) =>
         Assert.Empty(Check(invoked, returned, error, "u"));
 
     [Theory]
     [InlineData(2, 8, EtcdError.None)]
     [InlineData(30, 40, EtcdError.PermissionDenied)]
     [InlineData(65, 70, EtcdError.None)]
-    public void An_answer_that_fits_none_is_found(long invoked, long returned, EtcdError error)
+    internal void An_answer_that_fits_none_is_found(long invoked, long returned, EtcdError error)
     {
         Assert.Equal(["permissions"], Check(invoked, returned, error, "u"));
         Assert.Empty(Check(invoked, returned, error, "root"));

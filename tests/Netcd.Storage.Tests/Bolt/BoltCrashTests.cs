@@ -48,7 +48,7 @@ public sealed class BoltCrashTests
     [InlineData(DiskOperationKind.Write, DiskFault.InputOutput)]
     [InlineData(DiskOperationKind.Write, DiskFault.NoSpace)]
     [InlineData(DiskOperationKind.SetLength, DiskFault.NoSpace)]
-    public void Refuses_everything_after_a_failed_write_and_loses_nothing_that_was_committed(DiskOperationKind kind, DiskFault fault)
+    internal void Refuses_everything_after_a_failed_write_and_loses_nothing_that_was_committed(DiskOperationKind kind, DiskFault fault)
     {
         for (int nth = 1; nth <= 2; nth++)
         {

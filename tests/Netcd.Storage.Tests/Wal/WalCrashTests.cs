@@ -56,7 +56,7 @@ public sealed class WalCrashTests
     [InlineData(DiskOperationKind.SyncData, "0000000000000000-0000000000000000.wal.tmp", 2)]
     [InlineData(DiskOperationKind.SyncDirectory, "/data/member/wal", 1)]
     [InlineData(DiskOperationKind.SyncDirectory, "/data/member/wal", 2)]
-    public void What_a_killed_process_left_in_the_cache_is_durable_once_the_log_was_opened(DiskOperationKind kind, string path, int count)
+    internal void What_a_killed_process_left_in_the_cache_is_durable_once_the_log_was_opened(DiskOperationKind kind, string path, int count)
     {
         for (int seed = 0; seed < 40; seed++)
         {

@@ -231,7 +231,7 @@ public sealed class WriteAheadLogTests
     [InlineData(DiskOperationKind.Write, DiskFault.NoSpace)]
     [InlineData(DiskOperationKind.Write, DiskFault.InputOutput)]
     [InlineData(DiskOperationKind.SyncData, DiskFault.InputOutput)]
-    public void After_a_failed_write_or_sync_nothing_works_any_more(DiskOperationKind kind, DiskFault fault)
+    internal void After_a_failed_write_or_sync_nothing_works_any_more(DiskOperationKind kind, DiskFault fault)
     {
         using WriteAheadLog wal = Create();
         wal.Append(0, 1, 1, "kept"u8);

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Netcd.TestSupport;
 
 /// <summary>A port of loopback that refuses connections as long as this lives: it is taken, so that no server gets it, and nobody listens.</summary>
-public sealed class DeadPort : IDisposable
+internal sealed class DeadPort : IDisposable
 {
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp);
 

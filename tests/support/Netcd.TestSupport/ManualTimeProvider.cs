@@ -1,7 +1,7 @@
 namespace Netcd.TestSupport;
 
 /// <summary>A clock that moves only when told to; timers that become due fire inside the call, in order of their time.</summary>
-public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvider
+internal sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvider
 {
     private readonly Lock _lock = new();
     private readonly List<ManualTimer> _timers = [];

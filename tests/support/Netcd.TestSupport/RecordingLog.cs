@@ -3,7 +3,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.TestSupport;
 
 /// <summary>Keeps what is logged. Thread-safe.</summary>
-public sealed class RecordingLog : ILog
+internal sealed class RecordingLog : ILog
 {
     private readonly List<(LogLevel Level, string Message, string Fields)> _lines = [];
 

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Netcd.TestSupport;
 
 /// <summary>Keeps the generated pages in <c>docs/reference</c> equal to what the code produces.</summary>
-public static partial class ReferencePage
+internal static partial class ReferencePage
 {
     /// <summary>The sentence that tells readers of a generated page not to edit it.</summary>
     public const string Notice =

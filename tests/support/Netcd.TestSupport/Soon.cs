@@ -1,7 +1,7 @@
 namespace Netcd.TestSupport;
 
 /// <summary>Waits for what has to happen, but not for ever.</summary>
-public static class Soon
+internal static class Soon
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 

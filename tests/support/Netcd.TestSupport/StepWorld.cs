@@ -4,7 +4,7 @@ using Netcd.Storage.Disk;
 namespace Netcd.TestSupport;
 
 /// <summary>A world whose clock and loops move only when the test says so.</summary>
-public sealed class StepWorld : IWorld
+internal sealed class StepWorld : IWorld
 {
     private readonly List<StepLoop> _loops = [];
 
@@ -40,6 +40,22 @@ public sealed class StepWorld : IWorld
         _loops.Add(loop);
         return loop;
     }
+
+    public TimeProvider ExpiryClock => Clock;
+
+    public TimeProvider TickClock => Clock;
+
+    public void Deliver(ICompletion completion) => completion.Deliver(onThisThread: false);
+
+    public bool Buggify(BuggifyPoint point) => false;
+
+    public void PauseBackground(TimeSpan time)
+    {
+    }
+
+    public TimeProvider ForPolling(TimeProvider clock) => clock;
+
+    public bool Block(Task task, TimeSpan limit) => task.Wait(limit);
 
     public void RunInBackground(string name, Action work) => work();
 

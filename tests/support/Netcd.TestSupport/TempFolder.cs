@@ -1,7 +1,7 @@
 namespace Netcd.TestSupport;
 
 /// <summary>A folder of the real file system that is removed with everything in it.</summary>
-public sealed class TempFolder : IDisposable
+internal sealed class TempFolder : IDisposable
 {
     /// <summary>Its full path.</summary>
     public string Path { get; } = Directory.CreateTempSubdirectory("netcd-test-").FullName;

@@ -4,7 +4,7 @@ using Netcd.Storage.Disk;
 namespace Netcd.TestSupport;
 
 /// <summary>A world with the real clock and one real thread per loop.</summary>
-public sealed class ThreadWorld : IWorld
+internal sealed class ThreadWorld : IWorld
 {
     public TimeProvider Clock => TimeProvider.System;
 
@@ -19,6 +19,30 @@ public sealed class ThreadWorld : IWorld
     public void FillSecret(Span<byte> buffer) => System.Security.Cryptography.RandomNumberGenerator.Fill(buffer);
 
     public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => new ThreadLoop(name, turn, onFault);
+
+    public TimeProvider ExpiryClock => Clock;
+
+    public TimeProvider TickClock => Clock;
+
+    public long AvailableMemory => long.MaxValue;
+
+    public int ProcessorCount => 1;
+
+    public void OnMemoryReleased(long bytes)
+    {
+    }
+
+    public void Deliver(ICompletion completion) => completion.Deliver(onThisThread: false);
+
+    public bool Buggify(BuggifyPoint point) => false;
+
+    public void PauseBackground(TimeSpan time)
+    {
+    }
+
+    public TimeProvider ForPolling(TimeProvider clock) => clock;
+
+    public bool Block(Task task, TimeSpan limit) => task.Wait(limit);
 
     public void RunInBackground(string name, Action work) => Task.Run(work);
 

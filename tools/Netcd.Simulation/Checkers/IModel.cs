@@ -4,7 +4,7 @@ namespace Netcd.Simulation.Checkers;
 /// <typeparam name="TState">An immutable state with value equality.</typeparam>
 /// <typeparam name="TInput">What is asked.</typeparam>
 /// <typeparam name="TOutput">What is answered.</typeparam>
-public interface IModel<TState, TInput, TOutput>
+internal interface IModel<TState, TInput, TOutput>
     where TState : IEquatable<TState>
 {
     /// <summary>The state before any call.</summary>

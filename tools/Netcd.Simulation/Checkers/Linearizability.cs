@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers;
 
 /// <summary>Checks concurrent histories against a sequential model.</summary>
-public static class Linearizability
+internal static class Linearizability
 {
     /// <summary>Steps after which a search is given up unless the caller says otherwise: some seconds.</summary>
     public const long DefaultStepLimit = 5_000_000;

@@ -8,7 +8,7 @@ namespace Netcd.Simulation.Checkers;
 /// <param name="Invoked">When the call began, on any monotonic clock common to the history.</param>
 /// <param name="Returned">When the answer came, at least <paramref name="Invoked"/>; <see cref="Never"/> when the outcome is unknown.</param>
 /// <param name="Output">What was answered; meaningless when the outcome is unknown.</param>
-public sealed record Operation<TInput, TOutput>(
+internal sealed record Operation<TInput, TOutput>(
     int Client, TInput Input, long Invoked, long Returned = Operation<TInput, TOutput>.Never, TOutput? Output = default)
 {
     /// <summary>The time of an answer that did not come: the call may have happened at any time since it began, or not at all.</summary>

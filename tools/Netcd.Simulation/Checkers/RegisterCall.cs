@@ -4,4 +4,4 @@ namespace Netcd.Simulation.Checkers;
 /// <param name="Kind">What to do.</param>
 /// <param name="Value">The new value.</param>
 /// <param name="Expected">The value that a swap wants to find.</param>
-public readonly record struct RegisterCall(RegisterCallKind Kind, long Value = 0, long Expected = 0);
+internal readonly record struct RegisterCall(RegisterCallKind Kind, long Value = 0, long Expected = 0);

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers;
 
 /// <summary>Calls of <see cref="RegisterModel"/>.</summary>
-public enum RegisterCallKind
+internal enum RegisterCallKind
 {
     /// <summary>Asks for the value.</summary>
     Read,

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers;
 
 /// <summary>One value that is read, written and compared-and-swapped; 0 at the beginning.</summary>
-public sealed class RegisterModel : IModel<long, RegisterCall, RegisterAnswer>
+internal sealed class RegisterModel : IModel<long, RegisterCall, RegisterAnswer>
 {
     /// <inheritdoc/>
     public long Initial => 0;

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers;
 
 /// <summary>What a search for a linearization came to.</summary>
-public enum Verdict
+internal enum Verdict
 {
     /// <summary>There is an order of the calls that the model allows.</summary>
     Linearizable,

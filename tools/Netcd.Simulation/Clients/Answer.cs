@@ -7,4 +7,4 @@ namespace Netcd.Simulation.Clients;
 /// <param name="Error">Its error, or none.</param>
 /// <param name="Revision">Revision of the header, 0 when it has none.</param>
 /// <param name="Body">The response without header, null when there is none.</param>
-public readonly record struct Answer(EtcdError Error, long Revision = 0, IMessage? Body = null);
+internal readonly record struct Answer(EtcdError Error, long Revision = 0, IMessage? Body = null);

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Clients;
 
 /// <summary>How a call of a simulated client ended.</summary>
-public enum CallStatus
+internal enum CallStatus
 {
     /// <summary>The member answered, with a result or an error.</summary>
     Answered,

@@ -8,7 +8,7 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Simulation.Clients;
 
 /// <summary>A client that does one thing after the other and records each. Talks to one member, or to any.</summary>
-public class Client
+internal class Client
 {
     private readonly ITarget _target;
     private readonly List<Operation> _record;

@@ -9,7 +9,7 @@ namespace Netcd.Simulation.Clients;
 /// <summary>The way from one client to the members of a simulated cluster: it takes time, and it breaks with the member's process.</summary>
 /// <param name="cluster">Whom to talk to.</param>
 /// <param name="random">Delays.</param>
-public sealed class Connection(SimCluster cluster, Random random) : IConnection
+internal sealed class Connection(SimCluster cluster, Random random) : IConnection
 {
     /// <summary>The name under which members queue the requests.</summary>
     internal string Client { get; set; } = "";

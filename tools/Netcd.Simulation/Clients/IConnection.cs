@@ -4,7 +4,7 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Simulation.Clients;
 
 /// <summary>One client's way to the members.</summary>
-public interface IConnection
+internal interface IConnection
 {
     /// <summary>Sends a request to one member and waits for its answer.</summary>
     /// <param name="member">Number of the member.</param>

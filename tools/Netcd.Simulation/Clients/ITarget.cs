@@ -5,7 +5,7 @@ using Netcd.Simulation.World;
 namespace Netcd.Simulation.Clients;
 
 /// <summary>The cluster that clients work on, simulated or of real processes, and what is known of it.</summary>
-public interface ITarget
+internal interface ITarget
 {
     /// <summary>The time of the run.</summary>
     ITimeline Time { get; }

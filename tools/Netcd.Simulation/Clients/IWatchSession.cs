@@ -3,7 +3,7 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Simulation.Clients;
 
 /// <summary>One watch stream between a client and a member, until either ends it.</summary>
-public interface IWatchSession
+internal interface IWatchSession
 {
     /// <summary>Ends when the connection is broken or closed.</summary>
     Task Ended { get; }

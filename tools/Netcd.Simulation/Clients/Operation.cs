@@ -6,7 +6,7 @@ using Netcd.Rpc;
 namespace Netcd.Simulation.Clients;
 
 /// <summary>One request of a client and what became of it.</summary>
-public sealed class Operation
+internal sealed class Operation
 {
     /// <summary>The incarnation of a member whose restarts the run cannot see.</summary>
     public const int UnknownIncarnation = -1;

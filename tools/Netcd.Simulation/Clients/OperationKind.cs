@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Clients;
 
 /// <summary>What a client asked for.</summary>
-public enum OperationKind
+internal enum OperationKind
 {
     /// <summary>A range request.</summary>
     Range,

@@ -4,7 +4,7 @@ using Netcd.Simulation.Network;
 namespace Netcd.Simulation.Cluster;
 
 /// <summary>The settings of a simulated cluster, drawn from the seed. Small numbers make rare paths frequent.</summary>
-public sealed record ClusterSettings
+internal sealed record ClusterSettings
 {
     /// <summary>The bytes that each member's heap may use.</summary>
     public long Memory { get; init; } = long.MaxValue;

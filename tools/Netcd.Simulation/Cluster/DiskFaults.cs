@@ -4,7 +4,7 @@ using Netcd.Storage.Disk.Memory;
 namespace Netcd.Simulation.Cluster;
 
 /// <summary>What goes wrong with the disk of a machine, and how long its syncs take.</summary>
-public sealed class DiskFaults(SimMachine machine, SimSchedule schedule)
+internal sealed class DiskFaults(SimMachine machine, SimSchedule schedule)
 {
     private long _syncsUntilFailure = long.MaxValue;
     private long _writesUntilFailure = long.MaxValue;

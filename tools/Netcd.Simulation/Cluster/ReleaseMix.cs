@@ -3,7 +3,7 @@ using Netcd.Core.Membership;
 namespace Netcd.Simulation.Cluster;
 
 /// <summary>Which releases of etcd the founders of a cluster stand for.</summary>
-public sealed class ReleaseMix
+internal sealed class ReleaseMix
 {
     /// <summary>What a new cluster is when nobody says otherwise.</summary>
     public static readonly ReleaseMix Own = new([null]);

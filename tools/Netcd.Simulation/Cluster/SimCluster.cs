@@ -12,7 +12,7 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Simulation.Cluster;
 
 /// <summary>The machines of a simulated cluster, the network between them, and what is checked while they run.</summary>
-public sealed class SimCluster : ITarget
+internal sealed class SimCluster : ITarget
 {
     private readonly List<SimMachine> _machines = [];
     private readonly string _initialCluster;

@@ -7,7 +7,7 @@ using Netcd.Storage.Wal;
 namespace Netcd.Simulation.Cluster;
 
 /// <content>Decides whether an injected fault explains why a member stopped or refused to start.</content>
-public sealed partial class SimMachine
+internal sealed partial class SimMachine
 {
     private async Task WatchFaultAsync(EtcdMember member, SimWorld process)
     {

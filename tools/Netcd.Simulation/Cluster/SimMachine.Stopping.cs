@@ -7,7 +7,7 @@ using Netcd.Storage.Disk.Memory;
 namespace Netcd.Simulation.Cluster;
 
 /// <content>Stops a member in order, and checks that nothing of it continues.</content>
-public sealed partial class SimMachine
+internal sealed partial class SimMachine
 {
     // An embedding program outlives its member, so the process stays for a moment to show what the member left behind.
     private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(200);

@@ -14,7 +14,7 @@ namespace Netcd.Simulation.Cluster;
 /// A machine with a disk on which a member runs, dies and is started again. Everything here is called from events that belong to
 /// no process.
 /// </summary>
-public sealed partial class SimMachine
+internal sealed partial class SimMachine
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(300);
 

@@ -8,7 +8,7 @@ namespace Netcd.Simulation.Faults;
 /// <param name="Duration">How long.</param>
 /// <param name="Target">Which member; below 0 the leader of the moment.</param>
 /// <param name="Amount">How bad, from 0 to 1.</param>
-public sealed record Fault(FaultKind Kind, TimeSpan At, TimeSpan Duration, int Target, double Amount)
+internal sealed record Fault(FaultKind Kind, TimeSpan At, TimeSpan Duration, int Target, double Amount)
 {
     /// <inheritdoc/>
     public override string ToString() => string.Create(

@@ -4,7 +4,7 @@ using Netcd.Simulation.Network;
 namespace Netcd.Simulation.Faults;
 
 /// <content>Faults of links.</content>
-public sealed partial class FaultInjector
+internal sealed partial class FaultInjector
 {
     private void StrikeNetwork(Fault fault, SimMachine machine)
     {

@@ -3,7 +3,7 @@ using Netcd.Simulation.Cluster;
 namespace Netcd.Simulation.Faults;
 
 /// <content><see cref="FaultKind.WipeInOutage"/>.</content>
-public sealed partial class FaultInjector
+internal sealed partial class FaultInjector
 {
     private bool _isWiping;
 

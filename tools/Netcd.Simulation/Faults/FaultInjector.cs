@@ -6,7 +6,7 @@ using Netcd.Storage.Disk.Memory;
 namespace Netcd.Simulation.Faults;
 
 /// <summary>Carries out a plan on a cluster, and puts everything right at the end.</summary>
-public sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Fault> plan, Random random)
+internal sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Fault> plan, Random random)
 {
     private static readonly TimeSpan SurvivorDowntime = TimeSpan.FromMilliseconds(300);
     private static readonly string[] Loops = ["apply", "backend", "wal", "raft", "watch"];

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Faults;
 
 /// <summary>What can go wrong.</summary>
-public enum FaultKind
+internal enum FaultKind
 {
     /// <summary>kill -9: the kernel keeps unsynced writes.</summary>
     Kill,

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Faults;
 
 /// <summary>All faults of one run, drawn from its seed before it starts, so that a run can be repeated without some of them.</summary>
-public static class FaultPlan
+internal static class FaultPlan
 {
     /// <summary>Draws a plan.</summary>
     /// <param name="random">The seed's choice.</param>

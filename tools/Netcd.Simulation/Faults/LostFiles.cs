@@ -11,7 +11,7 @@ namespace Netcd.Simulation.Faults;
 /// A member that was stopped in order comes back with a part of its files lost, emptied, or taken from an earlier copy. It has to refuse to start and
 /// leave every byte, whereupon the operator puts the files back; or it has to know every entry that it knew.
 /// </summary>
-public sealed class LostFiles
+internal sealed class LostFiles
 {
     private const string Log = "/data/member/wal";
     private const string Snapshots = "/data/member/snap";

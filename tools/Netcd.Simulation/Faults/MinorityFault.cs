@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Faults;
 
 /// <summary>A fault that leaves a healthy majority, so that the cluster must keep serving.</summary>
-public enum MinorityFault
+internal enum MinorityFault
 {
     /// <summary>The process is killed.</summary>
     Crash,

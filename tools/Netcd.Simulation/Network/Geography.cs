@@ -8,7 +8,7 @@ namespace Netcd.Simulation.Network;
 /// </summary>
 /// <param name="RoundTrip">The round-trip time between the most distant members, without congestion.</param>
 /// <param name="Shape">How the distance is spread over the links.</param>
-public sealed record Geography(TimeSpan RoundTrip, GeographyShape Shape)
+internal sealed record Geography(TimeSpan RoundTrip, GeographyShape Shape)
 {
     private static readonly TimeSpan DefaultHeartbeat = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestWithDefaults = TimeSpan.FromMilliseconds(320);

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Network;
 
 /// <summary>How the members of a distant cluster are placed.</summary>
-public enum GeographyShape
+internal enum GeographyShape
 {
     /// <summary>All members are equally far apart.</summary>
     Equal,

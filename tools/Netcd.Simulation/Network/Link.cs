@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Network;
 
 /// <summary>One direction between two members. Changed by faults.</summary>
-public sealed class Link
+internal sealed class Link
 {
     /// <summary>Nothing gets through.</summary>
     public bool IsCut { get; set; }

@@ -8,7 +8,7 @@ namespace Netcd.Simulation.Network;
 /// What lies between the members. Messages travel encoded, as over a real wire, one way at a time, with the faults of their link.
 /// A process that ends breaks its connections: what was under way to or from it is lost.
 /// </summary>
-public sealed class SimNetwork
+internal sealed class SimNetwork
 {
     private const int SnapshotPart = 4 << 10;
     private const int PacketHeaders = 52;

@@ -206,6 +206,17 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
         }
     });
 
+    public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
+        Task.FromResult(PeerResult<bool>.Of(false));
+
+    public Task<PeerResult<ImmutableArray<Member>>> PromoteWithTokenAsync(
+        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
+        PromoteAsync(url, id, timeout, cancellation);
+
+    public async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
+        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
+
     /// <summary>Asks for a stream until the other end takes it or says that this member was removed.</summary>
     private void Dial(ulong id)
     {

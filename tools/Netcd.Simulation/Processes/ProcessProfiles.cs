@@ -5,7 +5,7 @@ using static Netcd.Simulation.Faults.FaultKind;
 namespace Netcd.Simulation.Processes;
 
 /// <summary>Families of runs with real processes.</summary>
-public static class ProcessProfiles
+internal static class ProcessProfiles
 {
     /// <summary>In the order in which they are listed.</summary>
     public static readonly IReadOnlyList<Profile> All =

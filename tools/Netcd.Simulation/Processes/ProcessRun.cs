@@ -10,7 +10,7 @@ namespace Netcd.Simulation.Processes;
 /// One run on a new cluster of real processes. The seed determines the faults and requests but not their timing, so a
 /// run cannot be repeated exactly.
 /// </summary>
-public sealed class ProcessRun
+internal sealed class ProcessRun
 {
     private readonly RunOptions _options;
     private readonly Toolset _server;

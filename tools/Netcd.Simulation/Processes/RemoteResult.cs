@@ -6,4 +6,4 @@ namespace Netcd.Simulation.Processes;
 /// <param name="Violations">The violated guarantees, with their evidence.</param>
 /// <param name="Faults">The faults that happened, with their times.</param>
 /// <param name="Operations">The number of requests that succeeded.</param>
-public sealed record RemoteResult(IReadOnlyList<Violation> Violations, IReadOnlyList<string> Faults, int Operations);
+internal sealed record RemoteResult(IReadOnlyList<Violation> Violations, IReadOnlyList<string> Faults, int Operations);

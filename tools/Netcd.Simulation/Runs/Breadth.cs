@@ -5,7 +5,7 @@ namespace Netcd.Simulation.Runs;
 /// hide how it handles the others. Watchers of such a profile also start at the edges of the history.
 /// </summary>
 /// <param name="Clients">The number of clients that mix transactions and compactions.</param>
-public sealed record Breadth(int Clients)
+internal sealed record Breadth(int Clients)
 {
     /// <summary>Whether the operations of a transaction may overlap in any way.</summary>
     public bool RepeatsKeys { get; init; }

@@ -4,7 +4,7 @@ using Netcd.Simulation.Processes;
 namespace Netcd.Simulation.Runs;
 
 /// <summary>The program: runs seeds, prints what failed and how to repeat it.</summary>
-public static class CommandLine
+internal static class CommandLine
 {
     private const int UsageError = 2;
 

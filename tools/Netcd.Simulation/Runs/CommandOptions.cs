@@ -6,7 +6,7 @@ using Netcd.Simulation.Processes;
 namespace Netcd.Simulation.Runs;
 
 /// <summary>What the command line asks for.</summary>
-public sealed record CommandOptions
+internal sealed record CommandOptions
 {
     /// <summary>How to call the program.</summary>
     public const string Usage = """

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Runs;
 
 /// <summary>What the network of a profile with distant members is like.</summary>
-public enum DistanceKind
+internal enum DistanceKind
 {
     /// <summary>The members are on one local network.</summary>
     None,

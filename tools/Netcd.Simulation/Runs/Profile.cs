@@ -8,7 +8,7 @@ namespace Netcd.Simulation.Runs;
 /// <param name="Description">One line.</param>
 /// <param name="Sizes">Cluster sizes to draw from.</param>
 /// <param name="Faults">Kinds to draw from.</param>
-public sealed record Profile(string Name, string Description, IReadOnlyList<int> Sizes, IReadOnlyList<FaultKind> Faults)
+internal sealed record Profile(string Name, string Description, IReadOnlyList<int> Sizes, IReadOnlyList<FaultKind> Faults)
 {
     /// <summary>Faults per simulated second.</summary>
     public double FaultRate { get; init; } = 0.7;

@@ -4,7 +4,7 @@ using static Netcd.Simulation.Faults.FaultKind;
 namespace Netcd.Simulation.Runs;
 
 /// <summary>All profiles of the command line.</summary>
-public static class Profiles
+internal static class Profiles
 {
     private static readonly int[] One = [1];
     private static readonly int[] Three = [3];

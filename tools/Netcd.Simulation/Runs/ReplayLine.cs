@@ -4,7 +4,7 @@ using System.Reflection;
 namespace Netcd.Simulation.Runs;
 
 /// <summary>The one line that repeats a run.</summary>
-public static class ReplayLine
+internal static class ReplayLine
 {
     /// <summary>The source state that the program was built from.</summary>
     public static string Commit { get; } =

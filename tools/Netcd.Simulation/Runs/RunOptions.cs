@@ -3,7 +3,7 @@ namespace Netcd.Simulation.Runs;
 /// <summary>What makes one run: the same options give the same run.</summary>
 /// <param name="Profile">Its family.</param>
 /// <param name="Seed">Its choice of everything.</param>
-public sealed record RunOptions(Profile Profile, int Seed)
+internal sealed record RunOptions(Profile Profile, int Seed)
 {
     /// <summary>Which faults of the plan happen, by position; null for all.</summary>
     public IReadOnlySet<int>? Faults { get; init; }

@@ -15,7 +15,7 @@ namespace Netcd.Simulation.Runs;
 /// <param name="Operations">Client requests that were answered without error.</param>
 /// <param name="Revisions">Revisions of the store.</param>
 /// <param name="Digest">A number over everything that happened: equal runs have equal ones.</param>
-public sealed record RunResult(
+internal sealed record RunResult(
     RunOptions Options,
     ClusterSettings Settings,
     IReadOnlyList<Fault> Plan,

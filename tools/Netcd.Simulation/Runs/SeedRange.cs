@@ -5,7 +5,7 @@ namespace Netcd.Simulation.Runs;
 /// <summary>Seeds to run, both ends included.</summary>
 /// <param name="First">First seed.</param>
 /// <param name="Last">Last seed.</param>
-public readonly record struct SeedRange(int First, int Last)
+internal readonly record struct SeedRange(int First, int Last)
 {
     /// <summary>Reads <c>7</c> or <c>1..10000</c>.</summary>
     public static bool TryParse(string text, out SeedRange range)

@@ -4,7 +4,7 @@ namespace Netcd.Simulation.Runs;
 /// Looks for a smaller run that breaks the same promise: no rare branches, fewer faults, then less time. Every step changes what the schedule draws,
 /// so it keeps whatever still fails and stops after a bounded number of runs.
 /// </summary>
-public static class Shrinker
+internal static class Shrinker
 {
     /// <summary>Runs at most.</summary>
     public const int MaxRuns = 60;

@@ -9,7 +9,7 @@ using Netcd.Simulation.World;
 namespace Netcd.Simulation.Runs;
 
 /// <summary>One run: a cluster starts, clients work while faults happen, everything is healed, and every promise is checked.</summary>
-public sealed class SimulationRun
+internal sealed class SimulationRun
 {
     // A member announces itself before it serves; rare branches may lose a request several times, and each waits to its limit.
     private const int AnnouncementsBeforeServing = 15;

@@ -6,7 +6,7 @@ namespace Netcd.Simulation.Runs;
 /// <summary>The readable event log of a run: one line per event, with simulated time. Equal runs write equal bytes.</summary>
 /// <param name="time">Gives the time.</param>
 /// <param name="output">Where lines go; null when nobody reads them.</param>
-public sealed class Trace(ITimeline time, TextWriter? output)
+internal sealed class Trace(ITimeline time, TextWriter? output)
 {
     /// <summary>Whether lines are written at all: ask before building an expensive one.</summary>
     public bool IsOn => output is not null;

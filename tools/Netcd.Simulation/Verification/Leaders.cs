@@ -3,7 +3,7 @@ using Netcd.Core.Consensus;
 namespace Netcd.Simulation.Verification;
 
 /// <summary>Who led when: a term has one leader at most, whatever crashes.</summary>
-public sealed class Leaders(Violations violations)
+internal sealed class Leaders(Violations violations)
 {
     private readonly Dictionary<ulong, string> _byTerm = [];
 

@@ -3,7 +3,7 @@ using Netcd.Protocol.Mvcc;
 namespace Netcd.Simulation.Verification;
 
 /// <summary>Checks that each winner had its key, and that no older key existed when it won.</summary>
-public static class LockCheck
+internal static class LockCheck
 {
     /// <summary>Returns the violations.</summary>
     /// <param name="changes">The changes of one queue in order. A deletion has no create revision.</param>

@@ -6,4 +6,4 @@ namespace Netcd.Simulation.Verification;
 /// <param name="CreateRevision">The create revision that it queued with, or 0 if its API does not say.</param>
 /// <param name="Earliest">The first revision at which it may have won.</param>
 /// <param name="Latest">The last revision at which it may have won.</param>
-public sealed record LockWin(string Contender, string Key, long CreateRevision, long Earliest, long Latest);
+internal sealed record LockWin(string Contender, string Key, long CreateRevision, long Earliest, long Latest);

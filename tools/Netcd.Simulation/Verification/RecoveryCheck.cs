@@ -84,25 +84,25 @@ internal sealed class RecoveryCheck(SimCluster cluster, Random random)
         }
     }
 
-    private sealed class ToolWorld(SimSchedule schedule, MemoryDisk disk) : IToolWorld
+    private sealed class ToolWorld(SimSchedule schedule, MemoryDisk disk) : PlainWorld, IToolWorld
     {
         private readonly SimWorld _world = new(schedule, disk);
 
-        public TimeProvider Clock => _world.Clock;
+        public override TimeProvider Clock => _world.Clock;
 
-        public IDisk Disk => _world.Disk;
+        public override IDisk Disk => _world.Disk;
 
-        public Random Random => _world.Random;
+        public override Random Random => _world.Random;
 
-        public void FillSecret(Span<byte> buffer) => _world.FillSecret(buffer);
+        public override void FillSecret(Span<byte> buffer) => _world.FillSecret(buffer);
 
-        public ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => _world.CreateLoop(name, turn, onFault, waits);
+        public override ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) => _world.CreateLoop(name, turn, onFault, waits);
 
-        public void RunInBackground(string name, Action work) => _world.RunInBackground(name, work);
+        public override void RunInBackground(string name, Action work) => _world.RunInBackground(name, work);
 
         public void Run(Func<bool> until) => schedule.TryRun(until, TimeSpan.FromMinutes(1));
 
-        bool IWorld.Block(Task task, TimeSpan limit) => schedule.TryRun(() => task.IsCompleted, limit);
+        public override bool Block(Task task, TimeSpan limit) => schedule.TryRun(() => task.IsCompleted, limit);
 
         /// <summary>What the member awaits while it starts must go on in this world too.</summary>
         public long WriteDatabase(ClusterRecovery recovery)

@@ -17,7 +17,7 @@ namespace Netcd.Simulation.Verification;
 /// What a cluster promises to those who change its release: no member stops without need, the version of the cluster fits its members, and servers of
 /// other releases can read what the members leave behind. Looks while the cluster runs, and at the files of each member that ends.
 /// </summary>
-public sealed class ReleaseJudge(SimCluster cluster)
+internal sealed class ReleaseJudge(SimCluster cluster)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
     private static readonly EtcdVersion V35 = EtcdRelease.V35.Line;

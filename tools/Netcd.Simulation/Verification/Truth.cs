@@ -7,7 +7,7 @@ namespace Netcd.Simulation.Verification;
 /// and every restart that applies it again, must show the same. That covers diverging members, lost writes whose revision is
 /// given to another one, and a revision that goes back.
 /// </summary>
-public sealed class Truth(World.ITimeline time, Violations violations)
+internal sealed class Truth(World.ITimeline time, Violations violations)
 {
     private readonly List<TruthRevision> _revisions = [];
     private readonly HashSet<string> _keys = [];

@@ -5,7 +5,7 @@ using Netcd.Protocol.Mvcc;
 namespace Netcd.Simulation.Verification;
 
 /// <summary>One change of one key as the members applied it.</summary>
-public sealed class TruthChange
+internal sealed class TruthChange
 {
     private readonly KeyChange _change;
     private KeyValue? _pair;

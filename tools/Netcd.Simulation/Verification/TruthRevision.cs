@@ -4,7 +4,7 @@ namespace Netcd.Simulation.Verification;
 /// <param name="Revision">The revision.</param>
 /// <param name="Changes">Its changes in order.</param>
 /// <param name="AppliedAt">Simulated time at which the first member showed it.</param>
-public sealed record TruthRevision(long Revision, TruthChange[] Changes, long AppliedAt)
+internal sealed record TruthRevision(long Revision, TruthChange[] Changes, long AppliedAt)
 {
     /// <summary>The puts that this same revision undoes. A compaction at the revision removes their events.</summary>
     public IEnumerable<TruthChange> TransientPuts =>

@@ -4,7 +4,7 @@ using Netcd.Simulation.World;
 namespace Netcd.Simulation.Verification;
 
 /// <summary>The promises that did not hold in one run. Keeps the first few of each kind.</summary>
-public sealed class Violations(ITimeline time, Trace trace)
+internal sealed class Violations(ITimeline time, Trace trace)
 {
     private const int Bound = 10;
 

@@ -2,7 +2,7 @@ namespace Netcd.Simulation.Workloads;
 
 /// <summary>What one user may have been allowed over time, as the operator who changes it knows: a change counts from its request on, and is certain with its answer.</summary>
 /// <param name="user">Name of the user.</param>
-public sealed class AuthRights(string user)
+internal sealed class AuthRights(string user)
 {
     private readonly List<(long From, bool MayBeAllowed, bool MayBeDenied)> _history = [(0, true, true)];
 

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Workloads;
 
 /// <summary>What its owner knows of a lease that nobody but the clock ends.</summary>
-public sealed class LeaseRecord
+internal sealed class LeaseRecord
 {
     /// <summary>The lease.</summary>
     public required long Id { get; init; }

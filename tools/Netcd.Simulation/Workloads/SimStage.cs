@@ -5,7 +5,7 @@ using Netcd.Simulation.Cluster;
 namespace Netcd.Simulation.Workloads;
 
 /// <summary>The stage of a simulated cluster, with what only there is recorded.</summary>
-public sealed class SimStage(SimCluster cluster, Random random) : Stage(cluster, random)
+internal sealed class SimStage(SimCluster cluster, Random random) : Stage(cluster, random)
 {
     /// <summary>The cluster.</summary>
     public SimCluster Cluster => cluster;

@@ -6,7 +6,7 @@ using Netcd.Simulation.Verification;
 namespace Netcd.Simulation.Workloads;
 
 /// <summary>Where the clients of a run play: the cluster, the common record, and when to stop.</summary>
-public class Stage(ITarget target, Random random)
+internal class Stage(ITarget target, Random random)
 {
     private int _clients;
     private int _running;

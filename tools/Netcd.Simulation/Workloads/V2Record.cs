@@ -9,7 +9,7 @@ namespace Netcd.Simulation.Workloads;
 /// <param name="Returned">Simulated time at which it heard the end.</param>
 /// <param name="Status">How it ended.</param>
 /// <param name="Answer">What the member answered, null when it did not or could not.</param>
-public sealed record V2Record(V2Request Request, long Invoked, long Returned, CallStatus Status, V2Result? Answer)
+internal sealed record V2Record(V2Request Request, long Invoked, long Returned, CallStatus Status, V2Result? Answer)
 {
     /// <summary>Whether it was answered with an event.</summary>
     public bool Succeeded => Answer is { Failed: false };

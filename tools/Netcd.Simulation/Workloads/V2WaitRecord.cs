@@ -7,4 +7,4 @@ namespace Netcd.Simulation.Workloads;
 /// <param name="IsRecursive">Whether changes below count.</param>
 /// <param name="Since">First index that counts.</param>
 /// <param name="Event">The change.</param>
-public sealed record V2WaitRecord(string Path, bool IsRecursive, ulong Since, V2Event Event);
+internal sealed record V2WaitRecord(string Path, bool IsRecursive, ulong Since, V2Event Event);

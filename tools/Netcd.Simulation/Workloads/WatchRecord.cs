@@ -3,7 +3,7 @@ using Netcd.Protocol.Rpc;
 namespace Netcd.Simulation.Workloads;
 
 /// <summary>What one watcher saw: one creation and every response to it, in the order of arrival.</summary>
-public sealed class WatchRecord
+internal sealed class WatchRecord
 {
     /// <summary>Who watched where.</summary>
     public required string Name { get; init; }

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.World;
 
 /// <summary>The time of a run, simulated or real. Actions run one after the other, never two at a time.</summary>
-public interface ITimeline
+internal interface ITimeline
 {
     /// <summary>Time since the start, in ticks of 100 ns.</summary>
     long Now { get; }

@@ -6,7 +6,7 @@ namespace Netcd.Simulation.World;
 /// The rare branches of the product that a run takes: half of the runs none, the others some, each of them seldom or often.
 /// Those that shape a member when it is built are taken by some members.
 /// </summary>
-public sealed class RareBranches
+internal sealed class RareBranches
 {
     private const BuggifyPoint FirstOfBuilding = BuggifyPoint.SmallRaftBatches;
 

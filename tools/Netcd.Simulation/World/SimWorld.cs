@@ -8,7 +8,7 @@ namespace Netcd.Simulation.World;
 /// The world of one process, in one thread with all others: loops, timers and continuations are events of one schedule whose
 /// order and delays come from a seed. The same seed gives the same run.
 /// </summary>
-public sealed class SimWorld : IWorld
+internal sealed class SimWorld : IWorld
 {
     private readonly SimSchedule _schedule;
     private readonly SimClock _clock;
@@ -84,11 +84,25 @@ public sealed class SimWorld : IWorld
     /// <inheritdoc/>
     public bool Buggify(BuggifyPoint point) => RareBranches is { } branches && branches.Takes(point);
 
+    public TimeProvider ExpiryClock => Clock;
+
+    public TimeProvider TickClock => Clock;
+
+    public int ProcessorCount => 1;
+
+    public void Deliver(ICompletion completion) => completion.Deliver(onThisThread: false);
+
+    public void PauseBackground(TimeSpan time)
+    {
+    }
+
+    public TimeProvider ForPolling(TimeProvider clock) => clock;
+
     /// <inheritdoc/>
     public void RunInBackground(string name, Action work) => After(_schedule.SmallDelay(), work);
 
     /// <summary>Nothing can complete while the only thread blocks, so the caller must wait by itself.</summary>
-    bool IWorld.Block(Task task, TimeSpan limit) => true;
+    public bool Block(Task task, TimeSpan limit) => true;
 
     /// <summary>Ends the process: events of it that are still scheduled do nothing.</summary>
     public void Kill() => IsKilled = true;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Auth.Passwords;
 /// Password hashes of the form <c>$2a$10$</c>, 22 characters of salt, 31 characters of hash (Provos and Mazières, 1999), as Go's
 /// bcrypt package writes and reads them. Slow on purpose: 2^cost rounds. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Bcrypt
+internal static class Bcrypt
 {
     /// <summary>Lowest cost.</summary>
     public const int MinCost = 4;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Netcd.Core.Lifecycle;
 using Netcd.Core.World;
@@ -9,8 +8,7 @@ namespace Netcd.Core.Auth.Passwords;
 /// Hashes and checks passwords on background threads. A limited number run at once, and at
 /// most <see cref="MaxWaiting"/> wait; more are refused. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PasswordHashing : IDisposable
+internal sealed class PasswordHashing : IDisposable
 {
     /// <summary>Most callers that may wait.</summary>
     public const int MaxWaiting = 1024;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Auth.Tokens;
 
 /// <summary><c>--auth-token=''</c>: nobody can log in, only certificates identify users.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NoTokens : IAuthTokens
+internal sealed class NoTokens : IAuthTokens
 {
     /// <inheritdoc/>
     public string NewSeed() => "";

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Globalization;
 using Netcd.Core.World;
 using Netcd.Protocol.Errors;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Auth.Tokens;
 /// Random tokens that every member keeps in memory: 16 letters, a dot, and the index of the entry before the login. A token lives
 /// until it was not used for the TTL. Holds at most <see cref="MaxTokens"/>: when there are more, the oldest login ends.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SimpleTokens : IAuthTokens
+internal sealed class SimpleTokens : IAuthTokens
 {
     /// <summary>Most tokens that are known at once.</summary>
     public const int MaxTokens = 1 << 17;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Core.Lifecycle;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
@@ -9,8 +8,7 @@ namespace Netcd.Core.Maintenance.AutoCompaction;
 /// Compacts the history again and again. Steps never overlap: the next one is timed from the end of the last, as etcd does.
 /// Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class AutoCompactor : IDisposable
+internal abstract class AutoCompactor : IDisposable
 {
     private readonly Func<long, CancellationToken, ValueTask<EtcdError>> _compact;
     private readonly CancellationTokenSource _stop = new();

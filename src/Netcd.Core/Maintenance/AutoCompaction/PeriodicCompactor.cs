@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 
@@ -9,8 +8,7 @@ namespace Netcd.Core.Maintenance.AutoCompaction;
 /// than an hour; compacts to the sample that is one period old. The first run comes after a whole period, later ones every
 /// period or every hour, whichever is shorter; a failed run is tried again at the next sample.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeriodicCompactor : AutoCompactor
+internal sealed class PeriodicCompactor : AutoCompactor
 {
     private const int SamplesPerInterval = 10;
     private static readonly TimeSpan LongestInterval = TimeSpan.FromHours(1);

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Maintenance.AutoCompaction;
 
 /// <summary>Keeps a number of revisions: every five minutes it compacts to the newest revision minus that number.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RevisionCompactor : AutoCompactor
+internal sealed class RevisionCompactor : AutoCompactor
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);
 

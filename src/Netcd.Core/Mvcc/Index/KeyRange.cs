@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Core.Mvcc.Index;
 
 /// <summary>The keys that a request selects with <c>key</c> and <c>range_end</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly ref struct KeyRange
+internal readonly ref struct KeyRange
 {
     private readonly ReadOnlySpan<byte> _key;
     private readonly ReadOnlySpan<byte> _end;

@@ -87,7 +87,7 @@ internal sealed class KeysHandler(
     private async ValueTask<V2Result> TimeAsync(ClassicTimers timers, HttpExchange exchange, KeyRequest request)
     {
         long start = timers.Now;
-        V2Result result = V2Requests.ResultOf(await WriteAsync(exchange, request));
+        V2Result result = V2Api.ResultOf(await WriteAsync(exchange, request));
         if (!result.Failed)
         {
             timers.Command(result.Event.Action, start);
@@ -102,7 +102,7 @@ internal sealed class KeysHandler(
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask FinishAsync(HttpExchange exchange, ValueTask<ApplyResult> result, bool noValueOnSuccess) =>
-        await Finish(exchange, V2Requests.ResultOf(await result), noValueOnSuccess);
+        await Finish(exchange, V2Api.ResultOf(await result), noValueOnSuccess);
 
     private ValueTask Finish(HttpExchange exchange, in V2Result result, bool noValueOnSuccess)
     {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Sockets;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Peers;
@@ -21,8 +20,7 @@ using InitialCluster = Netcd.Core.Membership.InitialCluster;
 namespace Netcd.Classic.V2Proxy;
 
 /// <summary>The v2 proxy as the process sees it: in the place of a member.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HostedProxy(EtcdOptions options, ILog log, MetricRegistry metrics) : IMember
+internal sealed class HostedProxy(EtcdOptions options, ILog log, MetricRegistry metrics) : IMember
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(1);

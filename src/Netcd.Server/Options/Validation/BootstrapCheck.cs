@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using Netcd.Primitives.GoText;
 using Netcd.Server.Hosting;
@@ -6,8 +5,7 @@ using Netcd.Server.Hosting;
 namespace Netcd.Network.Settings;
 
 /// <summary>Validates the settings of a first start, in the same order and with the same messages as etcd.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BootstrapCheck
+internal static class BootstrapCheck
 {
     /// <summary>
     /// Returns the first error, or an empty string if a member without data may start. It may resolve host names.

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Netcd.Core.Membership;
 using Netcd.Primitives;
@@ -6,8 +5,7 @@ using Netcd.Primitives;
 namespace Netcd.Network.Settings;
 
 /// <summary>Versions the server reports.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BuildInfo
+internal static class BuildInfo
 {
     /// <summary>The newest release of etcd that a member can stand for.</summary>
     public static string Etcd { get; } = EtcdRelease.Newest.ToString();

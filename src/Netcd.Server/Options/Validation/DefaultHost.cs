@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
@@ -7,8 +6,7 @@ using Netcd.Server.Hosting;
 namespace Netcd.Network.Settings;
 
 /// <summary>The address of the interface that the default route uses: what etcd advertises in place of localhost when it listens everywhere.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DefaultHost
+internal static class DefaultHost
 {
     private const string RouteFile = "/proc/net/route";
     private const int UpAndGateway = 0x3;

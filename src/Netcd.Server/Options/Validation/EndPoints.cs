@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Server.Hosting;
@@ -6,8 +5,7 @@ using Netcd.Server.Hosting;
 namespace Netcd.Network.Settings;
 
 /// <summary>Turns listen URLs into end points.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EndPoints
+internal static class EndPoints
 {
     /// <summary>The end point of a URL that <see cref="OptionsCheck"/> has accepted. <c>localhost</c> is the IPv4 loopback address, as for Go's listeners.</summary>
     public static EndPoint Of(EtcdUrl url)

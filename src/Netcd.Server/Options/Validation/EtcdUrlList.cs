@@ -4,7 +4,7 @@ using EtcdUrl = Netcd.Server.Hosting.EtcdUrl;
 namespace Netcd.Network.Settings;
 
 /// <summary>Parses comma-separated URLs with etcd's rules and error messages.</summary>
-public static class EtcdUrlList
+internal static class EtcdUrlList
 {
     /// <summary>Parses a list. The result is sorted and has no duplicates.</summary>
     public static bool TryParse(string text, out IReadOnlyList<EtcdUrl> urls, out string error)

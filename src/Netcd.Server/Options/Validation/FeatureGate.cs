@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Server.Hosting;
 using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
 
@@ -9,8 +8,7 @@ namespace Netcd.Network.Settings;
 /// <param name="Stage"><see cref="Alpha"/> or <see cref="Beta"/>.</param>
 /// <param name="Since">The first etcd version that has it.</param>
 /// <param name="IsOn">Returns whether it is enabled in a server that emulates that version or a later one.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeatureGate(string Name, string Stage, EtcdRelease Since, Func<EtcdOptions, bool> IsOn)
+internal sealed record FeatureGate(string Name, string Stage, EtcdRelease Since, Func<EtcdOptions, bool> IsOn)
 {
     /// <summary>The stage of a gate that is disabled by default.</summary>
     public const string Alpha = "ALPHA";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using Netcd.Primitives.GoText;
 using Netcd.Server.Hosting;
@@ -6,8 +5,7 @@ using Netcd.Server.Hosting;
 namespace Netcd.Network.Settings;
 
 /// <summary>Validates combinations of settings, in the same order and with the same messages as etcd.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class OptionsCheck
+internal static class OptionsCheck
 {
     /// <summary>Text of the error for a listen URL without an advertised one.</summary>
     public const string AdvertiseClientUrlsRequired = "--advertise-client-urls is required when --listen-client-urls is set explicitly";

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Netcd.Server.Hosting;
 using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
 
 namespace Netcd.Network.Settings;
 
 /// <summary>Resolves the settings whose default depends on the emulated etcd version.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ReleaseDefaults
+internal static class ReleaseDefaults
 {
     /// <summary>The text of a setting that is left to the release.</summary>
     public const string Auto = "auto";

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
@@ -17,8 +16,7 @@ using Member = Netcd.Core.Membership.Member;
 namespace Netcd.Network.Peers;
 
 /// <summary>Questions to other members over HTTP/1.1.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
+internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
 {
     /// <summary>Path that asks the leader to make a learner a voter, without the learner's id.</summary>
     internal const string PromotePrefix = "/members/promote/";

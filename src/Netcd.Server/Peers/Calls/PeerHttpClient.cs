@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -13,8 +12,7 @@ namespace Netcd.Network.Peers;
 /// <summary>
 /// The HTTP/1.1 client for peer ports; HTTP/2 would reach the gRPC server there. No proxy, no redirects, no cookies. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerHttpClient : IDisposable
+internal sealed class PeerHttpClient : IDisposable
 {
     // Go's servers close a connection that is silent for 5 s, and a request must not race with that. Peers are probed
     // every 4 s, so a shorter timeout would cost a TLS handshake for each probe.

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 
 namespace Netcd.Network.Peers;
 
 /// <summary>Settings of the connections to other members. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerTransportOptions
+internal sealed record PeerTransportOptions
 {
     /// <summary>How long making a connection may take: 1 s more than an election. Default: 2 s, for the default election timeout.</summary>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(2);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Network.Http;
 using Netcd.Network.Peers;
 using Netcd.Rpc.Http;
@@ -7,8 +6,7 @@ using Netcd.Server.Peers.Links;
 namespace Netcd.Server.Peers.Endpoints;
 
 /// <summary>What the peer port answers over HTTP. Until the transport has started, status 503.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerEndpoints : IHttpHandler
+internal sealed class PeerEndpoints : IHttpHandler
 {
     /// <summary>The path below which the administration of etcd 0.4 is served, if the member has it.</summary>
     internal const string AdminPrefix = "/v2/admin/";

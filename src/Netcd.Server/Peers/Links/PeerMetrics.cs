@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Server.Peers.Links;
 
 /// <summary>The series about peers, with the ids of members as labels. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerMetrics
+internal sealed class PeerMetrics
 {
     private static readonly double[] RoundTripBounds = Telemetry.Metrics.Histogram.ExponentialBounds(0.0001, 2, 16);
     private static readonly double[] SnapshotBounds = Telemetry.Metrics.Histogram.ExponentialBounds(0.1, 2, 10);

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Netcd.Server.Lifetime;
 
 /// <summary>Delivers the signals that ask the process to exit.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ISignalSource
+internal interface ISignalSource
 {
     /// <summary>Calls <paramref name="onSignal"/> for every SIGINT and SIGTERM, on a pool thread, until the result is disposed. The signals have no other effect meanwhile.</summary>
     IDisposable Listen(Action<PosixSignal> onSignal);

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Netcd.Server.Native;
 
 namespace Netcd.Server.Lifetime;
 
 /// <summary>The signals of this process.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProcessSignals : ISignalSource
+internal sealed class ProcessSignals : ISignalSource
 {
     /// <summary>
     /// Restores the default handling of SIGINT. Shells make background jobs ignore it, but etcd still stops on it. Call
@@ -17,20 +15,6 @@ public sealed class ProcessSignals : ISignalSource
         if (!OperatingSystem.IsWindows())
         {
             LibC.StopIgnoring(SignalNumbers.Interrupt);
-        }
-    }
-
-    /// <summary>Ignores the signals that etcd ignores, such as the SIGUSR1 that logrotate sends.</summary>
-    public static void IgnoreUnused()
-    {
-        if (!OperatingSystem.IsLinux())
-        {
-            return;
-        }
-
-        foreach (int number in SignalNumbers.Unnoticed)
-        {
-            LibC.IgnoreOnlyHere(number);
         }
     }
 

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Net.Sockets;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Lifetime;
 
 /// <summary>Notifies systemd that the server is ready.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SystemdNotifier
+internal static class SystemdNotifier
 {
     /// <summary>Sends <c>READY=1</c> if <c>NOTIFY_SOCKET</c> is set.</summary>
     /// <param name="socketPath">Value of <c>NOTIFY_SOCKET</c>, a leading <c>@</c> for an abstract socket.</param>

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Bolt.Tree;
 
 /// <summary>Keys and values that are put together. The keys must be strictly ascending.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ISortedRecords
+internal interface ISortedRecords
 {
     /// <summary>The number of records.</summary>
     int Count { get; }

@@ -37,12 +37,6 @@ internal sealed class Node(DirtyPages dirty, bool isLeaf, int capacity)
 
     public ReadOnlySpan<byte> Bytes(long at, int length) => dirty.Bytes(at, length);
 
-    public ReadOnlySpan<byte> Value(int index)
-    {
-        ref readonly Entry entry = ref this[index];
-        return dirty.Bytes(entry.At + entry.KeySize, entry.ValueSize);
-    }
-
     /// <summary>
     /// Returns the size of a range of entries on a page, including their part of the element table. The range may reach
     /// into the <see cref="Tail"/>.

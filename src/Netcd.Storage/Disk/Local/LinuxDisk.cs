@@ -171,4 +171,6 @@ internal sealed class LinuxDisk : IDisk
             }
         }
     }
+
+    public long? FreeBytes(string directory) => null;
 }

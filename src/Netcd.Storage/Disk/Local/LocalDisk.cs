@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Netcd.Primitives;
 
 namespace Netcd.Storage.Disk.Local;
 
 /// <summary>The file system of this machine. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LocalDisk : IDisk
 {
     private readonly IDisk _system =

@@ -181,6 +181,12 @@ internal sealed class PortableDisk : IDisk
         };
     }
 
+    public IDiskFile OpenUncached(string path) => Open(path, OpenMode.Read);
+
+    public long? FreeBytes(string directory) => null;
+
+    public string? DescribeUser(string path) => null;
+
     private static void Move(string source, string target, bool isDirectory)
     {
         if (isDirectory)

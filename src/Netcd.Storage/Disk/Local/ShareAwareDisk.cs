@@ -34,5 +34,7 @@ internal sealed class ShareAwareDisk(IDisk disk) : IDisk
 
     public bool IsLocked(string path) => disk.IsLocked(path);
 
+    public long? FreeBytes(string directory) => null;
+
     private IDisk For(string path) => LinuxVolume.Of(path)?.RemoteKind is null ? disk : _shares;
 }

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk.Memory;
 
 /// <summary>A fault to inject into a disk operation.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum DiskFault
+internal enum DiskFault
 {
     /// <summary>No fault.</summary>
     None,

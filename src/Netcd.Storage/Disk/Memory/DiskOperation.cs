@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk.Memory;
 
 /// <summary>One operation, as shown to <see cref="MemoryDisk.Faults"/> before it happens.</summary>
@@ -7,8 +5,7 @@ namespace Netcd.Storage.Disk.Memory;
 /// <param name="Path">The file or directory; the old name for a rename.</param>
 /// <param name="Offset">First byte of a read or write, new length for SetLength and Allocate.</param>
 /// <param name="Length">Bytes of a read or write.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct DiskOperation(DiskOperationKind Kind, string Path, long Offset = 0, int Length = 0)
+internal readonly record struct DiskOperation(DiskOperationKind Kind, string Path, long Offset = 0, int Length = 0)
 {
     /// <summary>Whether the operation can affect the state after a crash.</summary>
     public bool IsEffect => Kind >= DiskOperationKind.Create;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk.Memory;
 
 /// <summary>The kind of an operation on a <see cref="MemoryDisk"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum DiskOperationKind
+internal enum DiskOperationKind
 {
     /// <summary>A file is opened without being created.</summary>
     Open,

@@ -1,6 +1,6 @@
 namespace Netcd.Storage.Disk.Memory;
 
-public sealed partial class MemoryDisk
+internal sealed partial class MemoryDisk
 {
     /// <summary>Whether a mapped read of an unreadable block has ended the process, which loses no writes.</summary>
     public bool HasBusError { get; internal set; }

@@ -1,6 +1,6 @@
 namespace Netcd.Storage.Disk.Memory;
 
-public sealed partial class MemoryDisk
+internal sealed partial class MemoryDisk
 {
     /// <inheritdoc/>
     public bool FileExists(string path)

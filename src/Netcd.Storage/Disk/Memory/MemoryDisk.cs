@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Netcd.Primitives;
 
 namespace Netcd.Storage.Disk.Memory;
@@ -7,8 +6,7 @@ namespace Netcd.Storage.Disk.Memory;
 /// A file system in memory that loses, tears and reorders what was not synced when it crashes. Deterministic: equal calls and
 /// equal seeds give equal results. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class MemoryDisk : IDisk
+internal sealed partial class MemoryDisk : IDisk
 {
     internal const int NoSpaceErrno = 28;
     internal const int InputOutputErrno = 5;
@@ -173,6 +171,12 @@ public sealed partial class MemoryDisk : IDisk
             throw new IOException($"{Verb(operation.Kind)} {operation.Path}: no space left on device", NoSpaceErrno);
         }
     }
+
+    public IDiskFile OpenUncached(string path) => Open(path, OpenMode.Read);
+
+    public string? DescribeUser(string path) => null;
+
+    public bool IsLocked(string path) => false;
 
     private static string Verb(DiskOperationKind kind) => kind switch
     {

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Netcd.Storage.Disk.Memory;
 
 /// <summary>
 /// Thrown by every operation while the power is off, until <see cref="MemoryDisk.Crash"/> or
 /// <see cref="MemoryDisk.Kill"/> restarts the disk.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PowerLossException(string message) : IOException(message);
+internal sealed class PowerLossException(string message) : IOException(message);

@@ -54,9 +54,6 @@ internal sealed class TcpProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>The address in use, with the real port.</summary>
-    public IPEndPoint Address => (IPEndPoint)_listener.LocalEndPoint!;
-
     /// <summary>Serves until it is disposed.</summary>
     public async Task RunAsync()
     {

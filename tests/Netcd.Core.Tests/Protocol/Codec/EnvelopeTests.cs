@@ -47,7 +47,7 @@ public class EnvelopeTests
     [InlineData("3a04082e1001a2060a0886f2ddf0babfe8aa49", InternalRequestKind.Compaction)]
     [InlineData("5200a2060a0886f2ddf0babfe8aa49", InternalRequestKind.Alarm)]
     [InlineData("a2060a0886f2ddf0babfe8aa49824b060a04726f6f74", InternalRequestKind.AuthRoleAdd)]
-    public void Entries_of_real_etcd_are_read(string hex, InternalRequestKind kind)
+    internal void Entries_of_real_etcd_are_read(string hex, InternalRequestKind kind)
     {
         Assert.True(InternalRequestView.TryParse(Convert.FromHexString(hex), out var view));
         Assert.Equal((kind, 5284307840118782214ul), (view.Kind, view.Id));

@@ -108,4 +108,21 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
     public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) => new(Renewal);
 
     public ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request) => new(Lease);
+
+    public void OnV2DirectoryUpdates(ulong from, bool isSupported)
+    {
+    }
+
+    public void OnProgram(ulong from, PeerProgram program)
+    {
+    }
+
+    public void OnConnectionRefused(ulong id)
+    {
+    }
+
+    public FingerprintAnswer FingerprintFor(FingerprintQuestion question) => FingerprintAnswer.Unsupported;
+
+    public async ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request) =>
+        (await GetLeaseAsync(request)).Select(EncodedLease.Of);
 }

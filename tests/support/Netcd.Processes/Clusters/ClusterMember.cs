@@ -32,7 +32,7 @@ public sealed class ClusterMember : IAsyncDisposable
     public EtcdProcess Process { get; }
 
     /// <summary>Connection to its client port; survives restarts.</summary>
-    public RpcChannel Channel { get; }
+    internal RpcChannel Channel { get; }
 
     /// <summary>Its id; known once it has answered <see cref="StatusAsync"/>.</summary>
     public ulong Id { get; private set; }

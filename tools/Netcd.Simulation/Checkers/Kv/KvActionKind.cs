@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers.Kv;
 
 /// <summary>What to do with one key.</summary>
-public enum KvActionKind
+internal enum KvActionKind
 {
     /// <summary>Read it.</summary>
     Get,

@@ -5,7 +5,7 @@ namespace Netcd.Simulation.Checkers.Kv;
 /// <param name="Target">What is compared.</param>
 /// <param name="Number">The expected mod revision or version.</param>
 /// <param name="Value">The expected value.</param>
-public readonly record struct KvCompare(string Key, KvCompareTarget Target, long Number = 0, string Value = "")
+internal readonly record struct KvCompare(string Key, KvCompareTarget Target, long Number = 0, string Value = "")
 {
     /// <inheritdoc/>
     public override string ToString() => Target == KvCompareTarget.Value ? $"{Key}=={Value}" : $"{Target}({Key})=={Number}";

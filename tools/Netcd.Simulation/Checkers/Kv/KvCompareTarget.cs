@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers.Kv;
 
 /// <summary>What a compare looks at.</summary>
-public enum KvCompareTarget
+internal enum KvCompareTarget
 {
     /// <summary>The value; an absent key never equals any.</summary>
     Value,

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers.Kv;
 
 /// <summary>Checks histories of key requests for linearizability.</summary>
-public static class KvLinearizability
+internal static class KvLinearizability
 {
     /// <summary>
     /// Splits the history into sets of keys that no request connects and checks each alone. Returns the first violation, else the first

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers.Kv;
 
 /// <summary>The whole history of a key space, from which each revision's state can be told. Immutable.</summary>
-public sealed class KvLog
+internal sealed class KvLog
 {
     private readonly Dictionary<string, List<KvEvent>> _keys = new(StringComparer.Ordinal);
 

@@ -4,7 +4,7 @@ namespace Netcd.Simulation.Checkers.Kv;
 /// Judges answers by the store's own log: cheaper than a search and exact, because each answer names its revision. Each check returns what
 /// is wrong, in words; nothing when all is well.
 /// </summary>
-public static class KvLogCheck
+internal static class KvLogCheck
 {
     /// <summary>Each answer, of linearizable and serializable calls alike, is what the log says about its revision; its writes are in the log.</summary>
     public static IEnumerable<string> Answers(KvLog log, IEnumerable<Operation<KvRequest, KvAnswer>> history)

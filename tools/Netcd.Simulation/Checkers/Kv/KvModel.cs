@@ -4,7 +4,7 @@ namespace Netcd.Simulation.Checkers.Kv;
 /// etcd's key space as a sequential object. Checks values, mod revisions, versions, outcomes of conditions, numbers of deleted keys, and
 /// that revisions of writes go up in the order of the writes. Compaction, leases and historical reads are not part of it.
 /// </summary>
-public sealed class KvModel : IModel<KvState, KvRequest, KvAnswer>
+internal sealed class KvModel : IModel<KvState, KvRequest, KvAnswer>
 {
     /// <inheritdoc/>
     public KvState Initial => KvState.Empty;

@@ -4,7 +4,7 @@ namespace Netcd.Simulation.Checkers.Kv;
 /// <param name="Compares">Conditions; none hold always.</param>
 /// <param name="Success">Steps when all conditions hold. No key is written twice.</param>
 /// <param name="Failure">Steps otherwise.</param>
-public sealed record KvRequest(IReadOnlyList<KvCompare> Compares, IReadOnlyList<KvAction> Success, IReadOnlyList<KvAction> Failure)
+internal sealed record KvRequest(IReadOnlyList<KvCompare> Compares, IReadOnlyList<KvAction> Success, IReadOnlyList<KvAction> Failure)
 {
     /// <summary>All keys it names.</summary>
     public IEnumerable<string> Keys =>

@@ -6,7 +6,7 @@ namespace Netcd.Simulation.Checkers.Kv;
 /// A part of the key space. A write without an answer happened at a revision that is not known yet: its keys carry the negated lower
 /// bound as mod revision until a read tells.
 /// </summary>
-public sealed class KvState : IEquatable<KvState>
+internal sealed class KvState : IEquatable<KvState>
 {
     /// <summary>No keys.</summary>
     public static readonly KvState Empty = new([], 1);

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Checkers.Kv;
 
 /// <summary>etcd's promises to watchers: ordered, unique, reliable (no gap), atomic, bookmarkable.</summary>
-public static class KvWatchCheck
+internal static class KvWatchCheck
 {
     /// <summary>What is wrong with a watch, in words; null when all is well.</summary>
     /// <param name="log">What happened.</param>
