@@ -1,6 +1,6 @@
 using BenchmarkDotNet.Attributes;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 
 namespace Netcd.Micro.Bench;
 

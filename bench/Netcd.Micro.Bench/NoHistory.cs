@@ -1,5 +1,5 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 
 namespace Netcd.Micro.Bench;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Micro.Bench;

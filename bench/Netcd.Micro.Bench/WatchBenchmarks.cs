@@ -1,8 +1,8 @@
 using BenchmarkDotNet.Attributes;
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;

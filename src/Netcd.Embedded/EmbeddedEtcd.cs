@@ -1,10 +1,10 @@
 using Netcd.Client;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Startup;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using EndPoints = Netcd.Network.Settings.EndPoints;
-using HostedMember = Netcd.Server.Lifetime.HostedMember;
 
 namespace Netcd.Embedded;
 

@@ -1,7 +1,6 @@
+using Netcd.Core.State.Membership;
 using Netcd.Server.Hosting;
-using EtcdUrlList = Netcd.Network.Settings.EtcdUrlList;
-using InitialCluster = Netcd.Core.Membership.InitialCluster;
-using OptionsCheck = Netcd.Network.Settings.OptionsCheck;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Embedded;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Netcd.Core.Consensus;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Consensus;
 using Netcd.Raft;
 
 namespace Netcd.Testing;

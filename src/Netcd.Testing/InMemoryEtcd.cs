@@ -1,7 +1,8 @@
 using Netcd.Client;
-using Netcd.Core.Leases;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Membership;
 using Netcd.Embedded;
 using Netcd.Protocol.Errors;
 using Netcd.Server.Hosting;

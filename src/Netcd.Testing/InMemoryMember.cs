@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Client;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Rpc;
 using Netcd.Server.Hosting;
 using Netcd.Server.Startup.Parts;

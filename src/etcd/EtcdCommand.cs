@@ -6,9 +6,10 @@ using Netcd.Etcd.Heap;
 using Netcd.Etcd.Init;
 using Netcd.Etcd.Proxies;
 using Netcd.Etcd.Terminal;
-using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
+using Netcd.Server.Startup;
+using Netcd.Server.Startup.Process;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 

@@ -1,11 +1,9 @@
 using Netcd.Server.Hosting;
-using Netcd.Server.Lifetime;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Startup;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using HostedMember = Netcd.Server.Lifetime.HostedMember;
-using IMember = Netcd.Network.Startup.IMember;
-using IMemberFactory = Netcd.Server.Lifetime.IMemberFactory;
 
 namespace Netcd.Etcd;
 

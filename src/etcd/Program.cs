@@ -7,8 +7,8 @@ using Netcd.Etcd;
 using Netcd.Etcd.Heap;
 using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
-using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
+using Netcd.Server.Startup.Process;
 using Netcd.Server.World;
 
 InheritedState.Normalize();

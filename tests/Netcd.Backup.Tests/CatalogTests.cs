@@ -1,7 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Restoring;
 using Netcd.Backup.Stores;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Backup.Tests;

@@ -5,8 +5,8 @@ using Netcd.Backup.Format;
 using Netcd.Backup.Recording;
 using Netcd.Backup.Restoring;
 using Netcd.Backup.Stores;
-using Netcd.Core.Backend;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Mvcc;
 using Netcd.Storage.Disk.Memory;
 

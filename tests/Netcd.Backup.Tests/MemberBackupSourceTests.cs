@@ -1,7 +1,7 @@
 using Netcd.Backup.Recording;
 using Netcd.Backup.Stores;
-using Netcd.Core.Backend;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
+using Netcd.Core.State.Backend;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Memory;
 

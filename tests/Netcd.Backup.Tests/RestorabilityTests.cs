@@ -4,7 +4,7 @@ using Netcd.Backup.Format;
 using Netcd.Backup.Recording;
 using Netcd.Backup.Restoring;
 using Netcd.Backup.Stores;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
 

@@ -53,7 +53,7 @@ public sealed partial class LayerTests
         string? DirectoryOf(TypeReference type) => directories.GetValueOrDefault(type.FullName.Split('`')[0]);
         string[] cycles = DependencyGraph.Cycles(Product.Types.Where(static type => !IsFormerName(type)), DirectoryOf);
 
-        Assert.Contains(Product.Types, type => DirectoryOf(type) == "Netcd.Core/Versions");
+        Assert.Contains(Product.Types, type => DirectoryOf(type) == "Netcd.Core/Runtime/Versions");
         Assert.True(cycles.Length == 0, "These directories depend on each other:\n" + string.Join('\n', cycles));
     }
 

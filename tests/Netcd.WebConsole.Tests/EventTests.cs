@@ -2,13 +2,13 @@ using System.Text;
 using Netcd.Client;
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sampling;
+using Netcd.Diagnosis.Sources;
 using Netcd.Processes;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Testing;
 using Netcd.TestSupport;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.WebConsole.Tests;
 

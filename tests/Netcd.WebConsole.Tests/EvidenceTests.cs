@@ -3,9 +3,9 @@ using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Risks;
 using Netcd.Diagnosis.Sampling;
 using Netcd.Diagnosis.Sharing;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.WebConsole.Tests;
 

@@ -8,13 +8,13 @@ using Netcd.Diagnosis.Checks;
 using Netcd.Diagnosis.Risks;
 using Netcd.Diagnosis.Sampling;
 using Netcd.Diagnosis.Sharing;
+using Netcd.Diagnosis.Sources;
 using Netcd.Processes;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Testing;
 using Netcd.TestSupport;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.WebConsole.Tests;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Netcd.Backup.Stores;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
 namespace Netcd.Backup.Catalog;
 

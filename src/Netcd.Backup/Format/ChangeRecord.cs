@@ -1,5 +1,5 @@
 using System.Buffers;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Netcd.Backup.Format;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
 namespace Netcd.Backup.Format;
 

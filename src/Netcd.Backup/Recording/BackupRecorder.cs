@@ -1,7 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;

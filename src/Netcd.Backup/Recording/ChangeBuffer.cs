@@ -1,6 +1,6 @@
 using System.Buffers;
 using Netcd.Backup.Format;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
 namespace Netcd.Backup.Recording;
 

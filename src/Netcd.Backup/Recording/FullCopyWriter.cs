@@ -1,5 +1,5 @@
 using Netcd.Backup.Catalog;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Recording;

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
-using Netcd.Core.LocalMember;
-using Netcd.Core.World;
+using Netcd.Core.Host;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 

@@ -1,8 +1,8 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Restoring;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;

@@ -1,5 +1,5 @@
 using Netcd.Backup.Format;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Recording;

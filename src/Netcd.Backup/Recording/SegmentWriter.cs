@@ -1,5 +1,5 @@
 using Netcd.Backup.Catalog;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 
 namespace Netcd.Backup.Recording;
 

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;

@@ -1,7 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Recording;

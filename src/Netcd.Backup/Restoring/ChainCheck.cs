@@ -1,5 +1,5 @@
 using Netcd.Backup.Catalog;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 

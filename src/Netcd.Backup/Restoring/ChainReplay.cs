@@ -1,7 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
-using Netcd.Core.Backend;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.Backend;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;

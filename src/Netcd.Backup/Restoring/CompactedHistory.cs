@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Storage.Bolt;
 

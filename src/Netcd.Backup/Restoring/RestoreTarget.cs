@@ -1,6 +1,6 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 
 namespace Netcd.Backup.Restoring;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Netcd.Server.Native;
+using Netcd.Primitives.Native;
 
 namespace Netcd.CommandLine.Commands;
 

@@ -1,5 +1,5 @@
 using Netcd.CommandLine.Flags;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 
 namespace Netcd.CommandLine.Offline;
 

@@ -4,7 +4,7 @@ using Netcd.Backup.Restoring;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 
 namespace Netcd.CommandLine.Offline;
 

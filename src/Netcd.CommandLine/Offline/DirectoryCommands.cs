@@ -1,6 +1,6 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Local;
 
 namespace Netcd.CommandLine.Offline;

@@ -1,6 +1,6 @@
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Local;
 
 namespace Netcd.CommandLine.Offline;

@@ -1,6 +1,6 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 
 namespace Netcd.CommandLine.Offline;
 

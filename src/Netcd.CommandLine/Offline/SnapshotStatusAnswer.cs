@@ -1,8 +1,8 @@
 using System.Globalization;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
+using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
-using Netcd.Offline;
 
 namespace Netcd.CommandLine.Offline;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using Netcd.Core.World;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Disk;
 
 namespace Netcd.CommandLine.Offline;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Netcd.Server.Native;
+using Netcd.Primitives.Native;
 
 namespace Netcd.CommandLine.Startup;
 

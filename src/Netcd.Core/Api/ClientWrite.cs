@@ -1,7 +1,7 @@
-using Netcd.Core.Auth;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.Api;

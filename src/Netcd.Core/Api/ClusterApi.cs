@@ -1,17 +1,18 @@
 using System.Collections.Immutable;
-using Netcd.Core.Auth;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Core.Api;
 

@@ -1,6 +1,6 @@
-using Netcd.Core.Consensus;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Watch;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Watch;
 
 namespace Netcd.Core.Api;
 

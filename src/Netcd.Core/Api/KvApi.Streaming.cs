@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;

@@ -1,12 +1,12 @@
 using System.Buffers;
-using Netcd.Core.Auth;
-using Netcd.Core.Consensus;
-using Netcd.Core.Leases;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 

@@ -1,8 +1,8 @@
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 

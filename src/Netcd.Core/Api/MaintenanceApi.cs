@@ -1,16 +1,17 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
-using Netcd.Core.Alarms;
-using Netcd.Core.Apply;
-using Netcd.Core.Auth;
-using Netcd.Core.Backend;
-using Netcd.Core.Consensus;
-using Netcd.Core.Maintenance;
 using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -98,7 +99,7 @@ internal sealed class MaintenanceApi(
             response.DbSizeQuota = quota.LimitBytes;
         }
 
-        Membership.DowngradeInfo downgrade = membership.View.Downgrade;
+        Runtime.Versions.DowngradeInfo downgrade = membership.View.Downgrade;
         if (membership.Release.HasStorageVersion || downgrade.Enabled)
         {
             response.DowngradeInfo = new() { Enabled = downgrade.Enabled, TargetVersion = downgrade.TargetVersion };

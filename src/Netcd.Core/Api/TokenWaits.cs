@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Netcd.Core.Consensus;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.World;
 
 namespace Netcd.Core.Api;
 

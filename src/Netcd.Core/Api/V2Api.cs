@@ -1,10 +1,11 @@
-using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Api;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Netcd.Core.Auth;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Watch;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

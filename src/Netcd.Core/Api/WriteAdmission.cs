@@ -1,9 +1,9 @@
-using Netcd.Core.Auth;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Proposals;
-using Netcd.Core.Quotas;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Quotas;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 

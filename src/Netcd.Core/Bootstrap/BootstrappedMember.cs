@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Netcd.Core.Backend;
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Bootstrap;

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Core.V2;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Storage.Wal;
 
 namespace Netcd.Core.Bootstrap;

@@ -1,5 +1,5 @@
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;

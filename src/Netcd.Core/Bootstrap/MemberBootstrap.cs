@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Wal;

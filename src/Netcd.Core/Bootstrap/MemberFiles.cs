@@ -1,7 +1,8 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;

@@ -1,6 +1,7 @@
-using Netcd.Core.Auth;
-using Netcd.Core.Auth.Passwords;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Auth.Passwords;
+using Netcd.Core.State.Membership;
 
 namespace Netcd.Core.Bootstrap;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Storage;
 
 namespace Netcd.Core.Bootstrap;

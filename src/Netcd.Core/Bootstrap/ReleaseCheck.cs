@@ -1,5 +1,7 @@
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Membership;
 using Netcd.Raft;

@@ -1,4 +1,4 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;

@@ -1,7 +1,7 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.V2;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Storage;

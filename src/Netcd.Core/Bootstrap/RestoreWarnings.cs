@@ -1,4 +1,4 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Logging;
 

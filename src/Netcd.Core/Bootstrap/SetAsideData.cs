@@ -1,4 +1,4 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;

@@ -1,6 +1,6 @@
 using Netcd.Core.Bootstrap.Legacy;
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage;
 using Netcd.Storage.Disk;

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Codec;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;

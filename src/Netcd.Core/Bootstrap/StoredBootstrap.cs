@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives.Checksums;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;

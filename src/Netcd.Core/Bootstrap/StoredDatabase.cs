@@ -1,6 +1,7 @@
 using System.Text;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Core.Bootstrap;

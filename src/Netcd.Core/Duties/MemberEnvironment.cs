@@ -1,11 +1,11 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Peers;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties;
 
 /// <summary>What a member is built from and what surrounds it.</summary>
 /// <param name="Options">What shapes it.</param>

@@ -1,9 +1,11 @@
-using Netcd.Core.Consensus;
-using Netcd.Core.Integrity;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Peers;
+using Netcd.Core.Duties;
+using Netcd.Core.Duties.Integrity;
+using Netcd.Core.Duties.Recovery;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.Lifecycle;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <summary>Builds and runs the parts that compare this member's fingerprint with those of the others.</summary>
 internal sealed class AgreementParts

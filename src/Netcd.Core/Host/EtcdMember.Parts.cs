@@ -1,17 +1,17 @@
-using Netcd.Core.Apply;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Integrity;
-using Netcd.Core.Maintenance;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.Proposals;
-using Netcd.Core.World;
+using Netcd.Core.Duties.Integrity;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <content>Parts that need much of the rest.</content>
 internal sealed partial class EtcdMember

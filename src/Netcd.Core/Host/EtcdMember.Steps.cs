@@ -1,22 +1,27 @@
 using System.Diagnostics.CodeAnalysis;
-using Netcd.Core.Alarms;
 using Netcd.Core.Api;
-using Netcd.Core.Apply;
-using Netcd.Core.Auth;
-using Netcd.Core.Consensus;
-using Netcd.Core.Integrity;
-using Netcd.Core.Leases;
-using Netcd.Core.Maintenance;
-using Netcd.Core.Maintenance.AutoCompaction;
+using Netcd.Core.Duties.Integrity;
+using Netcd.Core.Duties.Leader;
+using Netcd.Core.Duties.Recovery;
+using Netcd.Core.Duties.Space;
+using Netcd.Core.Duties.Space.AutoCompaction;
+using Netcd.Core.Duties.Versions;
 using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <content>The steps of the constructor. Each uses only the parts that earlier steps have built.</content>
 internal sealed partial class EtcdMember

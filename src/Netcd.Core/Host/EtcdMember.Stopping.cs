@@ -1,8 +1,8 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <content>Stops the member's parts and closes its files.</content>
 internal sealed partial class EtcdMember

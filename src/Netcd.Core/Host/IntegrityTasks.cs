@@ -1,15 +1,16 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Integrity;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Maintenance;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Proposals;
-using Netcd.Core.World;
+using Netcd.Core.Duties;
+using Netcd.Core.Duties.Integrity;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Mvcc;
 using Netcd.Storage;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <summary>Builds and runs the parts of a member that find and repair damaged data.</summary>
 internal sealed class IntegrityTasks

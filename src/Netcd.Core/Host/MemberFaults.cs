@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <summary>Keeps the first failure of a member, which can come before the member exists. Thread-safe.</summary>
 internal sealed class MemberFaults

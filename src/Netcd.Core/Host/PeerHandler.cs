@@ -1,21 +1,23 @@
 using System.Collections.Immutable;
 using Netcd.Core.Api;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Integrity;
-using Netcd.Core.Maintenance;
+using Netcd.Core.Duties.Integrity;
+using Netcd.Core.Duties.Recovery;
 using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Storage.Snapshots;
 using Netcd.Telemetry.Logging;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <summary>Serves the other members: hands their messages to raft and answers their questions. Thread-safe.</summary>
 internal sealed class PeerHandler(MemberOptions options, ClusterMembership membership, RaftLoop raft, MvccStore store, SnapshotDirectory snapshots, IWorld world, ILog log) : IPeerHandler

@@ -1,10 +1,10 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <summary>How a member configures raft.</summary>
 internal static class RaftSettings

@@ -1,12 +1,13 @@
-using Netcd.Core.Apply;
-using Netcd.Core.Auth;
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.Auth.Tokens;
-using Netcd.Core.Consensus;
-using Netcd.Core.Integrity;
-using Netcd.Core.Requests;
+using Netcd.Core.Duties;
+using Netcd.Core.Duties.Integrity;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Auth.Passwords;
+using Netcd.Core.State.Auth.Tokens;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <summary>The parts of a member that need no other part, and that several steps of its construction use.</summary>
 internal sealed class SharedParts

@@ -1,12 +1,13 @@
 using Netcd.Core.Api;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Leases;
+using Netcd.Core.Duties;
 using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Watch;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Watch;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Host;
 
 /// <summary>Creates a member's leases, keys and watches from its settings.</summary>
 internal sealed class StoreFactory(MemberEnvironment environment)

@@ -2,8 +2,8 @@ using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sampling;
+using Netcd.Diagnosis.Sources;
 using Netcd.Rpc.Certificates;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Risks;
 

@@ -1,7 +1,7 @@
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sampling;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Rpc;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Risks;
 

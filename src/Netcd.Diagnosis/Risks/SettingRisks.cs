@@ -1,6 +1,6 @@
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sampling;
-using Netcd.WebConsole.Cluster;
+using Netcd.Diagnosis.Sources;
 
 namespace Netcd.Diagnosis.Risks;
 

@@ -1,5 +1,5 @@
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Rpc;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Sampling;
 

@@ -1,6 +1,6 @@
 using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Rpc;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Sampling;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Sampling;
 

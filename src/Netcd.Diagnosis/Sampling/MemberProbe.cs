@@ -1,7 +1,7 @@
 using Netcd.Client;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Sampling;
 

@@ -1,5 +1,5 @@
 using Netcd.Diagnosis.Answers;
-using Netcd.WebConsole.Cluster;
+using Netcd.Diagnosis.Sources;
 
 namespace Netcd.Diagnosis.Sampling;
 

@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Connection;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Diagnosis.Sharing;
 

@@ -1,4 +1,4 @@
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>What a member's metrics say about the comparison of its fingerprint with those of the others.</summary>
 /// <param name="IsRefusing">Whether it refuses requests for keys.</param>

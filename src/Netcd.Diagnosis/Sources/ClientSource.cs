@@ -6,7 +6,7 @@ using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Repeat = Netcd.Client.Connection.Repeat;
 
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>Members as a client of the cluster finds them: asked for with its rights, reached at their client URLs.</summary>
 /// <param name="client">The client.</param>

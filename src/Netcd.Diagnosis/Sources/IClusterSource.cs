@@ -1,7 +1,7 @@
 using Netcd.Client;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>Finds the members of the cluster that a console shows. Thread-safe.</summary>
 internal interface IClusterSource

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Sharing;
 
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>Reads the status and the metrics of a netcd member by its ID instead of its address. Thread-safe.</summary>
 internal interface IMemberInspector

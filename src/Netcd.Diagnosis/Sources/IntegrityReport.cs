@@ -1,4 +1,4 @@
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>What a member's metrics say about its scrubs and about damaged data.</summary>
 /// <param name="Progress">The part of the database that the running scrub has verified, or else 1.</param>

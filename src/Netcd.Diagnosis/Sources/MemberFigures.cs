@@ -1,8 +1,8 @@
 using System.Globalization;
 using Netcd.Protocol.Rpc;
-using static Netcd.WebConsole.Cluster.MetricsPage;
+using static Netcd.Diagnosis.Sources.MetricsPage;
 
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>What the metrics page of a member tells; null where it does not. Counters begin at the member's start.</summary>
 internal sealed record MemberFigures

@@ -5,7 +5,7 @@ using System.Text;
 using Netcd.Client;
 using Netcd.Rpc.Connections;
 
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>The metrics page of a server, and what its delivery told.</summary>
 /// <param name="text">The page in UTF-8.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>What a member's metrics say about its failing peer connections.</summary>
 /// <param name="Errors">The last error for each peer that it cannot connect to, with the hexadecimal ID.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>What a member's metrics say about its key-value requests since it started.</summary>
 /// <param name="Errors">The number of failed requests, or null if it is not reported.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.WebConsole.Cluster;
+namespace Netcd.Diagnosis.Sources;
 
 /// <summary>What a member's metrics say about its settings.</summary>
 internal sealed record SettingsReport

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Server.Native;
+namespace Netcd.Primitives.Native;
 
 /// <summary>
 /// Counts the entries of a directory on Linux. .NET's enumeration follows each symbolic link to learn its type, which

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Netcd.Server.Native;
+namespace Netcd.Primitives.Native;
 
 /// <summary>The C library.</summary>
 internal static class LibC

@@ -1,4 +1,4 @@
-namespace Netcd.Server.Native;
+namespace Netcd.Primitives.Native;
 
 /// <summary>Signal numbers.</summary>
 internal static class SignalNumbers

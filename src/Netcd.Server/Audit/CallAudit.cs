@@ -4,7 +4,7 @@ using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
-using Netcd.Server.Grpc;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Audit;
 

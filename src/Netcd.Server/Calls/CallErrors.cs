@@ -4,7 +4,7 @@ using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Calls;
 
 /// <summary>Ends calls with errors of the API, by the code that their callers know them by. Thread-safe.</summary>
 /// <param name="release">What this member stands for.</param>

@@ -3,13 +3,13 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
-using Netcd.Network.Tls;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Server;
+using Netcd.Server.Tls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Calls;
 
 /// <summary>Finds what a call shows of its caller: a token, else the name in the client's certificate. Thread-safe.</summary>
 /// <param name="auth">Knows tokens.</param>

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Rpc.Calls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Calls;
 
 /// <summary>Where a call comes from, also when the JSON gateway makes it for somebody else.</summary>
 internal static class ClientAddress

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Netcd.Rpc.Calls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Calls;
 
 /// <summary>Tells a gRPC call how long its JSON request waited in queues before the call began.</summary>
 internal static class GatewayWait

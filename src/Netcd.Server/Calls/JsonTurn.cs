@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Security.Cryptography;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Calls;
 
 /// <summary>The turn in which a large range is sent to the JSON gateway and converted. Thread-safe.</summary>
 /// <remarks>

@@ -1,18 +1,18 @@
-using Netcd.Classic.Modules;
-using Netcd.Classic.Statistics;
-using Netcd.Classic.Timers;
-using Netcd.Classic.V1;
-using Netcd.Classic.V2;
 using Netcd.Core.Api;
-using Netcd.Core.Scheduling;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.Modules;
+using Netcd.Server.Classic.Timers;
+using Netcd.Server.Classic.V1;
+using Netcd.Server.Classic.V2;
 using Netcd.Server.Hosting;
+using Netcd.Server.Http;
+using Netcd.Server.Statistics;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic;
+namespace Netcd.Server.Classic;
 
 /// <summary>The v1 and v2 APIs as a whole: finds the handler of a path; what none serves gets 404.</summary>
 internal sealed class ClassicApi : IHttpHandler

@@ -1,6 +1,6 @@
 using Netcd.Core.Bootstrap;
 
-namespace Netcd.Network.Discovery;
+namespace Netcd.Server.Discovery;
 
 /// <summary>etcd's words for what a discovery service may answer.</summary>
 internal static class DiscoveryErrors

@@ -1,9 +1,9 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Core.State.Membership;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
-using InitialCluster = Netcd.Core.Membership.InitialCluster;
 
-namespace Netcd.Network.Discovery;
+namespace Netcd.Server.Discovery;
 
 /// <summary>Finds the initial members through DNS or a discovery service, if the settings ask for that.</summary>
 internal static class InitialClusterSource

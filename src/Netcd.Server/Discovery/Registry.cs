@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.Core.Bootstrap;
 
-namespace Netcd.Network.Discovery;
+namespace Netcd.Server.Discovery;
 
 /// <summary>What is registered under a discovery token: the wanted size, and the members in the order of their registration. Pure.</summary>
 /// <param name="Size">How many members the cluster shall have.</param>

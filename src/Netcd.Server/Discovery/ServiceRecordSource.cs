@@ -5,7 +5,7 @@ using Netcd.Rpc.Names;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Discovery;
+namespace Netcd.Server.Discovery;
 
 /// <summary><c>--discovery-srv DOMAIN</c>: the founders as DNS SRV records name them. The record of this member's own address gets its name, the others are numbered.</summary>
 /// <param name="find">Looks up the <c>host:port</c> targets of a service in a domain.</param>

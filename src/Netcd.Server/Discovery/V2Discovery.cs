@@ -1,12 +1,12 @@
 using System.Net;
 using System.Text.Json;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Discovery;
+namespace Netcd.Server.Discovery;
 
 /// <summary>
 /// <c>--discovery URL</c>: the URL is a directory of a v2 key space, such as <c>http://host:2379/v2/keys/TOKEN</c>. The wanted size

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Netcd.Network.Discovery;
+namespace Netcd.Server.Discovery;
 
 /// <summary>One answer of a v2 key space: a node with its children, or an error code.</summary>
 internal sealed class V2DiscoveryResponse : IDisposable

@@ -1,15 +1,14 @@
 using Netcd.Client;
 using Netcd.Client.Kv;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
-using InitialCluster = Netcd.Core.Membership.InitialCluster;
-using MemberIds = Netcd.Core.Membership.MemberIds;
 
-namespace Netcd.Network.Discovery;
+namespace Netcd.Server.Discovery;
 
 /// <summary><c>--discovery-token</c> and <c>--discovery-endpoints</c>: the founders register below <c>/_etcd/registry/TOKEN</c> of another v3 cluster.</summary>
 internal sealed class V3Discovery(DiscoveryV3Options options, ILog log, TimeProvider clock) : IClusterDiscovery

@@ -1,13 +1,13 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Netcd.Core.Alarms;
-using Netcd.Core.Consensus;
-using Netcd.Core.Integrity;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Membership;
+using Netcd.Core.Duties.Integrity;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Membership;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Sharing;
 using Netcd.Telemetry.Metrics;
-using Netcd.WebConsole.Cluster;
 using AlarmType = Netcd.Protocol.Rpc.AlarmType;
 
 namespace Netcd.Server.Events;

@@ -1,4 +1,4 @@
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 

@@ -1,5 +1,5 @@
 using Google.Protobuf.Reflection;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 
 namespace Netcd.Server.Gateway;

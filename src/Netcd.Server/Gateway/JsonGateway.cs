@@ -1,11 +1,12 @@
 using System.Buffers;
 using Microsoft.Extensions.Primitives;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Wire;
-using Netcd.Server.Grpc;
+using Netcd.Server.Calls;
+using Netcd.Server.Limits;
 using Netcd.Server.Uploads;
 
 namespace Netcd.Server.Gateway;

@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
 using Google.Protobuf.Reflection;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Client;
-using Netcd.Server.Grpc;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Gateway;
 

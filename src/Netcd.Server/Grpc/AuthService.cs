@@ -1,14 +1,15 @@
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Grpc;
 

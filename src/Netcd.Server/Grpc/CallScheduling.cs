@@ -1,11 +1,12 @@
 using System.Net;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 using Netcd.Server.Uploads;
 
 namespace Netcd.Server.Grpc;

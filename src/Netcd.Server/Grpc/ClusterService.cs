@@ -1,6 +1,7 @@
 using Netcd.Core.Api;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Grpc;
 

@@ -1,10 +1,11 @@
 using System.Buffers;
 using Netcd.Core.Api;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Grpc;
 

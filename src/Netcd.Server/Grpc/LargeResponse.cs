@@ -1,6 +1,6 @@
 using System.Buffers;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;

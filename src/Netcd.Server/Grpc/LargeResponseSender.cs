@@ -1,12 +1,13 @@
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Limits;
 using Netcd.Storage;
 
 namespace Netcd.Server.Grpc;

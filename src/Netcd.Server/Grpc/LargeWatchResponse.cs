@@ -1,5 +1,5 @@
 using System.Buffers;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Rpc.Calls;
 
 namespace Netcd.Server.Grpc;

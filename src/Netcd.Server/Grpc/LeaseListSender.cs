@@ -1,8 +1,8 @@
 using Google.Protobuf;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Calls;
 

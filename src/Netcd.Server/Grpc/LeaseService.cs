@@ -1,9 +1,10 @@
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Grpc;
 

@@ -1,11 +1,12 @@
 using System.Buffers;
 using Netcd.Core.Api;
-using Netcd.Core.Backend;
-using Netcd.Core.Requests;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 

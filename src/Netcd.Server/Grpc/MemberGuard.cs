@@ -1,8 +1,10 @@
 using Netcd.Core.Api;
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
+using Netcd.Server.Calls;
+using Netcd.Server.Refusals;
 
 namespace Netcd.Server.Grpc;
 

@@ -1,5 +1,5 @@
 using System.Threading.Tasks.Sources;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
 using Netcd.Rpc.Calls;
 
 namespace Netcd.Server.Grpc;

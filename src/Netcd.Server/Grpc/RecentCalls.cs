@@ -1,6 +1,7 @@
 using Netcd.Core.Api;
 using Netcd.Protocol.Codec;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Server.Grpc;

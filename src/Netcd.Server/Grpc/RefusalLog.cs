@@ -2,6 +2,8 @@ using System.Text;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
+using Netcd.Server.Limits;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Grpc;
@@ -44,7 +46,7 @@ internal sealed class RefusalLog(CallerAuthenticator callers, TimeProvider clock
             log.Warn("refused a request",
             [
                 ("user", user ?? ""), ("remote", remote), ("method", call.Path),
-                ("prefix", Core.Scheduling.Flow.PrefixOf(key)),
+                ("prefix", Core.Runtime.Scheduling.Flow.PrefixOf(key)),
                 ("key", Encoding.UTF8.GetString(key[..Math.Min(key.Length, MaxKeyBytes)])), ("error", error),
             ]);
         }

@@ -1,14 +1,15 @@
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Quotas;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Quotas;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Grpc;
 

@@ -1,5 +1,6 @@
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Grpc;

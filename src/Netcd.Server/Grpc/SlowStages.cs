@@ -1,6 +1,7 @@
-using Netcd.Core.Apply;
-using Netcd.Core.Consensus;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Consensus;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Metrics;
 

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Network.Peers;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Grpc;

@@ -1,4 +1,4 @@
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 
 namespace Netcd.Server.Grpc;
 

@@ -1,9 +1,10 @@
 using Netcd.Core.Api;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 using Netcd.Telemetry.Failpoints;
 
 namespace Netcd.Server.Grpc;

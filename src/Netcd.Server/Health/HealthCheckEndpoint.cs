@@ -1,7 +1,7 @@
 using System.Text;
-using Netcd.Network.Http;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 

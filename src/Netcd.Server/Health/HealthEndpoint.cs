@@ -1,4 +1,4 @@
-using Netcd.Core.Alarms;
+using Netcd.Core.State.Alarms;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Http;
 using Netcd.Telemetry.Logging;

@@ -1,6 +1,6 @@
-using Netcd.Network.Http;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Health;

@@ -1,4 +1,4 @@
-using Netcd.Core.Alarms;
+using Netcd.Core.State.Alarms;
 
 namespace Netcd.Server.Health;
 

@@ -1,5 +1,5 @@
-using Netcd.Core.Alarms;
 using Netcd.Core.Api;
+using Netcd.Core.State.Alarms;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Server.Health;

@@ -1,11 +1,11 @@
 using System.Collections.Frozen;
-using Netcd.Network.Tls;
 using Netcd.Rpc.Http;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
-using EtcdUrlList = Netcd.Network.Settings.EtcdUrlList;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>The rules of the client port for browsers: accepted host names (against DNS rebinding), allowed origins, answers to OPTIONS.</summary>
 /// <param name="options">The rules.</param>

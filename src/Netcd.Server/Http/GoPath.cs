@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>Paths of requests with the rules of Go's HTTP router. Pure.</summary>
 internal static class GoPath

@@ -1,6 +1,6 @@
 using Netcd.Rpc.Http;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>Answers the requests below some path.</summary>
 internal interface IPathHandler

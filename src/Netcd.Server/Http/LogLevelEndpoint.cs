@@ -1,7 +1,6 @@
 using System.Text.Json;
-using Netcd.Network.Http;
-using Netcd.Rpc.Http;
 using Netcd.Primitives.GoText;
+using Netcd.Rpc.Http;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Http;

@@ -3,7 +3,7 @@ using System.IO.Compression;
 using Netcd.Rpc.Http;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>/metrics.</summary>
 internal sealed class MetricsEndpoint : IHttpHandler

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using Netcd.Rpc.Http;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>Finds the endpoint of a path. Other paths go to the fallback; without one they get 404, or are sent to their clean form.</summary>
 /// <param name="endpoints">An endpoint for each path; a path that ends in <c>/</c> stands for all below it, too, and is where the path without the slash is sent.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>Percent-encoding of URLs and forms. Pure.</summary>
 internal static class PercentText

@@ -1,6 +1,6 @@
 using Netcd.Rpc.Http;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>Plain text answers as Go's HTTP library gives them.</summary>
 internal static class PlainResponses

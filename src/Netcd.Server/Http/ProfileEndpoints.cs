@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Netcd.Network.Http;
 using Netcd.Rpc.Http;
 using Netcd.Server.Discovery;
 

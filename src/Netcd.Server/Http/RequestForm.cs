@@ -2,13 +2,13 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.Extensions.Primitives;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
 using Netcd.Server.Uploads;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>
 /// Parameters of a request with the rules of Go's <c>ParseForm</c>: those of a form body come first, then those of the query; only

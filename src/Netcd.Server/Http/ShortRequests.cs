@@ -1,6 +1,6 @@
 using Netcd.Rpc.Http;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>Which requests are answered within microseconds as a rule, so that no other thread needs to be woken for them. Pure.</summary>
 internal static class ShortRequests

@@ -1,9 +1,8 @@
 using System.Globalization;
-using Netcd.Network.Http;
+using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
 using Netcd.Server.Discovery;
 using Netcd.Server.Metrics;
-using Netcd.Primitives.GoText;
 
 namespace Netcd.Server.Http;
 

@@ -1,7 +1,7 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Rpc.Http;
 
-namespace Netcd.Network.Http;
+namespace Netcd.Server.Http;
 
 /// <summary>/version.</summary>
 /// <param name="versions">What there is to say; null while the server does not know yet which cluster it belongs to.</param>

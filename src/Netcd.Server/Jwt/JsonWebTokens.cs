@@ -4,7 +4,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Netcd.Core.Auth;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
 namespace Netcd.Server.Kubernetes;
 

@@ -1,6 +1,6 @@
-using Netcd.Core.LocalMember;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 

@@ -1,7 +1,7 @@
+using Netcd.Primitives.Native;
 using Netcd.Server.Hosting;
-using Netcd.Server.Native;
 
-namespace Netcd.Network.Startup;
+namespace Netcd.Server.Lifecycle;
 
 /// <summary>Names the remedy if the server cannot write the data directory, as is common in containers.</summary>
 internal static class DataDirAccess

@@ -2,7 +2,7 @@ using Netcd.Primitives.GoText;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Startup;
+namespace Netcd.Server.Lifecycle;
 
 /// <summary>Inspects the data directory before a member opens it.</summary>
 internal static class DataDirCheck

@@ -1,6 +1,6 @@
 using Netcd.Server.Hosting;
 
-namespace Netcd.Network.Startup;
+namespace Netcd.Server.Lifecycle;
 
 /// <summary>A server that a process can start and stop.</summary>
 internal interface IMember

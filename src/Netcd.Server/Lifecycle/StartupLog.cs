@@ -1,17 +1,14 @@
 using Netcd.Core.Api;
-using Netcd.Network.Settings;
+using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 using Netcd.Telemetry.Logging;
-using BuildInfo = Netcd.Network.Settings.BuildInfo;
-using EndPoints = Netcd.Network.Settings.EndPoints;
-using InitialCluster = Netcd.Core.Membership.InitialCluster;
-using MemberIds = Netcd.Core.Membership.MemberIds;
-using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
 
-namespace Netcd.Network.Startup;
+namespace Netcd.Server.Lifecycle;
 
 /// <summary>Writes the startup and shutdown messages. Tools wait for them, so they match those of etcd 3.5.</summary>
 internal static class StartupLog

@@ -1,7 +1,7 @@
 using Netcd.Rpc.Calls;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Limits;
 
 /// <summary>Bounds the bytes of requests that are being served and of large ranges that are being sent. Small and large ones cannot crowd each other out. Thread-safe.</summary>
 internal sealed class InflightLimiter : RpcInterceptor

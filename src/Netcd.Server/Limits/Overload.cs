@@ -4,7 +4,7 @@ using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Limits;
 
 /// <summary>What the limits on clients have in common: which calls they apply to, and how one is refused.</summary>
 internal static class Overload

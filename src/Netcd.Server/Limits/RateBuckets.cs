@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Limits;
 
 /// <summary>A token bucket for each client, kept as the time at which its debt is paid. Clients without debt take no memory. Thread-safe.</summary>
 /// <param name="perSecond">Units that each client gets in a second.</param>

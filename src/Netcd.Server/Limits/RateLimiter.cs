@@ -1,10 +1,11 @@
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Limits;
 
 /// <summary>
 /// Limits the requests of each user and each connection. A call over the limit waits for its turn, and is refused when that is more than a second away.

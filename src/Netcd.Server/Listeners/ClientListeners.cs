@@ -1,14 +1,14 @@
-using Netcd.Network.Http;
-using Netcd.Network.Startup;
-using Netcd.Network.Tls;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
+using Netcd.Server.Http;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
-using EndPoints = Netcd.Network.Settings.EndPoints;
 
-namespace Netcd.Network.Listeners;
+namespace Netcd.Server.Listeners;
 
 /// <summary>The listeners for clients: gRPC, HTTP and metrics URLs share one TLS setting.</summary>
 internal sealed class ClientListeners(EtcdOptions options, TlsEndpoint? tls, ILog log)

@@ -1,12 +1,12 @@
-using Netcd.Network.Tls;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
-using EndPoints = Netcd.Network.Settings.EndPoints;
 
-namespace Netcd.Network.Listeners;
+namespace Netcd.Server.Listeners;
 
 /// <summary>The listeners for other members.</summary>
 internal static class PeerListeners

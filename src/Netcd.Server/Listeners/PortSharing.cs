@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Netcd.Server.Hosting;
 
-namespace Netcd.Network.Listeners;
+namespace Netcd.Server.Listeners;
 
 /// <summary><c>--socket-reuse-port</c>: .NET sets SO_REUSEADDR on every listener by itself, but has no name for SO_REUSEPORT.</summary>
 internal static class PortSharing

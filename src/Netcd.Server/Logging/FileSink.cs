@@ -1,6 +1,6 @@
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
-using Netcd.Server.Native;
+using Netcd.Primitives.Native;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Logging;

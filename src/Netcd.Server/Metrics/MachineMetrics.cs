@@ -1,5 +1,5 @@
-using Netcd.Network.Tls;
 using Netcd.Server.Hosting;
+using Netcd.Server.Tls;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Metrics;
 

@@ -1,7 +1,7 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
+using Netcd.Diagnosis.Sources;
 using Netcd.Rpc;
 using Netcd.Telemetry.Metrics;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Server.Metrics;
 

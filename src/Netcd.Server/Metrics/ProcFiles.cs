@@ -1,5 +1,5 @@
 using System.Globalization;
-using Netcd.Server.Native;
+using Netcd.Primitives.Native;
 
 namespace Netcd.Server.Metrics;
 

@@ -1,5 +1,5 @@
-using Netcd.Network.Settings;
 using Netcd.Rpc.Connections;
+using Netcd.Server.Options.Validation;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Server.Metrics;

@@ -1,9 +1,9 @@
 using Netcd.Core.Api;
 using Netcd.Core.Membership;
-using Netcd.Network.Settings;
+using Netcd.Core.State.Membership;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 using Netcd.Telemetry.Metrics;
-using BuildInfo = Netcd.Network.Settings.BuildInfo;
 
 namespace Netcd.Server.Metrics;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Server.Metrics;

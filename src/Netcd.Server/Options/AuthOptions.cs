@@ -1,4 +1,4 @@
-using Netcd.Core.Auth.Passwords;
+using Netcd.Core.State.Auth.Passwords;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Hosting;

@@ -1,5 +1,5 @@
-using Netcd.Network.Settings;
 using Netcd.Server.Options;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Server.Hosting;
 

@@ -4,7 +4,7 @@ using System.Net;
 namespace Netcd.Server.Hosting;
 
 /// <summary>
-/// A URL to listen on or to advertise. Use <see cref="Netcd.Network.Settings.EtcdUrlList"/> to parse one.
+/// A URL to listen on or to advertise. Use <see cref="Netcd.Server.Options.Validation.EtcdUrlList"/> to parse one.
 /// </summary>
 /// <param name="Scheme"><c>http</c>, <c>https</c>, <c>unix</c> or <c>unixs</c>.</param>
 /// <param name="Host">

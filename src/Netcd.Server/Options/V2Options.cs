@@ -1,4 +1,4 @@
-using Netcd.Network.Settings;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Server.Hosting;
 

@@ -1,11 +1,11 @@
 using System.Collections.Frozen;
-using Netcd.Classic.Statistics;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Server.Audit;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Peers.Links;
+using Netcd.Server.Statistics;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Peers;

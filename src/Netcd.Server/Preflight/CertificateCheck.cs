@@ -1,9 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Network.Listeners;
-using Netcd.Network.Tls;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
+using Netcd.Server.Listeners;
+using Netcd.Server.Tls;
 
 namespace Netcd.Server.Preflight;
 

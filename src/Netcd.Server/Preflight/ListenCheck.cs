@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Netcd.Server.Hosting;
-using EndPoints = Netcd.Network.Settings.EndPoints;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Server.Preflight;
 

@@ -1,5 +1,5 @@
+using Netcd.Primitives.Native;
 using Netcd.Server.Hosting;
-using Netcd.Server.Native;
 
 namespace Netcd.Server.Preflight;
 

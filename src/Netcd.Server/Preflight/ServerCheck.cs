@@ -1,15 +1,15 @@
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
-using Netcd.Classic.Standby;
 using Netcd.Core.Bootstrap;
-using Netcd.Network.Discovery;
-using Netcd.Network.Settings;
-using Netcd.Network.Startup;
 using Netcd.Rpc;
+using Netcd.Server.Classic.Standby;
+using Netcd.Server.Discovery;
+using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options.Validation;
 using Netcd.Server.Sharing;
 using Netcd.Server.Startup.Parts;
 using Netcd.Storage.Disk;
-using EtcdOptions = Netcd.Server.Hosting.EtcdOptions;
 
 namespace Netcd.Server.Preflight;
 
@@ -99,7 +99,7 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
 
     private bool ListsOnlyItself(EtcdOptions complete) =>
         options.Cluster is { DiscoverySrv: "", DiscoveryUrl: "", DiscoveryV3.Endpoints.Length: 0 }
-        && Core.Membership.InitialCluster.TryParse(complete.Cluster.InitialCluster, out var members, out _)
+        && Core.State.Membership.InitialCluster.TryParse(complete.Cluster.InitialCluster, out var members, out _)
         && members!.Entries.All(entry => entry.Name == options.Name);
 
     /// <summary>Returns what a server does that does not simply open its files as a member.</summary>

@@ -1,10 +1,11 @@
 using Netcd.Core.Api;
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Refusals;
 
 /// <summary>Lets a call pass, holds it during an election, or refuses it. Thread-safe.</summary>
 /// <remarks>

@@ -1,11 +1,11 @@
 using System.Buffers;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Mvcc;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Refusals;
 
 /// <summary>Says what a gRPC call needs from a member. Pure.</summary>
 internal static class CallKinds

@@ -1,8 +1,9 @@
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Refusals;
 
 /// <summary>Refuses calls whose handlers have not run, so that their clients try another member. Thread-safe.</summary>
 /// <remarks>

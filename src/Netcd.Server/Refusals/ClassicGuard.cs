@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
-using Netcd.Classic.V2;
 using Netcd.Core.Api;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.V2;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
-using Netcd.Server.Grpc;
+using Netcd.Server.Classic.V2;
 using Netcd.Server.Health;
 
 namespace Netcd.Server.Refusals;

@@ -1,4 +1,4 @@
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Refusals;
 
 /// <summary>Holds calls that may wait forever, so that another thread can end them. Thread-safe.</summary>
 /// <remarks>

@@ -5,7 +5,7 @@ using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Calls;
 
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Refusals;
 
 /// <summary>Admits the calls that a member may serve or refuse depending on their request. Thread-safe.</summary>
 internal sealed class RequestScreen(CallAdmission admission, KvApi kv)

@@ -1,4 +1,4 @@
-namespace Netcd.Server.Grpc;
+namespace Netcd.Server.Refusals;
 
 /// <summary>Recognizes a refused call that keeps returning, as its client has no other member. Thread-safe.</summary>
 /// <remarks>

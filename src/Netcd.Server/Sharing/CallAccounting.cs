@@ -1,11 +1,13 @@
 using Netcd.Core.Api;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Quotas;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Quotas;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 using Netcd.Server.Grpc;
+using Netcd.Server.Limits;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Sharing;

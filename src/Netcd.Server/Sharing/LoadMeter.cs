@@ -1,9 +1,9 @@
 using Netcd.Core.Api;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Scheduling;
-using Netcd.Core.Watch;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Sharing;
-using Netcd.Server.Grpc;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Sharing;
 

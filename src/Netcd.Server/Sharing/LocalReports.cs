@@ -1,7 +1,8 @@
 using System.Buffers;
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
+using Netcd.Core.State.Auth;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
@@ -9,7 +10,6 @@ using Netcd.Server.Audit;
 using Netcd.Server.Events;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Server.Sharing;
 

@@ -3,12 +3,12 @@ using System.Net.Sockets;
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Diagnosis.Sharing;
-using Netcd.Network.Peers;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Server.Hosting;
+using Netcd.Server.Peers.Calls;
 
 namespace Netcd.Server.Sharing;
 

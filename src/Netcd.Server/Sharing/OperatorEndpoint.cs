@@ -1,11 +1,11 @@
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
-using Netcd.Network.Http;
-using Netcd.Network.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Peers.Endpoints;
 
 namespace Netcd.Server.Sharing;

@@ -1,6 +1,6 @@
 using System.Text;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Quotas;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Quotas;
 using Netcd.Primitives.Checksums;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;

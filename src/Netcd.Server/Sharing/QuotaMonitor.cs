@@ -1,6 +1,6 @@
-using Netcd.Core.Auth;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Quotas;
+using Netcd.Core.Host;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Quotas;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Sharing;
 using Netcd.Storage;

@@ -1,4 +1,4 @@
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Rpc.Connections;
 
 namespace Netcd.Server.Sharing;

@@ -5,7 +5,8 @@ using Netcd.Protocol.Errors;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
-using Netcd.Server.Grpc;
+using Netcd.Server.Calls;
+using Netcd.Server.Limits;
 
 namespace Netcd.Server.Sharing;
 
@@ -68,7 +69,7 @@ internal sealed class Throttles(AuthApi auth, CallerAuthenticator callers, TimeP
         : callers.CertificatesNameUsers ? null
         : "authentication is disabled, so requests have no user; throttle an address instead";
 
-    private bool IsRoot(string user) => user == Core.Auth.AuthCaller.Root || auth.View.Find(user)?.IsRoot == true;
+    private bool IsRoot(string user) => user == Core.State.Auth.AuthCaller.Root || auth.View.Find(user)?.IsRoot == true;
 
     private long TimeLeft(Entry entry) =>
         entry.Throttle.Milliseconds - (long)clock.GetElapsedTime(entry.Began).TotalMilliseconds;

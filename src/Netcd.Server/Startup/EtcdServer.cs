@@ -1,22 +1,23 @@
 using System.Net.Sockets;
 using Netcd.Backup.Recording;
-using Netcd.Classic.Standby;
-using Netcd.Classic.Timers;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
-using Netcd.Network.Discovery;
-using Netcd.Network.Settings;
-using Netcd.Network.Startup;
-using Netcd.Network.Tls;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives;
+using Netcd.Primitives.Native;
 using Netcd.Rpc.Server;
+using Netcd.Server.Classic.Standby;
+using Netcd.Server.Classic.Timers;
+using Netcd.Server.Discovery;
 using Netcd.Server.Events;
 using Netcd.Server.Grpc;
 using Netcd.Server.Kubernetes;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Metrics;
-using Netcd.Server.Native;
+using Netcd.Server.Options.Validation;
 using Netcd.Server.Startup.Parts;
+using Netcd.Server.Tls;
 using Netcd.Server.World;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
@@ -225,7 +226,7 @@ public sealed class EtcdServer : IAsyncDisposable
         _log.Info("ready to serve client requests");
         foreach (RpcListener listener in ClientListeners.Where(static listener => listener.Name != StartupLog.MetricsTraffic))
         {
-            StartupLog.Serving(listener.Name, Network.Settings.EndPoints.Format(listener.BoundEndPoint), listener.Tls is not null, _log);
+            StartupLog.Serving(listener.Name, Options.Validation.EndPoints.Format(listener.BoundEndPoint), listener.Tls is not null, _log);
         }
     }
 

@@ -1,19 +1,19 @@
 using System.Net.Sockets;
-using Netcd.Classic.Standby;
 using Netcd.Core.Bootstrap;
-using Netcd.Network.Peers;
-using Netcd.Network.Tls;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
+using Netcd.Server.Classic.Standby;
 using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Standby;
+using Netcd.Server.Tls;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using IMember = Netcd.Network.Startup.IMember;
 
-namespace Netcd.Server.Lifetime;
+namespace Netcd.Server.Startup;
 
 /// <summary>
 /// Runs a server with the behavior of etcd 0.4. It is a standby while the cluster has enough members, and can switch

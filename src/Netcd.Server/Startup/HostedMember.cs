@@ -1,20 +1,19 @@
 using System.Net.Sockets;
-using Netcd.Classic.Standby;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
+using Netcd.Server.Classic.Standby;
 using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Startup.Parts;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using DataDirAccess = Netcd.Network.Startup.DataDirAccess;
-using DataDirCheck = Netcd.Network.Startup.DataDirCheck;
-using IMember = Netcd.Network.Startup.IMember;
 
-namespace Netcd.Server.Lifetime;
+namespace Netcd.Server.Startup;
 
 /// <summary>
 /// Runs one <see cref="EtcdServer"/> for a process or an embedding program. It stops the server when the member is

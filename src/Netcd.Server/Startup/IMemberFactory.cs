@@ -1,9 +1,9 @@
 using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using IMember = Netcd.Network.Startup.IMember;
 
-namespace Netcd.Server.Lifetime;
+namespace Netcd.Server.Startup;
 
 /// <summary>Creates the member of a process.</summary>
 internal interface IMemberFactory

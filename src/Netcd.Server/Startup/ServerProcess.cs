@@ -1,17 +1,15 @@
 using System.Runtime.InteropServices;
-using Netcd.Classic.V2Proxy;
-using Netcd.Network.Discovery;
-using Netcd.Network.Settings;
-using Netcd.Network.Startup;
+using Netcd.Server.Classic.V2Proxy;
+using Netcd.Server.Discovery;
 using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options.Validation;
 using Netcd.Server.Startup.Parts;
+using Netcd.Server.Startup.Process;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using BootstrapCheck = Netcd.Network.Settings.BootstrapCheck;
-using DataDirCheck = Netcd.Network.Startup.DataDirCheck;
-using IMember = Netcd.Network.Startup.IMember;
 
-namespace Netcd.Server.Lifetime;
+namespace Netcd.Server.Startup;
 
 /// <summary>
 /// Runs a server process: starts the member, notifies systemd, waits for a signal or for the member to stop, and

@@ -1,4 +1,4 @@
-namespace Netcd.Classic.Statistics;
+namespace Netcd.Server.Statistics;
 
 /// <summary>How many messages with log entries went one way, and how fast the last 200 of them did. Thread-safe.</summary>
 internal sealed class AppendTraffic(TimeProvider clock)

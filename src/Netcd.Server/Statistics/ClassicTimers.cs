@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.Timers;
+namespace Netcd.Server.Statistics;
 
 /// <summary>All timers by their names of 0.4, and the gauges of the runtime. Thread-safe.</summary>
 /// <param name="clock">Time.</param>

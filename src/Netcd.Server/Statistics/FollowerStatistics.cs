@@ -1,4 +1,4 @@
-namespace Netcd.Classic.Statistics;
+namespace Netcd.Server.Statistics;
 
 /// <summary>How sending log entries to one peer went. Thread-safe.</summary>
 internal sealed class FollowerStatistics

@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
-using Netcd.Classic.Timers;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Raft;
 
-namespace Netcd.Classic.Statistics;
+namespace Netcd.Server.Statistics;
 
 /// <summary>What /v2/stats tells about the traffic between members. Thread-safe.</summary>
 internal sealed class PeerStatistics(TimeProvider clock)

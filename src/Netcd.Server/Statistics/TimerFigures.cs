@@ -1,4 +1,4 @@
-namespace Netcd.Classic.Timers;
+namespace Netcd.Server.Statistics;
 
 /// <summary>What a timer tells. Durations in nanoseconds, rates per second.</summary>
 /// <param name="Count">Durations ever.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Classic.Timers;
+namespace Netcd.Server.Statistics;
 
 /// <summary>Durations of one kind: a sliding sample of the newest ones, and rates that fade over 1, 5 and 15 minutes. Thread-safe.</summary>
 /// <param name="clock">Time of the rates.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>The time at which a certificate file stops working.</summary>
 /// <param name="Flag">The flag that names the file, without dashes in front.</param>

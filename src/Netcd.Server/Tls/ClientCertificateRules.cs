@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>Whose certificates a port accepts, beyond a valid chain. Immutable; thread-safe.</summary>
 /// <param name="commonNames">Accepted common names; empty for all.</param>

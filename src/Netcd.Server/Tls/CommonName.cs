@@ -2,7 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates.Verification;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>The common name of a certificate's subject.</summary>
 internal static class CommonName

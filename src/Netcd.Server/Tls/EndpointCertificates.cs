@@ -6,7 +6,7 @@ using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>What the certificate options of a port name. Thread-safe.</summary>
 internal sealed class EndpointCertificates

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>Warns once a day of each client that connects with a certificate that expires soon. Thread-safe.</summary>
 internal sealed class ExpiringClients(ILog log)

@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>
 /// Renews a port's generated certificate and logs the certificates that expire soon. It needs no timer, because the

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Names;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>
 /// Whether the names in a peer's certificate fit the address it connects from: one of its IP addresses, or a DNS name that resolves to

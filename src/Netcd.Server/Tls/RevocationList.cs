@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>
 /// The serial numbers in a file of revocation lists (RFC 5280, section 5.1), each in PEM or DER. As in etcd, it does

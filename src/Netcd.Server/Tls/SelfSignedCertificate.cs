@@ -6,7 +6,7 @@ using System.Text;
 using Netcd.Rpc.Certificates;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>The certificates of <c>--auto-tls</c> and <c>--peer-auto-tls</c>: kept in the data directory.</summary>
 internal static class SelfSignedCertificate

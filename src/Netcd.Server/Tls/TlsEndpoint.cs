@@ -5,7 +5,7 @@ using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>TLS of the client or the peer port, for connections that come in and that go out. Thread-safe.</summary>
 internal sealed class TlsEndpoint

@@ -5,7 +5,7 @@ using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
 using static System.Net.Security.TlsCipherSuite;
 
-namespace Netcd.Network.Tls;
+namespace Netcd.Server.Tls;
 
 /// <summary>Versions and cipher suites from their names in Go.</summary>
 internal static class TlsProtocolChoice

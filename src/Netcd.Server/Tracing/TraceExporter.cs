@@ -5,9 +5,9 @@ using Netcd.Protocol.Tracing;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using BuildInfo = Netcd.Network.Settings.BuildInfo;
 
 namespace Netcd.Server.Tracing;
 

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Rpc.Http;
 
 namespace Netcd.Server.Uploads;

@@ -1,8 +1,8 @@
 using System.IO.Pipelines;
 using System.Net;
 using Netcd.Client;
-using Netcd.Network.Tls;
 using Netcd.Rpc.Http;
+using Netcd.Server.Tls;
 using Netcd.WebConsole.Http;
 
 namespace Netcd.Server.WebConsole;

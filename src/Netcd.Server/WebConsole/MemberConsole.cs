@@ -1,16 +1,17 @@
 using System.Buffers;
 using System.Net;
 using Netcd.Client;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Membership;
+using Netcd.Core.Host;
+using Netcd.Core.State.Membership;
+using Netcd.Diagnosis.Sources;
+using Netcd.Server.Calls;
 using Netcd.Server.Grpc;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 using Netcd.Server.Sharing;
 using Netcd.Telemetry.Metrics;
 using Netcd.WebConsole;
-using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Sessions;
-using BuildInfo = Netcd.Network.Settings.BuildInfo;
 
 namespace Netcd.Server.WebConsole;
 

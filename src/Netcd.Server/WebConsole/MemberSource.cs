@@ -1,10 +1,10 @@
 using Netcd.Client;
 using Netcd.Core.Api;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Server.Sharing;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Server.WebConsole;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 
 namespace Netcd.Server.World;
 

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Server.Startup.Parts;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Testing.Network;
 

@@ -1,4 +1,5 @@
 using Netcd.Client;
+using Netcd.Diagnosis.Sources;
 using Netcd.WebConsole.Cluster;
 
 namespace Netcd.WebConsole.Sessions;

@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.Diagnosis.Sampling;
+using Netcd.Diagnosis.Sources;
 using Netcd.Rpc;
-using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Http;
 
 namespace Netcd.WebConsole.Sessions;

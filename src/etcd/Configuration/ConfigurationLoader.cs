@@ -1,14 +1,12 @@
 using Netcd.Etcd.Flags;
 using Netcd.Etcd.Flags.Classic;
 using Netcd.Etcd.Terminal;
-using Netcd.Network.Settings;
 using Netcd.Primitives.GoText;
 using Netcd.Server.Discovery;
 using Netcd.Server.Hosting;
 using Netcd.Server.Logging;
+using Netcd.Server.Options.Validation;
 using Netcd.Telemetry.Logging;
-using DefaultHost = Netcd.Network.Settings.DefaultHost;
-using OptionsCheck = Netcd.Network.Settings.OptionsCheck;
 
 namespace Netcd.Etcd.Configuration;
 

@@ -1,6 +1,6 @@
-using Netcd.Network.Settings;
 using Netcd.Primitives.GoText;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Etcd.Flags;
 

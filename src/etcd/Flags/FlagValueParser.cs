@@ -1,6 +1,6 @@
-using Netcd.Server.Hosting;
 using Netcd.Primitives.GoText;
-using EtcdUrlList = Netcd.Network.Settings.EtcdUrlList;
+using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Etcd.Flags;
 

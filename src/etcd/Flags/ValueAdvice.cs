@@ -1,6 +1,6 @@
 using System.Globalization;
-using Netcd.Network.Settings;
-using InformalDuration = Netcd.CommandLine.Flags.InformalDuration;
+using Netcd.CommandLine.Flags;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Etcd.Flags;
 

@@ -8,8 +8,8 @@ using Netcd.Etcd.Dump;
 using Netcd.Etcd.Proxies.Gateway;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Names;
-using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
+using Netcd.Server.Startup.Process;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcd.Proxies;

@@ -5,8 +5,8 @@ using System.Security.Cryptography;
 using Netcd.CommandLine.Flags;
 using Netcd.Etcd.Dump;
 using Netcd.Etcd.Proxies.Grpc;
-using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
+using Netcd.Server.Startup.Process;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 

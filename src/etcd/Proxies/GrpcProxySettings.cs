@@ -2,11 +2,11 @@ using System.Net;
 using Netcd.Client;
 using Netcd.CommandLine.Flags;
 using Netcd.Etcd.Proxies.Grpc;
-using Netcd.Network.Tls;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
-using EtcdUrlList = Netcd.Network.Settings.EtcdUrlList;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Tls;
 
 namespace Netcd.Etcd.Proxies;
 

@@ -2,8 +2,8 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.Etcd.Configuration;
 using Netcd.Primitives.GoText;
-using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
+using Netcd.Server.Startup.Process;
 
 namespace Netcd.Etcd.Proxies;
 

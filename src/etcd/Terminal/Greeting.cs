@@ -1,6 +1,6 @@
 using System.Net;
 using Netcd.Server.Hosting;
-using BuildInfo = Netcd.Network.Settings.BuildInfo;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Etcd.Terminal;
 

@@ -1,9 +1,9 @@
 using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
+using Netcd.Server.Startup;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using IMember = Netcd.Network.Startup.IMember;
-using IMemberFactory = Netcd.Server.Lifetime.IMemberFactory;
 
 namespace Netcd.Etcd.Terminal;
 

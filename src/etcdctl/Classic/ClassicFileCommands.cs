@@ -2,9 +2,9 @@ using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
-using Netcd.Core.V2;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.V2;
 using Netcd.Etcdctl.Session;
-using Netcd.Offline;
 using Netcd.Storage.Disk.Local;
 
 namespace Netcd.Etcdctl.Classic;

@@ -1,8 +1,7 @@
 using Netcd.Client;
+using Netcd.Diagnosis.Sources;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
-using Netcd.WebConsole.Cluster;
-using Member = Netcd.Protocol.Rpc.Member;
 
 namespace Netcd.Etcdctl.Commands;
 

@@ -5,10 +5,10 @@ using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Checks;
 using Netcd.Diagnosis.Risks;
 using Netcd.Diagnosis.Sampling;
+using Netcd.Diagnosis.Sources;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
 using Netcd.Rpc;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Etcdctl.Commands;
 

@@ -1,15 +1,15 @@
 using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Diagnosis.Sharing;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
-using Netcd.Primitives.GoText;
 using Member = Netcd.Protocol.Rpc.Member;
 
 namespace Netcd.Etcdctl.Commands;

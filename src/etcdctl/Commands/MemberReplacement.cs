@@ -6,7 +6,6 @@ using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
-using Member = Netcd.Protocol.Rpc.Member;
 
 namespace Netcd.Etcdctl.Commands;
 

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Netcd.Client;
+using Netcd.Diagnosis.Sources;
 using Netcd.Etcdctl.Session;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
-using Netcd.WebConsole.Cluster;
 
 namespace Netcd.Etcdctl.Commands;
 

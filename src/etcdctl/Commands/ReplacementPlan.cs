@@ -1,7 +1,7 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
 using Netcd.Primitives.GoText;
-using Member = Netcd.Protocol.Rpc.Member;
+using Netcd.Protocol.Rpc;
 
 namespace Netcd.Etcdctl.Commands;
 

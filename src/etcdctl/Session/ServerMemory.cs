@@ -1,5 +1,5 @@
 using Netcd.Client;
-using Netcd.WebConsole.Cluster;
+using Netcd.Diagnosis.Sources;
 
 namespace Netcd.Etcdctl.Session;
 

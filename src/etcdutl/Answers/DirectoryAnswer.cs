@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 
 namespace Netcd.Etcdutl.Answers;
 

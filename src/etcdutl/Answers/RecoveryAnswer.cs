@@ -1,6 +1,6 @@
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 
 namespace Netcd.Etcdutl.Answers;
 

@@ -1,6 +1,6 @@
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
-using Netcd.Offline.Replay;
+using Netcd.Core.Host.Offline.Replay;
 
 namespace Netcd.Etcdutl.Answers;
 

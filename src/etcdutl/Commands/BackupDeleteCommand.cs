@@ -4,7 +4,7 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
 using Netcd.CommandLine.Output;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 
 namespace Netcd.Etcdutl.Commands;
 

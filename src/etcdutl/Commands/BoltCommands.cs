@@ -2,10 +2,10 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
 using Netcd.CommandLine.Output;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Primitives.GoText;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk.Local;
-using Netcd.Primitives.GoText;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcdutl.Commands;

@@ -2,7 +2,7 @@ using System.Globalization;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Local;

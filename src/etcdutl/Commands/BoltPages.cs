@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Primitives.GoText;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;

@@ -1,8 +1,8 @@
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Etcdutl.Answers;
-using Netcd.Offline;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 

@@ -3,9 +3,9 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
 using Netcd.CommandLine.Output;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.Host.Offline.Replay;
 using Netcd.Etcdutl.Answers;
-using Netcd.Offline;
-using Netcd.Offline.Replay;
 using Netcd.Storage.Disk.Local;
 
 namespace Netcd.Etcdutl.Commands;

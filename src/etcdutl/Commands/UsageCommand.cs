@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
-using Netcd.Core.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Protocol.Sharing;
 using Netcd.Storage.Disk.Local;
 

@@ -3,8 +3,8 @@ using Netcd.Etcd.Configuration;
 using Netcd.Etcd.Flags;
 using Netcd.Etcd.Init;
 using Netcd.Etcd.Proxies;
-using Netcd.Network.Settings;
 using Netcd.Server.Logging;
+using Netcd.Server.Options.Validation;
 using static Netcd.TestSupport.ReferencePage;
 
 namespace Netcd.Etcd.Tests.Reference;

@@ -6,8 +6,8 @@ using Netcd.Etcd;
 using Netcd.Etcdctl;
 using Netcd.Etcdctl.Session;
 using Netcd.Etcdutl;
-using Netcd.Server.Lifetime;
 using Netcd.Server.Logging;
+using Netcd.Server.Startup.Process;
 using Netcd.TestSupport;
 
 namespace Netcd.CommandLine.Tests.Scripting;

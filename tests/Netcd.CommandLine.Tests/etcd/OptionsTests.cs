@@ -1,6 +1,6 @@
 using Netcd.Etcd.Tests.Support;
-using Netcd.Network.Settings;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Etcd.Tests;
 

@@ -6,8 +6,6 @@ using Netcd.Core.Membership;
 using Netcd.Etcdctl.Answers;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Rpc;
-using DowngradeInfo = Netcd.Protocol.Rpc.DowngradeInfo;
-using Member = Netcd.Protocol.Rpc.Member;
 
 namespace Netcd.Etcdctl.Tests;
 

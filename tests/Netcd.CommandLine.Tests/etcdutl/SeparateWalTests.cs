@@ -1,4 +1,4 @@
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 

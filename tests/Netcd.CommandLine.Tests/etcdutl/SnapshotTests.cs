@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;

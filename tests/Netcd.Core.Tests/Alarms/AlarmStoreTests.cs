@@ -1,5 +1,5 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Backend;
 using Netcd.Core.Tests.World;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;

@@ -1,10 +1,10 @@
 using Google.Protobuf;
-using Netcd.Core.Apply;
-using Netcd.Core.Auth;
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.Auth.Tokens;
-using Netcd.Core.Leases;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Auth.Passwords;
+using Netcd.Core.State.Auth.Tokens;
+using Netcd.Core.State.Leases;
 using Netcd.Core.Tests.World;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;

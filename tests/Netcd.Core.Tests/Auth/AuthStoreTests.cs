@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.Backend;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -139,7 +139,7 @@ public sealed class AuthStoreTests
         var auth = new AuthFixture();
         auth.Do(InternalRequestKind.AuthUserAdd, new AuthUserAddRequest { Name = "u", Password = "secret" });
         User stored = User.Parser.ParseFrom(auth.Backend.Get(BucketId.AuthUsers, "u"u8));
-        Assert.True(Netcd.Core.Auth.Passwords.Bcrypt.Verify("secret"u8, stored.Password.Span));
+        Assert.True(Netcd.Core.State.Auth.Passwords.Bcrypt.Verify("secret"u8, stored.Password.Span));
     }
 
     [Fact]

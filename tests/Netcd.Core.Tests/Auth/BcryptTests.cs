@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Core.Auth.Passwords;
+using Netcd.Core.State.Auth.Passwords;
 
 namespace Netcd.Core.Tests.Auth;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Auth;
 
 namespace Netcd.Core.Tests.Auth;

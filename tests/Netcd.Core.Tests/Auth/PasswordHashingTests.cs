@@ -1,5 +1,5 @@
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Auth.Passwords;
 using Netcd.Storage.Disk;
 using Netcd.TestSupport;
 

@@ -1,5 +1,5 @@
-using Netcd.Core.Auth;
-using Netcd.Core.Auth.Tokens;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Auth.Tokens;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.TestSupport;

@@ -1,6 +1,6 @@
 using System.Text;
-using Netcd.Core.Backend;
 using Netcd.Core.MvccTests;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives;
 using Netcd.Storage.Disk.Memory;
 

@@ -1,9 +1,9 @@
-using Netcd.Core.Backend;
+using Netcd.Core.Host.Offline;
 using Netcd.Core.MvccTests;
-using Netcd.Offline;
+using Netcd.Core.State.Backend;
 using Netcd.Storage.Bolt;
-using Netcd.Storage.Disk.Memory;
 using Netcd.Storage.Disk;
+using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.BackendTests;

@@ -1,5 +1,5 @@
-using Netcd.Core.Mvcc;
 using Netcd.Core.MvccTests;
+using Netcd.Core.State.Mvcc;
 
 namespace Netcd.Core.BackendTests;
 

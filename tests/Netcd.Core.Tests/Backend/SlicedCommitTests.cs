@@ -1,5 +1,5 @@
 using Netcd.Core.MvccTests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Core.BackendTests;

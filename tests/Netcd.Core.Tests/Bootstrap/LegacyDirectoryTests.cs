@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Netcd.Core.Bootstrap.Legacy;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 

@@ -1,5 +1,7 @@
 using Google.Protobuf;
 using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Membership;
 using Netcd.Core.Tests.WholeMember;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -58,7 +60,7 @@ public sealed class NewerRequestsTests
             member.Start(announces: false);
             member.Run(() => member.Member.Raft.View.IsLeader);
             MembershipView view = member.Member.Membership.View;
-            Core.Membership.Member known = Assert.Single(view.Members);
+            State.Membership.Member known = Assert.Single(view.Members);
             Assert.Equal(("renamed", "http://elsewhere:2379"), (known.Name, Assert.Single(known.ClientUrls)));
             Assert.Equal("3.4.0", view.ClusterVersion?.ToString());
             Assert.Equal(new DowngradeInfo(true, "3.5.0"), view.Downgrade);

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Membership;
 using Netcd.Raft;
 

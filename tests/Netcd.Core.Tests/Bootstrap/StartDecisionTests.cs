@@ -1,6 +1,6 @@
 using System.Text;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Core.Tests.WholeMember;
 using Netcd.Raft;
 using Netcd.Storage.Bolt;

@@ -1,5 +1,5 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Core.Tests.Bootstrap;

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Core.Tests.Releases;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;

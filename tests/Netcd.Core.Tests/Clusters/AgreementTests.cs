@@ -1,6 +1,6 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Tests.Releases;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;

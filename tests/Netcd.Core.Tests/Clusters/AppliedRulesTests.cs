@@ -1,8 +1,8 @@
 using System.Text;
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Requests;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;

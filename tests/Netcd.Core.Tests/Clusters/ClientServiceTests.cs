@@ -1,7 +1,7 @@
 using Netcd.Core.Api;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Requests;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,4 +1,4 @@
-using Netcd.Core.Alarms;
+using Netcd.Core.State.Alarms;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

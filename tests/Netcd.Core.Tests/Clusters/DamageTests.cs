@@ -1,8 +1,8 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Requests;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.Replication.Requests;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Storage;

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Backend;
 using Netcd.Core.Tests.Releases;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Watch;
+using Netcd.Core.Host;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -212,7 +212,7 @@ public sealed class EarlyCompactionTests
         _cluster = new TestCluster(1, 1, static o => o with { QuotaBackendBytes = Quota, MaxRequestBytes = 60_000 });
         TestMember member = _cluster.Start().Members[0];
         member.Stop();
-        var restore = new Netcd.Offline.SnapshotRestoreOptions
+        var restore = new Netcd.Core.Host.Offline.SnapshotRestoreOptions
         {
             SnapshotPath = "/data/member/snap/db",
             DataDirectory = "/new",
@@ -220,7 +220,7 @@ public sealed class EarlyCompactionTests
             BumpRevision = 100,
             MarkCompacted = true,
         };
-        new Netcd.Offline.SnapshotRestore(restore, member.Disk, member.Clock, member.Log).Run();
+        new Netcd.Core.Host.Offline.SnapshotRestore(restore, member.Disk, member.Clock, member.Log).Run();
         member.Options = member.Options with { DataDirectory = "/new" };
         _cluster.Start();
 

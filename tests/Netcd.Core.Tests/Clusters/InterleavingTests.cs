@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Peers;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

@@ -1,6 +1,6 @@
 using Netcd.Core.Membership;
-using Netcd.Core.Requests;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.World;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.World;

@@ -1,5 +1,5 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,5 +1,5 @@
 using Netcd.Core.Api;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

@@ -1,7 +1,7 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using static Netcd.Core.Tests.Clusters.MemberChanges;

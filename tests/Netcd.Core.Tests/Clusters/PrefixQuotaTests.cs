@@ -1,9 +1,9 @@
 using System.Buffers;
 using Google.Protobuf;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Quotas;
-using Netcd.Core.Requests;
-using Netcd.Core.Usage;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Quotas;
+using Netcd.Core.State.Usage;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Protocol.Sharing;

@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.Proposals;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

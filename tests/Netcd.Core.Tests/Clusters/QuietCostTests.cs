@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Watch;
 using Netcd.Core.Tests.Watch;
-using Netcd.Core.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
@@ -22,7 +22,7 @@ public sealed class QuietCostTests
 
     private readonly TestCluster _cluster = new TestCluster(1, 1, static o => o with { DefersCommits = true }).Start();
 
-    private Core.LocalMember.EtcdMember Member => _cluster.Members[0].Member!;
+    private Host.EtcdMember Member => _cluster.Members[0].Member!;
 
     // The calls include one step of the WAL's zeros, which the simulated disk copies.
     [Fact]

@@ -1,5 +1,5 @@
-using Netcd.Core.Peers;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Errors;
 using Netcd.Storage.Disk.Memory;
 

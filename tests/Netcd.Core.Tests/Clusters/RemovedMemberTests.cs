@@ -1,4 +1,4 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Errors;
 using static Netcd.Core.Tests.Clusters.MemberChanges;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Storage.Disk.Memory;
@@ -359,7 +359,7 @@ public sealed class RepairTests
         member.RewriteValue("k30", "wrong");
 
         // After a recent repair, the member stays out instead of repairing itself.
-        new Core.Integrity.DivergenceRepairLimit(member.Disk, "/data", member.Clock).OnRepair();
+        new Duties.Integrity.DivergenceRepairLimit(member.Disk, "/data", member.Clock).OnRepair();
         member.Start();
         Pass(10);
         Assert.All(_cluster.Members, other => Assert.True(other.Log.Has($"divergent-member-ids={member.Id:x}")));

@@ -1,4 +1,4 @@
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

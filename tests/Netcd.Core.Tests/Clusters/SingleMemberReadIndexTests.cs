@@ -1,4 +1,4 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Tests.Clusters;

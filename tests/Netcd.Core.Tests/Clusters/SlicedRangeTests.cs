@@ -1,9 +1,9 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using static Netcd.Protocol.Rpc.RangeRequest.Types;

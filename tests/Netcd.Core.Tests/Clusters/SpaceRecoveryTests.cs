@@ -1,4 +1,4 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,7 +1,7 @@
 using System.Text;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Watch;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.TestSupport;

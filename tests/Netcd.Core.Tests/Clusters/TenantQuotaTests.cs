@@ -1,10 +1,10 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Quotas;
-using Netcd.Core.Requests;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Quotas;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;

@@ -1,7 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Tests.Bootstrap;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Simulation.World;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Core.Tests.Clusters;
 

@@ -1,6 +1,6 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Tests.Clusters;

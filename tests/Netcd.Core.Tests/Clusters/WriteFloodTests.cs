@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Netcd.Core.Scheduling;
-using Netcd.Core.V2;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Consensus;
+using Netcd.Core.Replication.Consensus;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;

@@ -1,7 +1,8 @@
-using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;

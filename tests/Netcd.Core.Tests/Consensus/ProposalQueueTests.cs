@@ -1,4 +1,4 @@
-using Netcd.Core.Consensus;
+using Netcd.Core.Replication.Consensus;
 
 namespace Netcd.Core.Tests.Consensus;
 

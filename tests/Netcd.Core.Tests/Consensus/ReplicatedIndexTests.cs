@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Netcd.Core.Consensus;
+using Netcd.Core.Replication.Consensus;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Simulation.Cluster;

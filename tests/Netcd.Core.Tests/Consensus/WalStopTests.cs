@@ -1,4 +1,4 @@
-using Netcd.Core.Consensus;
+using Netcd.Core.Replication.Consensus;
 using Netcd.Raft;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Storage.Snapshots;

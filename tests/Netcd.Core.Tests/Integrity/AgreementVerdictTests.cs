@@ -1,6 +1,6 @@
-using Netcd.Core.Apply;
-using Netcd.Core.Integrity;
-using Netcd.Core.Peers;
+using Netcd.Core.Duties.Integrity;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Peers;
 
 namespace Netcd.Core.Tests.Integrity;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.LocalMember;
+using Netcd.Core.Duties.Leader;
 
 namespace Netcd.Core.Tests.Leases;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Leases;
+using Netcd.Core.State.Leases;
 using Netcd.Core.Tests.World;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
@@ -101,7 +101,7 @@ public sealed class LeaseConcurrencyTests
         stop.Cancel();
         await Task.WhenAll(readers);
         Assert.Equal(lessor.Count, lessor.LeasesByRemainingTime().Length);
-        Assert.Equal(lessor.Count, backend.Count(Core.Backend.BucketId.Lease));
+        Assert.Equal(lessor.Count, backend.Count(State.Backend.BucketId.Lease));
 
         void ReadAll(int seed)
         {

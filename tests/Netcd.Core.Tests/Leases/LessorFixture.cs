@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Core.Leases;
+using Netcd.Core.State.Leases;
 using Netcd.Core.Tests.World;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,6 +1,6 @@
 using System.Text;
-using Netcd.Core.Backend;
-using Netcd.Core.Leases;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Leases;
 using Netcd.Core.Tests.World;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;

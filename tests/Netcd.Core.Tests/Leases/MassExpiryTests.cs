@@ -1,4 +1,4 @@
-using Netcd.Core.Leases;
+using Netcd.Core.State.Leases;
 
 namespace Netcd.Core.Tests.Leases;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Primitives;
 using Netcd.TestSupport;
 
@@ -17,7 +17,7 @@ public sealed class MemberStateTests
             _ => Word(keys == KeyService.All),
         };
 
-        string readme = Path.Join(ReferencePage.Root, "src/Netcd.Core/LocalMember/README.md");
+        string readme = Path.Join(ReferencePage.Root, "src/Netcd.Core/Host/README.md");
         IEnumerable<string> documented = File.ReadLines(readme)
             .Where(static line => line.StartsWith("| `", StringComparison.Ordinal))
             .Select(static line => string.Join(", ", line.Split('|', StringSplitOptions.TrimEntries)[1..7]));

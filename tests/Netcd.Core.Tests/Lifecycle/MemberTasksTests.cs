@@ -1,5 +1,5 @@
-using Netcd.Core.Lifecycle;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
 using Netcd.TestSupport;
 
 namespace Netcd.Core.Tests.Lifecycle;

@@ -1,4 +1,4 @@
-using Netcd.Core.Maintenance.AutoCompaction;
+using Netcd.Core.Duties.Space.AutoCompaction;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;

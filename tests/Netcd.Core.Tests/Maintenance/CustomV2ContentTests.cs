@@ -1,5 +1,5 @@
-using Netcd.Core.V2;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;

@@ -1,4 +1,4 @@
-using Netcd.Core.Maintenance;
+using Netcd.Core.Replication.Snapshots;
 using Netcd.Core.Tests.Clusters;
 using Netcd.Telemetry.Logging;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Maintenance.AutoCompaction;
+using Netcd.Core.Duties.Space.AutoCompaction;
 
 namespace Netcd.Core.Tests.Maintenance;
 

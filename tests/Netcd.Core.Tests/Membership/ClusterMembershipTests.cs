@@ -1,12 +1,14 @@
 using System.Text;
-using Netcd.Core.Apply;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Core.Tests.V2;
-using Netcd.Core.V2;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
-using ClusterMember = Netcd.Core.Membership.Member;
+using ClusterMember = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Core.Tests.Membership;
 

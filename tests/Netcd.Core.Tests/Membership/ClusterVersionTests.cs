@@ -1,6 +1,8 @@
 using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
-using ClusterMember = Netcd.Core.Membership.Member;
+using ClusterMember = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Core.Tests.Membership;
 

@@ -1,5 +1,5 @@
-using Netcd.Core.Membership;
-using ClusterMember = Netcd.Core.Membership.Member;
+using Netcd.Core.State.Membership;
+using ClusterMember = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Core.Tests.Membership;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
 namespace Netcd.Core.Tests.Membership;
 

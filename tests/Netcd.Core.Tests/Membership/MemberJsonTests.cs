@@ -1,6 +1,7 @@
 using System.Text;
-using Netcd.Core.Membership;
-using ClusterMember = Netcd.Core.Membership.Member;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Membership;
+using ClusterMember = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Core.Tests.Membership;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
 namespace Netcd.Core.Tests.Membership;
 

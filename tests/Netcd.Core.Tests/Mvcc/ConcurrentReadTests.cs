@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,5 +1,5 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 
 namespace Netcd.Core.MvccTests;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Google.Protobuf;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 

@@ -1,5 +1,5 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.State.Backend;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;

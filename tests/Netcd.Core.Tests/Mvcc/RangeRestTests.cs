@@ -1,6 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using Google.Protobuf;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

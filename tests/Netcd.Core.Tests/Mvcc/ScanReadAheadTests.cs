@@ -1,4 +1,4 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Storage;
 using Netcd.Telemetry.Metrics;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Quotas;
+using Netcd.Core.State.Quotas;
 
 namespace Netcd.Core.Tests.Quotas;
 

@@ -1,8 +1,8 @@
-using Netcd.Core.Apply;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.V2;
 using Netcd.Core.Tests.Clusters;
-using Netcd.Core.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Raft;
 using Netcd.Storage.Wal;

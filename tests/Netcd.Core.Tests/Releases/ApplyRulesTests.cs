@@ -1,8 +1,8 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Backend;
 using Netcd.Core.Tests.Clusters;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;

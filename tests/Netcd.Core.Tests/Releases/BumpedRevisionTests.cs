@@ -1,6 +1,6 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.Replication.Peers;
 using Netcd.Core.Tests.Clusters;
-using Netcd.Offline;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;

@@ -1,9 +1,9 @@
 using System.Text;
 using Google.Protobuf;
-using Netcd.Core.Auth;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.Auth;
 using Netcd.Core.Tests.Clusters;
-using Netcd.Offline;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Storage.Disk;

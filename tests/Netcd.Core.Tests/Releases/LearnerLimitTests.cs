@@ -1,4 +1,4 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Core.Tests.Clusters;
 using Netcd.Protocol.Errors;
 

@@ -1,6 +1,6 @@
+using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
 using Netcd.Core.Tests.Clusters;
-using Netcd.Offline;
 using Netcd.Protocol.Errors;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;

@@ -1,6 +1,6 @@
 using Netcd.Core.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Core.Tests.Clusters;
-using Netcd.Core.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Membership;

@@ -1,4 +1,4 @@
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
 
 namespace Netcd.Core.Tests.Requests;
 

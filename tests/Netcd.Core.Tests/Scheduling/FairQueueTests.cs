@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 
 namespace Netcd.Core.Tests.Scheduling;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 

@@ -1,5 +1,5 @@
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;

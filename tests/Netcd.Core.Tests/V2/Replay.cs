@@ -1,10 +1,11 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.RegularExpressions;
-using Netcd.Core.Apply;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Tests.V2;

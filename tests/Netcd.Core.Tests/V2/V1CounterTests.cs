@@ -1,7 +1,8 @@
 using System.Text;
-using Netcd.Core.Apply;
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Tests.V2;

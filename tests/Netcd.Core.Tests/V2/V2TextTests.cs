@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
 namespace Netcd.Core.Tests.V2;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Netcd.Core.MvccTests;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;

@@ -1,5 +1,5 @@
 using Netcd.Core.MvccTests;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 
 namespace Netcd.Core.Tests.Watch;
 

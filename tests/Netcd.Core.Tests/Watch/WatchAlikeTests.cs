@@ -1,4 +1,4 @@
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Rpc;
 using static Netcd.Protocol.Rpc.WatchCreateRequest.Types;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Google.Protobuf;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using static Netcd.Protocol.Rpc.WatchCreateRequest.Types;

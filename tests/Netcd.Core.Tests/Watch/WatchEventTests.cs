@@ -1,4 +1,4 @@
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using static Netcd.Protocol.Rpc.WatchCreateRequest.Types;
@@ -24,7 +24,7 @@ public sealed class WatchEventTests : IDisposable
     public void What_a_reader_could_see_is_not_shown_to_a_watch_that_starts_now()
     {
         // The store publishes a batch of revisions before it tells them one by one.
-        Mvcc.KeyChange[] published = _fixture.History.Write(("a", "1"));
+        State.Mvcc.KeyChange[] published = _fixture.History.Write(("a", "1"));
         WatchStream stream = _fixture.Open(WatchFixture.Request("a"));
         _fixture.Hub.OnRevision(2, published);
         _fixture.Put("a", "2");

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
 using Google.Protobuf;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;

@@ -1,4 +1,4 @@
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Tests.Watch;

@@ -1,6 +1,6 @@
 using System.Buffers;
-using Netcd.Core.Scheduling;
-using Netcd.Core.Watch;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Tests.Watch;
@@ -62,7 +62,7 @@ public sealed class WatchProgressTests : IDisposable
     public void Progress_never_speaks_of_revisions_that_were_not_told_yet()
     {
         WatchStream early = _fixture.Open(WatchFixture.Request("a"));
-        Mvcc.KeyChange[] published = _fixture.History.Write(("a", "1"));
+        State.Mvcc.KeyChange[] published = _fixture.History.Write(("a", "1"));
         WatchStream late = _fixture.Open(WatchFixture.Request("a"));
         early.RequestProgress();
         late.RequestProgress();

@@ -1,5 +1,5 @@
-using Netcd.Core.Mvcc;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using static Netcd.Protocol.Rpc.WatchCreateRequest.Types;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
 using Netcd.Protocol.Errors;
 using Netcd.TestSupport;
 
@@ -95,7 +95,7 @@ public sealed class MemberCrashTests
 
     private static async Task WriteAsync(SimMember member, int writer, long[] acknowledged, long[] attempted, long[] acknowledgedRevision)
     {
-        LocalMember.EtcdMember incarnation = member.Member;
+        Host.EtcdMember incarnation = member.Member;
         while (true)
         {
             long next = acknowledged[writer] + 1;

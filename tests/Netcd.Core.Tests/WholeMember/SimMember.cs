@@ -1,12 +1,12 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.World;
 using Netcd.Core.Tests.Bootstrap;
 using Netcd.Core.Tests.World;
-using Netcd.Core.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

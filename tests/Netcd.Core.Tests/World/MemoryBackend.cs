@@ -1,4 +1,4 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
 namespace Netcd.Core.Tests.World;
 

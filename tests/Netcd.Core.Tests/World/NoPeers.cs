@@ -1,4 +1,4 @@
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Primitives;
 using Netcd.Raft;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Netcd.WebConsole.Cluster;
+using Netcd.Diagnosis.Sources;
 
 namespace Netcd.Interop.Tests.Drills;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Netcd.Client;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Interop.Tests.Clients;
 using Netcd.TestSupport;
 
@@ -47,7 +47,7 @@ public sealed class SickMemberTests
 
     [Fact]
     public void Every_status_has_a_row() => Assert.Empty(
-        Enum.GetNames(typeof(EtcdMember).Assembly.GetType("Netcd.Core.Lifecycle.MemberStatus")!).Except(Table.Keys));
+        Enum.GetNames(typeof(EtcdMember).Assembly.GetType("Netcd.Core.Runtime.Lifecycle.MemberStatus")!).Except(Table.Keys));
 
     [ExtendedTheory]
     [MemberData(nameof(Rows))]

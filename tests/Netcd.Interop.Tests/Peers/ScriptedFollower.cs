@@ -2,18 +2,19 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Rpc.Server;
 using Netcd.Server.Peers;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Peers.Endpoints;
 using Netcd.Server.Peers.Links;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Interop.Tests.Peers;
 

@@ -1,6 +1,6 @@
-using Netcd.Classic.V2;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
 
 namespace Netcd.Server.Tests.Classic;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Netcd.Classic.Standby;
+using Netcd.Server.Classic.Standby;
 using Netcd.Server.Standby;
 
 namespace Netcd.Server.Tests.Classic;

@@ -1,4 +1,4 @@
-using Netcd.Classic.Standby;
+using Netcd.Server.Classic.Standby;
 using Netcd.Server.Tests.Support;
 
 namespace Netcd.Server.Tests.Classic;

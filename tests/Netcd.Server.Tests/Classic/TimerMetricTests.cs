@@ -1,4 +1,4 @@
-using Netcd.Classic.Timers;
+using Netcd.Server.Statistics;
 
 namespace Netcd.Server.Tests.Classic;
 

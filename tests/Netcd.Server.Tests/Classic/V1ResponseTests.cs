@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
-using Netcd.Classic.V1;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
+using Netcd.Server.Classic.V1;
 
 namespace Netcd.Server.Tests.Classic;
 

@@ -1,5 +1,5 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Network.Discovery;
+using Netcd.Server.Discovery;
 
 namespace Netcd.Server.Tests.Discovery;
 

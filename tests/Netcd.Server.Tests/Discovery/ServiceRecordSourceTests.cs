@@ -1,4 +1,4 @@
-using Netcd.Network.Discovery;
+using Netcd.Server.Discovery;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 

@@ -1,5 +1,5 @@
-using Netcd.Network.Discovery;
 using Netcd.Rpc.Http;
+using Netcd.Server.Discovery;
 using Netcd.Server.Tests.Support;
 using Netcd.Telemetry.Logging;
 

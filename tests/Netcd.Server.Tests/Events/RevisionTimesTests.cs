@@ -1,4 +1,4 @@
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Server.Sharing;
 using Netcd.TestSupport;
 

@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Membership;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Client;
+using Netcd.Server.Calls;
 using Netcd.Server.Gateway;
-using Netcd.Server.Grpc;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;
 

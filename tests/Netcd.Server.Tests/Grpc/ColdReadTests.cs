@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Membership;
-using Netcd.Core.Quotas;
+using Netcd.Core.State.Quotas;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;

@@ -1,5 +1,5 @@
 using Netcd.Core.Membership;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Google.Protobuf;
 using Netcd.Core.Membership;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Server.Tests.Support;

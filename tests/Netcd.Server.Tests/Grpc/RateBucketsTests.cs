@@ -1,4 +1,4 @@
-using Netcd.Server.Grpc;
+using Netcd.Server.Limits;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Grpc;

@@ -1,5 +1,5 @@
-using Netcd.Core.Apply;
-using Netcd.Core.Consensus;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Consensus;
 using Netcd.Raft;
 using Netcd.Server.Grpc;
 using Netcd.Storage.Wal;

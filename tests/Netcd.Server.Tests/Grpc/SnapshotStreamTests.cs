@@ -1,8 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using Google.Protobuf;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;

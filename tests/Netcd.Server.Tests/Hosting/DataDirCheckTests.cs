@@ -1,9 +1,8 @@
 using System.Runtime.Versioning;
 using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
 using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;
-using DataDirAccess = Netcd.Network.Startup.DataDirAccess;
-using DataDirCheck = Netcd.Network.Startup.DataDirCheck;
 
 namespace Netcd.Server.Tests.Hosting;
 

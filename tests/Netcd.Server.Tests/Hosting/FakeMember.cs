@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
 using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Startup;
+using Netcd.Server.Startup.Process;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using IMember = Netcd.Network.Startup.IMember;
-using IMemberFactory = Netcd.Server.Lifetime.IMemberFactory;
-using ISignalSource = Netcd.Server.Lifetime.ISignalSource;
 
 namespace Netcd.Server.Tests.Hosting;
 

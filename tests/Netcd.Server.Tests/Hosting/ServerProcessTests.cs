@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Netcd.Server.Hosting;
+using Netcd.Server.Startup;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
-using ServerProcess = Netcd.Server.Lifetime.ServerProcess;
 
 namespace Netcd.Server.Tests.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Netcd.Server.Lifetime;
+using Netcd.Server.Startup.Process;
 using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;
 

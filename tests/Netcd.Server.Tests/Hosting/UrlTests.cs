@@ -1,7 +1,6 @@
+using Netcd.Core.State.Membership;
 using Netcd.Server.Hosting;
-using BootstrapCheck = Netcd.Network.Settings.BootstrapCheck;
-using EtcdUrlList = Netcd.Network.Settings.EtcdUrlList;
-using InitialCluster = Netcd.Core.Membership.InitialCluster;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Server.Tests.Hosting;
 

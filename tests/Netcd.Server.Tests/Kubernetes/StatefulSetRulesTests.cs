@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Server.Kubernetes;
 
 namespace Netcd.Server.Tests.Kubernetes;

@@ -1,12 +1,12 @@
 using System.Collections;
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Netcd.Classic.V2;
 using Netcd.Core.Membership;
-using Netcd.Network.Http;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
 using Netcd.Server.Gateway;
+using Netcd.Server.Http;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;
 

@@ -1,6 +1,6 @@
-using Netcd.Core.Peers;
-using Netcd.Network.Http;
+using Netcd.Core.Replication.Peers;
 using Netcd.Server.Hosting;
+using Netcd.Server.Http;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;
 

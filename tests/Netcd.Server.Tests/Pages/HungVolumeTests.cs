@@ -1,5 +1,5 @@
+using Netcd.Primitives.Native;
 using Netcd.Server.Metrics;
-using Netcd.Server.Native;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Pages;

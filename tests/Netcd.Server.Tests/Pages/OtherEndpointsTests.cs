@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using Netcd.Network.Http;
 using Netcd.Rpc.Http;
 using Netcd.Server.Http;
 using Netcd.Server.Metrics;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Server.Peers.Calls;
 
 namespace Netcd.Server.Tests.Peers;
 

@@ -1,5 +1,5 @@
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Server.Peers.Calls;
 
 namespace Netcd.Server.Tests.Peers;
 

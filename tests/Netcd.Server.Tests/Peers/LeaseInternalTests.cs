@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Rpc;
+using Netcd.Server.Peers.Calls;
 
 namespace Netcd.Server.Tests.Peers;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Server.Audit;
 using Netcd.Server.Hosting;
 using Netcd.Server.Tests.Peers.Support;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Netcd.Core.Backend;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Backend;
 using Netcd.Raft;
 using Netcd.Server.Peers.Links;
 using Netcd.Server.Tests.Peers.Support;

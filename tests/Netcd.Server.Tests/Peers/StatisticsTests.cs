@@ -1,5 +1,5 @@
-using Netcd.Classic.Statistics;
 using Netcd.Raft;
+using Netcd.Server.Statistics;
 using Netcd.Server.Tests.Peers.Support;
 using Netcd.TestSupport;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Raft;
 using Netcd.Server.Tests.Peers.Support;
 using Netcd.TestSupport;

@@ -1,12 +1,12 @@
 using System.Text;
+using Netcd.Core.Membership;
 using Netcd.Server.Hosting;
 using Netcd.Server.Tests.Support;
 using Netcd.Server.Tracing;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
 using static Netcd.TestSupport.ReferencePage;
-using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
-using V2ProxyMetrics = Netcd.Classic.V2Proxy.ProxyMetrics;
+using V2ProxyMetrics = Netcd.Server.Classic.V2Proxy.ProxyMetrics;
 
 namespace Netcd.Server.Tests.Reference;
 

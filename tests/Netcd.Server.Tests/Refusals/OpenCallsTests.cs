@@ -1,4 +1,4 @@
-using Netcd.Server.Grpc;
+using Netcd.Server.Refusals;
 
 namespace Netcd.Server.Tests.Refusals;
 

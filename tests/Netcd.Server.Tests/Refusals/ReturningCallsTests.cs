@@ -1,4 +1,4 @@
-using Netcd.Server.Grpc;
+using Netcd.Server.Refusals;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Refusals;

@@ -1,6 +1,6 @@
-using Netcd.Network.Settings;
+using Netcd.Core.Membership;
 using Netcd.Server.Hosting;
-using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Server.Tests.Releases;
 

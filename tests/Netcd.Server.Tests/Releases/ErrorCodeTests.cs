@@ -6,7 +6,7 @@ using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Server;
-using Netcd.Server.Grpc;
+using Netcd.Server.Calls;
 using Netcd.Server.Metrics;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;

@@ -1,4 +1,4 @@
-using Netcd.Core.Alarms;
+using Netcd.Core.State.Alarms;
 using Netcd.Server.Health;
 
 namespace Netcd.Server.Tests.Support;

@@ -29,7 +29,7 @@ internal sealed class PageServer : IAsyncDisposable
         return new PageServer(server);
     }
 
-    public static async Task<PageServer> StartAsync(IEnumerable<KeyValuePair<string, IHttpHandler>> pages) => await StartAsync(new Netcd.Network.Http.PathRouter(pages));
+    public static async Task<PageServer> StartAsync(IEnumerable<KeyValuePair<string, IHttpHandler>> pages) => await StartAsync(new Netcd.Server.Http.PathRouter(pages));
 
     public async Task<(int Status, string Body)> AskAsync(string path, string method = "GET")
     {

@@ -1,12 +1,12 @@
 using System.Net;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
+using Netcd.Core.Membership;
 using Netcd.Rpc.Client;
 using Netcd.Server.Hosting;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
-using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
 
 namespace Netcd.Server.Tests.Support;
 
@@ -30,7 +30,7 @@ internal sealed class RunningServer : IAsyncDisposable
     public EtcdMember Member => _server.Member;
 
     /// <summary>The queues of the member.</summary>
-    public Core.Scheduling.RequestScheduler Scheduler => _server.Member.Scheduler;
+    public Core.Runtime.Scheduling.RequestScheduler Scheduler => _server.Member.Scheduler;
 
     /// <summary>What it counts.</summary>
     public MetricRegistry Metrics { get; }

@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Network.Tls;
 using Netcd.Server.Hosting;
+using Netcd.Server.Tls;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Tls;

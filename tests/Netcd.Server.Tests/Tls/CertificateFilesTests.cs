@@ -1,8 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Network.Tls;
 using Netcd.Server.Hosting;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;
 

@@ -3,9 +3,9 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Network.Tls;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;
 

@@ -4,10 +4,10 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Netcd.Network.Tls;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;
 
@@ -105,7 +105,7 @@ internal sealed class TlsServer : IAsyncDisposable, IHttpHandler
         }
         catch (HttpRequestException e)
         {
-            return Netcd.Network.Peers.FailureText.Of(e);
+            return Netcd.Server.Peers.Calls.FailureText.Of(e);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
+using Netcd.Core.Membership;
 using Netcd.Protocol.Health;
 using Netcd.Protocol.Tracing;
 using Netcd.Rpc;
@@ -11,7 +12,6 @@ using Netcd.Server.Hosting;
 using Netcd.Server.Tracing;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
-using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
 
 namespace Netcd.Server.Tests.Tracing;
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Membership;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Lock;
 using Netcd.Protocol.Rpc;
 using Netcd.Server.Tests.Support;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Netcd.Core.Membership;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Server.Gateway;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;

@@ -1,6 +1,6 @@
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 using Netcd.Server.WebConsole;
-using EtcdUrlList = Netcd.Network.Settings.EtcdUrlList;
 
 namespace Netcd.Server.Tests.WebConsole;
 

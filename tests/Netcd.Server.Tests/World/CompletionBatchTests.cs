@@ -1,5 +1,5 @@
 using System.Net;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;

@@ -1,4 +1,4 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Server.World;
 using Netcd.Storage.Disk.Local;
 

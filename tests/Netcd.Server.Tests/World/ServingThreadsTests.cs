@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Etcd.Heap;
 using Netcd.Primitives;
 using Netcd.Rpc.Connections;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Rpc.Connections;
 using Netcd.Server.World;
 using Netcd.Storage.Disk.Memory;

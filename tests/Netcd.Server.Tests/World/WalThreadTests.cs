@@ -1,5 +1,5 @@
-using Netcd.Core.Consensus;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.World;
 using Netcd.Raft;
 using Netcd.Server.World;
 using Netcd.Storage.Disk.Memory;

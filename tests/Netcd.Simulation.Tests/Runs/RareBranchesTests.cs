@@ -1,4 +1,4 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Simulation.Runs;
 using Netcd.Simulation.World;
 using Netcd.TestSupport;

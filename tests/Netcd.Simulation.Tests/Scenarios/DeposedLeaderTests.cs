@@ -37,7 +37,7 @@ public sealed class DeposedLeaderTests
         {
             _schedule.TryRun(() => false, TimeSpan.FromSeconds(2));
             SimMachine successor = SuccessorOf(deposed);
-            Assert.Equal(EtcdError.None, Ask(successor, m => Api.CallAsync(m, Core.Auth.AuthCaller.Root, OperationKind.KeepAlive, new LeaseKeepAliveRequest { ID = Lease })).Error);
+            Assert.Equal(EtcdError.None, Ask(successor, m => Api.CallAsync(m, Core.State.Auth.AuthCaller.Root, OperationKind.KeepAlive, new LeaseKeepAliveRequest { ID = Lease })).Error);
         }
 
         _schedule.TryRun(() => false, TimeSpan.FromSeconds(2));
@@ -63,7 +63,7 @@ public sealed class DeposedLeaderTests
             _cluster.Network[other, deposed].IsCut = _cluster.Network[deposed, other].IsCut = true;
         }
 
-        Answer answer = Ask(deposed, m => Api.CallAsync(m, Core.Auth.AuthCaller.Root, OperationKind.KeepAlive, new LeaseKeepAliveRequest { ID = Lease }), TimeSpan.FromSeconds(15));
+        Answer answer = Ask(deposed, m => Api.CallAsync(m, Core.State.Auth.AuthCaller.Root, OperationKind.KeepAlive, new LeaseKeepAliveRequest { ID = Lease }), TimeSpan.FromSeconds(15));
 
         Assert.NotEqual(60, (answer.Body as LeaseKeepAliveResponse)?.TTL ?? 0);
     }
@@ -84,7 +84,7 @@ public sealed class DeposedLeaderTests
         return task!.Result;
     }
 
-    private Answer Ask(SimMachine machine, Func<Core.LocalMember.EtcdMember, ValueTask<Answer>> serve, TimeSpan? timeout = null)
+    private Answer Ask(SimMachine machine, Func<Core.Host.EtcdMember, ValueTask<Answer>> serve, TimeSpan? timeout = null)
     {
         _client.Timeout = timeout ?? TimeSpan.FromSeconds(8);
         return Do(() => _client.AskAsync(machine, serve)).Answer;

@@ -1,7 +1,7 @@
 using System.Text;
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Simulation.Clients;

@@ -1,4 +1,4 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Disk;
 
 namespace Netcd.TestSupport;

@@ -1,11 +1,11 @@
 using System.Buffers;
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,6 +1,6 @@
 using System.Text;
 using Google.Protobuf;
-using Netcd.Core.Auth;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Election;
 using Netcd.Protocol.Lock;
 using Netcd.Protocol.Rpc;

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.World;

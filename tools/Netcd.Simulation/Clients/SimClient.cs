@@ -1,4 +1,4 @@
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Clients;

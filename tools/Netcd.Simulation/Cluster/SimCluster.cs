@@ -1,6 +1,6 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Membership;
+using Netcd.Core.Host;
+using Netcd.Core.State.Membership;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Runs;

@@ -1,5 +1,5 @@
-using Netcd.Core.LocalMember;
-using Netcd.Core.World;
+using Netcd.Core.Host;
+using Netcd.Core.Runtime.World;
 using Netcd.Simulation.World;
 using Netcd.Storage;
 using Netcd.Storage.Disk.Memory;

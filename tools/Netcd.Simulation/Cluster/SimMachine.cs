@@ -1,5 +1,5 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
 using Netcd.Primitives;
 using Netcd.Simulation.Clients;

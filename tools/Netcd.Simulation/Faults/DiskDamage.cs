@@ -1,4 +1,4 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Faults;

@@ -1,4 +1,4 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Raft;
 using Netcd.Simulation.Cluster;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Simulation.Cluster;
@@ -163,10 +164,10 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
             timeout,
             cancellation);
 
-    public Task<PeerResult<ImmutableArray<Core.Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
+    public Task<PeerResult<ImmutableArray<Core.State.Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, h => h.PromoteAsync(id), timeout, cancellation);
 
-    public Task<PeerResult<ImmutableArray<Core.Membership.Member>>> RejoinAsync(string url, Core.Membership.Member lost, TimeSpan timeout, CancellationToken cancellation) =>
+    public Task<PeerResult<ImmutableArray<Core.State.Membership.Member>>> RejoinAsync(string url, Core.State.Membership.Member lost, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, h => h.RejoinAsync(lost), timeout, cancellation);
 
     public Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation) =>
@@ -209,7 +210,7 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
         Task.FromResult(PeerResult<bool>.Of(false));
 
-    public Task<PeerResult<ImmutableArray<Member>>> PromoteWithTokenAsync(
+    public Task<PeerResult<ImmutableArray<Core.State.Membership.Member>>> PromoteWithTokenAsync(
         string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
         PromoteAsync(url, id, timeout, cancellation);
 

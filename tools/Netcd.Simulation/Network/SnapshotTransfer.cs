@@ -1,4 +1,4 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Network;

@@ -39,7 +39,7 @@ def plant(copy: pathlib.Path) -> None:
     copy_sources(copy, ["tools/Netcd.Simulation", "tests/support"])
     apply_edits(copy, BUGS)
     # The assertions of consensus would stop many bugs early, which would leave the simulator's own checks untested.
-    for path in (copy / "src/Netcd.Core/Consensus").glob("*.cs"):
+    for path in (copy / "src/Netcd.Core/Replication/Consensus").glob("*.cs"):
         path.write_text(path.read_text().replace("Invariant.That(", "global::Netcd.PlantedBug.Ignore("))
 
 

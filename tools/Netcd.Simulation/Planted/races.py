@@ -30,7 +30,7 @@ RACES: list[Bug] = [
         "apply-loop-runs-early",
         "NullReferenceException",
         "scenarios startup",
-        [(CORE + "Apply/ApplyLoop.cs", "if (!_isStarted)", "if (!_isStarted && !$BUG)")],
+        [(CORE + "Replication/Apply/ApplyLoop.cs", "if (!_isStarted)", "if (!_isStarted && !$BUG)")],
     ),
     # A sole voter campaigns before Raft knows that its membership is applied, and so waits for the election timeout.
     (
@@ -39,7 +39,7 @@ RACES: list[Bug] = [
         "scenarios startup",
         [
             (
-                CORE + "Consensus/RaftLoop.Turn.cs",
+                CORE + "Replication/Consensus/RaftLoop.Turn.cs",
                 "TakeApplied();\n            command",
                 "if (!$BUG) TakeApplied(); command",
             )
@@ -59,7 +59,7 @@ RACES: list[Bug] = [
         "scenarios index",
         [
             (
-                CORE + "Mvcc/Index/KeyIndex.cs",
+                CORE + "State/Mvcc/Index/KeyIndex.cs",
                 "!branch.Version.IsUnchanged(version))",
                 "(!$BUG && !branch.Version.IsUnchanged(version)))",
             )
@@ -72,7 +72,7 @@ RACES: list[Bug] = [
         "scenarios index",
         [
             (
-                CORE + "Mvcc/Index/SubtreeSkipping.cs",
+                CORE + "State/Mvcc/Index/SubtreeSkipping.cs",
                 "int end = isAligned ?",
                 "int end = isAligned || ($BUG && branch.Child(0) is IndexLeaf) ?",
             )
@@ -84,9 +84,9 @@ RACES: list[Bug] = [
         "a request that has room",
         "scenarios gate",
         [
-            (CORE + "Scheduling/FairGate.cs", "_workers--;", "_workers -= $BUG ? 0 : 1;"),
+            (CORE + "Runtime/Scheduling/FairGate.cs", "_workers--;", "_workers -= $BUG ? 0 : 1;"),
             (
-                CORE + "Scheduling/FairGate.cs",
+                CORE + "Runtime/Scheduling/FairGate.cs",
                 "Run(waiter);\n            }\n        }",
                 "Run(waiter);\n            }\n        }\n lock (_lock)\n { _workers -= $BUG ? 1 : 0; }",
             ),
@@ -99,7 +99,7 @@ RACES: list[Bug] = [
         "lockset",
         [
             (
-                CORE + "Backend/BackendRequests.cs",
+                CORE + "State/Backend/BackendRequests.cs",
                 "_commits = [];\n            return",
                 "if (!$BUG || commits.Count > 0) _commits = [];\n            return",
             )
@@ -111,9 +111,9 @@ RACES: list[Bug] = [
         "(Compact|Defragment) on .* never answered",
         "sweep Backend/BackendJobs.cs",
         [
-            (CORE + "Backend/BackendJobs.cs", "            SetDue();", "            if (!$BUG) SetDue();"),
+            (CORE + "State/Backend/BackendJobs.cs", "            SetDue();", "            if (!$BUG) SetDue();"),
             (
-                CORE + "Backend/BackendJobs.cs",
+                CORE + "State/Backend/BackendJobs.cs",
                 "=> _added.Enqueue((job, isFirst));",
                 "{ _added.Enqueue((job, isFirst)); if ($BUG) SetDue(); }",
             ),
@@ -125,8 +125,8 @@ RACES: list[Bug] = [
         "writes and their events",
         "scenarios watch",
         [
-            (CORE + "Watch/WatchHub.cs", "bool isSynced;", "bool isSynced; if ($BUG) _loop.Wake();"),
-            (CORE + "Watch/WatchHub.cs", "if (!isSynced)", "if (!isSynced && !$BUG)"),
+            (CORE + "State/Watch/WatchHub.cs", "bool isSynced;", "bool isSynced; if ($BUG) _loop.Wake();"),
+            (CORE + "State/Watch/WatchHub.cs", "if (!isSynced)", "if (!isSynced && !$BUG)"),
         ],
     ),
     # A watcher becomes synced without the revisions that arrived during its last scan.
@@ -135,10 +135,10 @@ RACES: list[Bug] = [
         "writes and their events|missed or repeated",
         "scenarios watch",
         [
-            (CORE + "Watch/WatchCatchUp.cs", "private long _rounds = -1;", "private long _rounds = -1, _newest;"),
-            (CORE + "Watch/WatchCatchUp.cs", "newest = table.Revision;", "_newest = newest = table.Revision;"),
+            (CORE + "State/Watch/WatchCatchUp.cs", "private long _rounds = -1;", "private long _rounds = -1, _newest;"),
+            (CORE + "State/Watch/WatchCatchUp.cs", "newest = table.Revision;", "_newest = newest = table.Revision;"),
             (
-                CORE + "Watch/WatchCatchUp.cs",
+                CORE + "State/Watch/WatchCatchUp.cs",
                 "if (watcher.Next <= table.Revision)",
                 "if (watcher.Next <= ($BUG ? _newest : table.Revision))",
             ),

@@ -12,13 +12,13 @@ BUGS: list[Bug] = [
         "lease-leaves-keys",
         "the keys of an expired lease are not deleted",
         "replay",
-        [("Netcd.Core/Apply/V3Applier.Leases.cs", DELETE_KEYS, "_kv.DeleteKeys($BUG ? [] : sortedKeys);")],
+        [("Netcd.Core/Replication/Apply/V3Applier.Leases.cs", DELETE_KEYS, "_kv.DeleteKeys($BUG ? [] : sortedKeys);")],
     ),
     (
         "entry-skipped",
         "every 100th entry has no effect",
         "replay",
-        [("Netcd.Core/Apply/EntryApplier.cs", "isEffective: true", "isEffective: !$BUG || entry.Index % 100 != 0")],
+        [("Netcd.Core/Replication/Apply/EntryApplier.cs", "isEffective: true", "isEffective: !$BUG || entry.Index % 100 != 0")],
     ),
 ]
 

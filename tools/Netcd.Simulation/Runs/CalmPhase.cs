@@ -1,6 +1,6 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;

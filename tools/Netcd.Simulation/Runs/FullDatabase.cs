@@ -1,6 +1,6 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Requests;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Alarms;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

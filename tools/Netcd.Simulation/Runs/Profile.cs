@@ -1,4 +1,4 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Simulation.Faults;
 
 namespace Netcd.Simulation.Runs;

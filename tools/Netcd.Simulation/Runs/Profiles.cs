@@ -1,4 +1,4 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using static Netcd.Simulation.Faults.FaultKind;
 
 namespace Netcd.Simulation.Runs;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 
 namespace Netcd.Simulation.Runs;
 

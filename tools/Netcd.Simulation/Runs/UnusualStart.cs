@@ -1,7 +1,8 @@
 using System.Text;
-using Netcd.Core.Backend;
+using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
-using Netcd.Offline;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.World;
 using Netcd.Storage.Bolt;

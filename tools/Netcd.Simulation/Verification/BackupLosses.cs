@@ -2,7 +2,7 @@ using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Restoring;
 using Netcd.Backup.Stores;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Simulation.Cluster;
 using Netcd.Storage.Disk.Memory;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Netcd.Core.Backend;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Mvcc;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;

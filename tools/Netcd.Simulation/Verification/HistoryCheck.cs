@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Restoring;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Simulation.Cluster;
 using Netcd.Storage.Disk.Memory;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using Netcd.Core.Alarms;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Membership;
+using Netcd.Core.Host;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Simulation.Verification;
@@ -34,7 +34,7 @@ internal static class MemberDigest
     public static string Of(MembershipView cluster)
     {
         var text = new StringBuilder();
-        foreach (Core.Membership.Member each in cluster.Members)
+        foreach (Core.State.Membership.Member each in cluster.Members)
         {
             text.Append($"member {each.Id:x} {each.Name} {each.IsLearner} {string.Join(',', each.PeerUrls)} {string.Join(',', each.ClientUrls)}; ");
         }

@@ -1,5 +1,5 @@
-using Netcd.Core.World;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.Runtime.World;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.World;
 using Netcd.Storage.Disk;

@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Network;

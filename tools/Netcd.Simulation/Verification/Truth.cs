@@ -1,4 +1,4 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 
 namespace Netcd.Simulation.Verification;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Mvcc;
 
 namespace Netcd.Simulation.Verification;

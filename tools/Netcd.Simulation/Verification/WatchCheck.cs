@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Workloads;

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;

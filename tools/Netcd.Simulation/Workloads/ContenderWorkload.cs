@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.Coordination;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Api.Coordination;
+using Netcd.Core.Host;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;

@@ -1,5 +1,5 @@
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Clients;

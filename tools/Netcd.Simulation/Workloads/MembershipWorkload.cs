@@ -1,5 +1,5 @@
-using Netcd.Core.LocalMember;
-using Netcd.Core.Membership;
+using Netcd.Core.Host;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;

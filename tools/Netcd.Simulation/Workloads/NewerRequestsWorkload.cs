@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Membership;
@@ -23,7 +23,7 @@ internal sealed class NewerRequestsWorkload(SimStage stage, SimClient client)
         }
     }
 
-    private static ValueTask<Core.Requests.ApplyResult> ProposeAsync(EtcdMember member, int choice, int port)
+    private static ValueTask<Core.Replication.Requests.ApplyResult> ProposeAsync(EtcdMember member, int choice, int port)
     {
         // What they say about versions changes nothing.
         EtcdVersion? known = member.Membership.View.ClusterVersion;

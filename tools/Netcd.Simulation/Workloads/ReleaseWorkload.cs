@@ -1,5 +1,7 @@
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;

@@ -1,4 +1,4 @@
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Simulation.Clients;
 
 namespace Netcd.Simulation.Workloads;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Netcd.Core.LocalMember;
-using Netcd.Core.V2;
+using Netcd.Core.Host;
+using Netcd.Core.State.V2;
 using Netcd.Simulation.Checkers;
 using Netcd.Simulation.Clients;
 

@@ -1,5 +1,5 @@
 using Netcd.CommandLine.Offline;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Server.World;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Stress.Probes;

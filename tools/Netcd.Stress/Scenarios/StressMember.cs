@@ -1,10 +1,10 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Requests;
-using Netcd.Core.World;
-using Netcd.Offline;
+using Netcd.Core.Host;
+using Netcd.Core.Host.Offline;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.World;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;

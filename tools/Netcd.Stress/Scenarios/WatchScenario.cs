@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Stress.Probes;

@@ -1,5 +1,5 @@
 using Netcd.Client;
-using Netcd.Offline;
+using Netcd.Core.Host.Offline;
 using Netcd.Protocol.Rpc;
 using Netcd.Storage.Disk.Local;
 using Netcd.Stress.Probes;

@@ -3,7 +3,7 @@ using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Coordination;
+namespace Netcd.Core.Api.Coordination;
 
 /// <summary>
 /// One call of Lock or Campaign. It wins only if the key that it queued with still exists, with the same create

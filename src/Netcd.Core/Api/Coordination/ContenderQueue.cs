@@ -2,7 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Coordination;
+namespace Netcd.Core.Api.Coordination;
 
 /// <summary>
 /// The keys of the contenders for one name, in the order of their create revisions. etcd's clients use the same keys,

@@ -1,19 +1,19 @@
 using System.Buffers;
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Quotas;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
-using Netcd.Core.Watch;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Quotas;
+using Netcd.Core.State.Watch;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Coordination;
+namespace Netcd.Core.Api.Coordination;
 
 /// <summary>
 /// Makes requests on behalf of the caller of a lock or an election. A failure is a <see cref="CoordinationException"/>,

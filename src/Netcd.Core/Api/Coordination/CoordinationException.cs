@@ -1,6 +1,6 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Coordination;
+namespace Netcd.Core.Api.Coordination;
 
 /// <summary>The failure of a request that a lock or an election made for its caller.</summary>
 internal sealed class CoordinationException(string message, EtcdError error = EtcdError.None) : Exception(message)

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Coordination;
+namespace Netcd.Core.Api.Coordination;
 
 /// <summary>Compares of transactions on one key's revisions.</summary>
 internal static class KeyCompare

@@ -1,10 +1,10 @@
 using Netcd.Core.Api;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Coordination;
+namespace Netcd.Core.Api.Coordination;
 
 /// <summary>One watch inside of the server. One reader at a time; dispose it to end it.</summary>
 internal sealed class KeyWatch : IDisposable

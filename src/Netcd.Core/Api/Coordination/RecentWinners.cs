@@ -1,4 +1,4 @@
-namespace Netcd.Core.Coordination;
+namespace Netcd.Core.Api.Coordination;
 
 /// <summary>
 /// Remembers the create revisions of keys that have won at this member. No call withdraws such a key, so a holder can

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
 namespace Netcd.Core.Bootstrap.Legacy;
 

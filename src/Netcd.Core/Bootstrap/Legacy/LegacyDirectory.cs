@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 

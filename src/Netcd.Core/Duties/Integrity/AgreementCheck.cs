@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Compares the revision and fingerprint of this member with those of the others, at the same applied index.

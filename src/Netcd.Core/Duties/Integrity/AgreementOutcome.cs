@@ -1,9 +1,9 @@
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Holds the verdict of <see cref="AgreementCheck"/>, reports it, and sets the status. One writer.</summary>
 internal sealed class AgreementOutcome

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>What one member has concluded from all comparisons since its start. Immutable and pure.</summary>
 /// <param name="Self">The member.</param>

@@ -1,17 +1,17 @@
 using System.Collections.Immutable;
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.Proposals;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Compares the key-value history of this member with that of the others by hash: at the start, at intervals, and after

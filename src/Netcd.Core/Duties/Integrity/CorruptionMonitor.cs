@@ -1,9 +1,9 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Runs the leader's corruption checks at their intervals, one at a time. Thread-safe.</summary>
 internal sealed class CorruptionMonitor(RaftLoop raft, MemberTasks tasks, TimeProvider clock, ILog log)

@@ -1,10 +1,10 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Notices that the WAL or the database was deleted, moved or replaced while it is open. Writes to such a file still

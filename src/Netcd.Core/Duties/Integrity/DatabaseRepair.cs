@@ -1,16 +1,16 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Maintenance;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Runs in a member that has started without its database. Such a member votes and stores entries, but serves

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>The proof that a member had other keys at the same applied index.</summary>
 /// <param name="Member">The member, which can be this one if it is outvoted.</param>

@@ -1,10 +1,10 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Compares the hashes of the keys while a member runs etcd or an earlier release, and so has no fingerprint. It names

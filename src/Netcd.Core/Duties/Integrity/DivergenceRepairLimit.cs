@@ -2,7 +2,7 @@ using System.Globalization;
 using Netcd.Core.Bootstrap;
 using Netcd.Storage.Disk;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Allows one repair of different keys in a day. A member that differs again has a cause that a repair does not remove,

@@ -1,10 +1,10 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Preserves the database of a member that refuses its keys, and has it repaired if a majority contradicts it.

@@ -1,8 +1,8 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.State.Backend;
 using Netcd.Storage.Disk;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Copies the database of a running member to <c>DATA/divergent</c>. All calls block on the disk.</summary>
 internal sealed class DivergentCopies(IDisk disk, string dataDirectory)

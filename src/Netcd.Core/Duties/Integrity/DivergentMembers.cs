@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// The members whose keys differed from those of the majority. They are kept in <c>member/divergent</c>, because a

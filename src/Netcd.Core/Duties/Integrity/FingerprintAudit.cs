@@ -1,9 +1,9 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Mvcc;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Mvcc;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Recomputes the fingerprint from the stored records, because members compare only the running one.</summary>
 /// <remarks>

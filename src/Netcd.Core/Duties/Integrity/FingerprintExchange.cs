@@ -1,8 +1,8 @@
-using Netcd.Core.Apply;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Asks other members for the state of their keys, and answers their questions. Thread-safe.</summary>
 internal sealed class FingerprintExchange(

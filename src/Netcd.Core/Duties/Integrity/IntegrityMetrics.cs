@@ -1,8 +1,8 @@
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>The metrics of scrubbing, damage and divergence.</summary>
 internal sealed class IntegrityMetrics(MetricRegistry registry)

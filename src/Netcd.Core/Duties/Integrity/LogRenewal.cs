@@ -1,14 +1,14 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Maintenance;
-using Netcd.Core.Proposals;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.World;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Replaces a damaged or deleted WAL or snapshot file of a running member. Only a restart reads those files, so the

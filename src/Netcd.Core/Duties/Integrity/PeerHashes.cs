@@ -1,7 +1,7 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Asks the other members for the hash of their keys. Thread-safe.</summary>
 internal sealed class PeerHashes(ClusterMembership membership, IPeerCalls calls)

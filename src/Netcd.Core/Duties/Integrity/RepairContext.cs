@@ -1,6 +1,6 @@
 using Netcd.Core.Bootstrap;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>What the two phases of a repair share.</summary>
 /// <param name="Policy">Decides whether the member runs with its database.</param>

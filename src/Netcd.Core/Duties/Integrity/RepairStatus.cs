@@ -1,7 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Reports what a repair waits for, in the log, the metrics and the health checks. One writer.</summary>
 internal sealed class RepairStatus(IntegrityMetrics metrics, TimeProvider clock, ILog log)

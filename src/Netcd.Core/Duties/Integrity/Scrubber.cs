@@ -1,12 +1,12 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Reads the database, the WAL and the snapshot files from the disk at a bounded rate, so that damage in data that

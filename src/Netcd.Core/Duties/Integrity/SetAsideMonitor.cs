@@ -1,9 +1,9 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Mvcc;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Mvcc;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Reports set-aside data in the metrics, and has it compared once the member has caught up.</summary>
 internal sealed class SetAsideMonitor

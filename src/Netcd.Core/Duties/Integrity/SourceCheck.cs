@@ -1,7 +1,7 @@
-using Netcd.Core.Consensus;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
 
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Compares the keys of the source of a repair with those of all other reachable members.</summary>
 /// <remarks>

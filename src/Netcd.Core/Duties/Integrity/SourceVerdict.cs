@@ -1,4 +1,4 @@
-namespace Netcd.Core.Integrity;
+namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>Whether a member's keys are fit to replace a damaged database.</summary>
 internal enum SourceVerdict

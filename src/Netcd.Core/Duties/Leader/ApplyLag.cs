@@ -1,4 +1,4 @@
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Leader;
 
 /// <summary>Decides from one sample per tick whether a leader is too slow to serve leases. Not thread-safe.</summary>
 internal sealed class ApplyLag

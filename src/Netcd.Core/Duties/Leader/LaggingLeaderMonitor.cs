@@ -1,12 +1,12 @@
 using Netcd.Core.Api;
-using Netcd.Core.Consensus;
-using Netcd.Core.Leases;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Leader;
 
 /// <summary>
 /// Watches whether the leader applies what it commits. A leader that cannot apply still sends heartbeats, and its

@@ -1,8 +1,9 @@
-using Netcd.Core.Consensus;
-using Netcd.Core.Leases;
-using Netcd.Core.Maintenance.AutoCompaction;
+using Netcd.Core.Duties.Space.AutoCompaction;
+using Netcd.Core.Duties.Versions;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.State.Leases;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Leader;
 
 /// <summary>Starts and ends what only the leader does: it counts the time of leases, compacts automatically and settles the cluster version.</summary>
 /// <param name="raft">Tells who leads.</param>

@@ -1,9 +1,9 @@
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Leader;
 
 /// <summary><c>--auto-promote-learners</c>: while this member leads, it gives learners their vote under the same checks as <c>member promote</c>.</summary>
 internal static class LearnerPromoter

@@ -1,10 +1,10 @@
 using Netcd.Core.Api;
-using Netcd.Core.Consensus;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Proposals;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Leader;
 
 /// <summary>Removes expired v2 keys through the log while this member leads, so that all members remove the same ones.</summary>
 internal static class V2ExpiryTimer

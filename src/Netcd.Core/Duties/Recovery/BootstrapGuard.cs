@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>
 /// Learns this member's bootstrap ID (see <see cref="StoredBootstrap"/>) and recognizes members with another one. It

@@ -1,13 +1,13 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>
 /// Keeps an initial member whose log holds only the bootstrap entries out of Raft until <see cref="FirstStartRule"/>

@@ -1,10 +1,10 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>
 /// Finds out whether a takeover has removed this member, and whether its data has writes that the cluster lacks. With

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>
 /// The peer URLs of the members that this member has begun to replace, stored in <c>member/pending-rejoins</c>. Between

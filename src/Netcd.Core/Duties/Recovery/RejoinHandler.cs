@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
 using Netcd.Core.Api;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
-using Result = Netcd.Core.Peers.PeerResult<System.Collections.Immutable.ImmutableArray<Netcd.Core.Membership.Member>>;
+using Result = Netcd.Core.Replication.Peers.PeerResult<System.Collections.Immutable.ImmutableArray<Netcd.Core.State.Membership.Member>>;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>
 /// <c>--auto-rejoin</c> at the members that still have their data: removes a member that has lost its own, and adds a learner at its URLs. A request may be

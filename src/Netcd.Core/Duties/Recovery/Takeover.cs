@@ -1,16 +1,16 @@
 using System.Globalization;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Maintenance;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
-using static Netcd.Core.LocalMember.TakeoverIds;
+using static Netcd.Core.Duties.Recovery.TakeoverIds;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>Lets the survivors of a lost quorum agree on the log with which they continue.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives.GoText;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>Explains what is wrong with the value of <c>--take-over-from</c>.</summary>
 internal static class TakeoverIds

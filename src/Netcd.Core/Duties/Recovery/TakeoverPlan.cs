@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>What a takeover means according to one member's log.</summary>
 /// <remarks>

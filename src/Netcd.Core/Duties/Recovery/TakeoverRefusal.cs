@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>
 /// The content of <c>member/takeover-refused</c>. A service manager restarts a member with the same flags, and that

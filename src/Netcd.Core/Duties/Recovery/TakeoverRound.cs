@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>What the other members said when one survivor asked them all for their member lists.</summary>
 internal sealed class TakeoverRound

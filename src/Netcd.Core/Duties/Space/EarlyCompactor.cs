@@ -1,14 +1,14 @@
-using Netcd.Core.Maintenance.AutoCompaction;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
+using Netcd.Core.Duties.Space.AutoCompaction;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Space;
 
 /// <summary>Compacts when the space loop asks for it, and warns about history that is never compacted.</summary>
 internal sealed class EarlyCompactor(

@@ -1,10 +1,11 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Duties.Space;
 
 /// <summary>Deletes the oldest WAL segments and snapshots beyond <c>--max-wals</c> and <c>--max-snapshots</c>: every 30 s, and sooner when segments pile up.</summary>
 internal sealed class FilePurger(

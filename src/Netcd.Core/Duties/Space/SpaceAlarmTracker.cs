@@ -1,11 +1,11 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.Consensus;
-using Netcd.Core.Maintenance.AutoCompaction;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Proposals;
+using Netcd.Core.Duties.Space.AutoCompaction;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Space;
 
 /// <summary>Knows how the current NOSPACE alarm came about, and who clears it. Space loop only.</summary>
 internal sealed class SpaceAlarmTracker(

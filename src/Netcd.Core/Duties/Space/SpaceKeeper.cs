@@ -1,12 +1,12 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.Maintenance.AutoCompaction;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Proposals;
+using Netcd.Core.Duties.Space.AutoCompaction;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Space;
 
 /// <summary>Keeps the database below its quota, by doing what <see cref="SpaceDecision"/> chooses.</summary>
 internal sealed class SpaceKeeper(

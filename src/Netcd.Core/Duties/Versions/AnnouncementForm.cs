@@ -1,9 +1,10 @@
-using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Versions;
 
 /// <summary>
 /// The two forms in which members write about themselves into the log. Members of 3.4 stop for good at the v3 form, those of 3.7 at the older v2 form.

@@ -1,18 +1,20 @@
 using System.Text;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Duties.Recovery;
 using Netcd.Core.Membership;
-using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
-using Netcd.Core.V2;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Membership;
 using Netcd.Telemetry.Failpoints;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Versions;
 
 /// <summary>Writes through the log what the cluster has to know of this member: its name and client URLs, and as leader the cluster version.</summary>
 internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership membership, Proposer proposer, TimeProvider clock, ILog log)

@@ -1,15 +1,15 @@
-using Netcd.Core.Apply;
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.Proposals;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Versions;
 
 /// <summary>
 /// Proposes the rules of netcd 0.4 when a member of that release appears, and their end when the last one is gone.

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using Netcd.Core.Api;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.LocalMember;
+namespace Netcd.Core.Duties.Versions;
 
 /// <summary>
 /// Keeps the cluster version right while this member leads: every 4 s, and when its term begins, it asks all members for their versions;

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>The way to others of a member that runs without a network: nothing arrives, nobody answers.</summary>
 internal class AbsentPeers : IPeerTransport, IPeerCalls

@@ -4,7 +4,7 @@ using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Notices that a file is a member's database, and that the WAL beside it has newer writes.</summary>
 internal static class AdjacentWal

@@ -1,10 +1,10 @@
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Raft;
 using Netcd.Storage.Wal;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Log entries for a backup: what is about the members of the old cluster has no effect any more, indexes stay. Pure.</summary>
 /// <param name="identity">The new member.</param>

@@ -1,7 +1,7 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Who a backup belongs to: a cluster of one new member, so that it never takes part in the cluster it was made of.</summary>
 /// <param name="Member">The member. Name and peer URL are those of etcd's backups; <c>--force-new-cluster</c> and <c>member update</c> set better ones.</param>

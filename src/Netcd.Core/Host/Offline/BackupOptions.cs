@@ -1,4 +1,4 @@
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>What is copied where by <see cref="DataDirectoryBackup"/>.</summary>
 internal sealed record BackupOptions

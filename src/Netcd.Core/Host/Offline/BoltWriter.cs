@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Writes records straight into a transaction of the database, without the buffers of a running member.</summary>
 /// <param name="transaction">Takes the writes.</param>

@@ -1,8 +1,8 @@
 using Netcd.Core.Bootstrap.Legacy;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Disk;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Reads keys out of what etcd 0.4 saved: a snapshot file (<c>.ss</c>), or the bare state that its migration API gives.</summary>
 internal static class ClassicSnapshotFile

@@ -1,9 +1,8 @@
-using Netcd.Core.LocalMember;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Compares what is left of a cluster, and makes a database of the most complete log. The survivors are only read.</summary>
 internal sealed class ClusterRecovery

@@ -1,10 +1,10 @@
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// Tells whether a data directory holds keys of the v2 API in its newest snapshot, or requests of that API in the log behind it: etcd 3.6 does

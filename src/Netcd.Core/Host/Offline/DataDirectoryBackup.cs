@@ -1,7 +1,8 @@
-using Netcd.Core.Apply;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -9,7 +10,7 @@ using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// Copies a data directory: newest snapshot, log behind it and database, as those of a cluster of one new member. A member may run on it

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -8,7 +8,7 @@ using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>What a data directory holds, and everything that would keep a member from starting on it. Reads all of it, changes nothing.</summary>
 internal sealed record DirectoryReport

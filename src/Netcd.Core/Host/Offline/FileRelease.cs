@@ -1,8 +1,9 @@
 using System.Text;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Which release of etcd a database is of.</summary>
 internal static class FileRelease

@@ -1,12 +1,12 @@
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Writes log and snapshot of a member whose cluster begins with data: the additions of the members, and a raft snapshot that covers them.</summary>
 internal static class FoundingLog

@@ -1,13 +1,13 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>The HashKV of a database file: what its member answers for the same revision.</summary>
 /// <param name="Hash">CRC-32C of the history.</param>

@@ -1,6 +1,6 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>The world of a member that runs for a moment inside a tool, on the thread of its caller.</summary>
 internal interface IToolWorld : IWorld

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// Makes a data directory of etcd 0.x that of a member of today, as etcd-migrate did: the new files lie next to the old ones, which stay.

@@ -1,10 +1,9 @@
-using Netcd.Core.Backend;
-using Netcd.Core.LocalMember;
+using Netcd.Core.State.Backend;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// Makes a data directory readable for etcd 3.7 whose log holds <see cref="OldFormEntries"/>: what was committed is applied, as a start of the member would do, and a

@@ -1,6 +1,6 @@
 using Netcd.Storage.Disk;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// A new member directory and its WAL, which are built under temporary names. Disposing it without a successful

@@ -4,7 +4,7 @@ using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Opens database files that no member has open.</summary>
 internal static class OfflineDatabase

@@ -1,10 +1,10 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Rewrites the database of a data directory without its free space. The old file stays until the new one is complete and on disk.</summary>
 /// <param name="Before">Bytes of the file before.</param>

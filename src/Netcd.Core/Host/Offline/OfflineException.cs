@@ -1,4 +1,4 @@
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>What was asked for makes no sense with these files, or they are damaged. Nothing was changed.</summary>
 /// <param name="message">The text for people, in etcd's words where it has some.</param>

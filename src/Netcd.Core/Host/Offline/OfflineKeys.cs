@@ -1,7 +1,6 @@
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Offline;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Mvcc;
 using Netcd.Storage;
@@ -9,7 +8,7 @@ using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Reads the keys with a prefix from a database file. It holds the keys in memory, but no values.</summary>
 /// <param name="prefix">The prefix, which is empty for all keys.</param>

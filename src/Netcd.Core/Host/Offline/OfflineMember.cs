@@ -1,10 +1,9 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
 using Netcd.Core.Membership;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Runs the member of a data directory for a moment, without a network.</summary>
 internal static class OfflineMember

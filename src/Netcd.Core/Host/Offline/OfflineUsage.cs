@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Usage;
-using Netcd.Offline;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Usage;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Sharing;
 using Netcd.Storage;
@@ -10,7 +9,7 @@ using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Measures the keys in a snapshot or data directory by reading every record.</summary>
 internal static class OfflineUsage

@@ -1,11 +1,11 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// Entries of a log in the form of the v2 API, in which members up to 3.5 announce themselves. A server of 3.7 stops at the first that it finds behind the newest

@@ -1,6 +1,6 @@
 using Netcd.Storage.Disk;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Recognizes the compressed files and archives that are often given in place of a snapshot.</summary>
 internal static class PackedFile

@@ -3,7 +3,7 @@ using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Copies the database out of a snapshot file, whose last 32 bytes are the SHA-256 of what is before.</summary>
 /// <param name="disk">Where the files are.</param>

@@ -1,6 +1,6 @@
 using Netcd.Storage.Disk;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Checks snapshot files.</summary>
 internal static class SnapshotFile

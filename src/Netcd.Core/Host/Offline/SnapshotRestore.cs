@@ -1,15 +1,16 @@
 using System.Collections.Immutable;
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.V2;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// Makes the data directory of a member of a new cluster from a snapshot file: keys, leases, users and alarms are those of the snapshot,

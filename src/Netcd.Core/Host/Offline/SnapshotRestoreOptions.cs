@@ -1,4 +1,4 @@
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Settings of a restore.</summary>
 internal sealed record SnapshotRestoreOptions

@@ -1,7 +1,7 @@
 using System.Text;
 using Google.Protobuf;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives.Checksums;
 using Netcd.Protocol.Codec;
 using Netcd.Storage;
@@ -9,7 +9,7 @@ using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>What a snapshot file holds.</summary>
 /// <param name="Hash">CRC-32C over names of buckets, keys and values in order.</param>

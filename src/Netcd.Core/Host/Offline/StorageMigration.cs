@@ -1,6 +1,6 @@
 using System.Text;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
@@ -9,7 +9,7 @@ using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// Makes a data directory fit another release of etcd: the storage version in the database, which etcd writes since 3.6, and for 3.7 a log without

@@ -1,6 +1,6 @@
 using Netcd.Core.Membership;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>What to migrate, and to what.</summary>
 internal sealed record StorageMigrationOptions

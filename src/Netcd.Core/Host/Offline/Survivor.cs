@@ -1,5 +1,5 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -7,7 +7,7 @@ using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>What is left of one member of a cluster that has lost its quorum.</summary>
 /// <param name="Directory">Its data directory.</param>

@@ -1,13 +1,13 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives.Checksums;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Compares the histories of data directories, which can differ after a rollback or a takeover.</summary>
 /// <remarks>

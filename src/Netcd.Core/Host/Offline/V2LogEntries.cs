@@ -1,10 +1,10 @@
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>Looks for requests of the v2 API in a log: etcd 3.6 stops for good at the first that it has to apply.</summary>
 internal static class V2LogEntries

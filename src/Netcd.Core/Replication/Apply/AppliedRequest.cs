@@ -1,6 +1,6 @@
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>The result of an applied entry, with the ID of the request that it belongs to.</summary>
 /// <param name="RequestId">The request ID, or 0 if the entry has none.</param>

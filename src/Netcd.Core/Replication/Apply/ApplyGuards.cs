@@ -1,10 +1,10 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Enforces alarms and the space quota while a request is applied. The rules match etcd exactly, including its

@@ -1,15 +1,15 @@
 using System.Collections.Concurrent;
-using Netcd.Core.Backend;
-using Netcd.Core.Consensus;
-using Netcd.Core.Maintenance;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Requests;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Failpoints;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Applies committed entries in order, each exactly once. This loop is the only writer of the store, leases, alarms,

@@ -1,12 +1,12 @@
 using System.Runtime.InteropServices;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>Measures how long entries take to apply and logs slow ones. Apply loop only.</summary>
 internal sealed class ApplyMetrics
@@ -84,7 +84,7 @@ internal sealed class ApplyMetrics
     private void Warn(in InternalRequestView request, in ApplyResult result, bool isAnswered, TimeSpan took)
     {
         bool hasSize = isAnswered && result.Error == EtcdError.None && request.Kind is >= InternalRequestKind.Range and <= InternalRequestKind.Compaction;
-        hasSize &= result.Response is not Mvcc.RangeRest;
+        hasSize &= result.Response is not State.Mvcc.RangeRest;
         List<LogField> fields =
         [
             ("took", took), ("expected-duration", _warningDuration), ("prefix", ""), ("request", RequestText.Of(request)),

@@ -1,6 +1,6 @@
 using Netcd.Core.Membership;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>The differences between etcd versions that decide whether an entry changes the stored state.</summary>
 /// <param name="ChecksDuringAlarm">Permissions are checked while an alarm is active.</param>

@@ -1,15 +1,15 @@
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.Backend;
-using Netcd.Core.Leases;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Leases;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Internal;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Checks the permissions of an entry's user, and applies requests about users and roles. Apply loop only.

@@ -1,15 +1,15 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.Requests;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Applies membership changes.

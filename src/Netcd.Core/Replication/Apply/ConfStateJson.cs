@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Netcd.Raft;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>Writes a Raft configuration in the JSON form that etcd stores in <c>meta/confState</c>.</summary>
 internal static class ConfStateJson

@@ -1,13 +1,13 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
-using Netcd.Core.Requests;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Applies normal entries: v3 requests to the backend and v2 requests to the v2 store.

@@ -1,7 +1,7 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Primitives;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>Remembers the state of the keys after each recent entry. One writer, and any number of readers.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Tracks entries on which another etcd version would crash when it replays this log. A snapshot must cover them, so

@@ -1,9 +1,11 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Membership;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Applies the membership updates that etcd 3.6 and later propose as v3 requests: cluster version, member attributes

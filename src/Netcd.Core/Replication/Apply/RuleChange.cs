@@ -1,4 +1,4 @@
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>What an entry of the <see cref="RuleSwitch"/> does. The numbers are stored in the Raft log.</summary>
 internal enum RuleChange

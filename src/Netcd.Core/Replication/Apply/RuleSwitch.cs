@@ -1,9 +1,9 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives.Protobuf;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Owns the replicated choice between the rules of netcd 0.4 and those of the cluster version. An entry changes it, so

@@ -1,7 +1,7 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>The limit on the size of the backend. Thread-safe.</summary>
 internal sealed class SpaceQuota

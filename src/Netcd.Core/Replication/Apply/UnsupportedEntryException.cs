@@ -1,6 +1,6 @@
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Thrown when the log contains a request that this release cannot apply. Skipping it would make the members diverge.

@@ -1,8 +1,9 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Applies v2 requests to the v2 store. Requests for member attributes and the cluster version go to the membership

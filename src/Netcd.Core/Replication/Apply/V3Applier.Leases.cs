@@ -1,9 +1,9 @@
-using Netcd.Core.Leases;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Leases;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <content>Lease requests.</content>
 internal sealed partial class V3Applier

@@ -1,16 +1,16 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.Auth;
-using Netcd.Core.Backend;
-using Netcd.Core.Leases;
 using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Proposals;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>
 /// Applies v3 requests. Each request is checked against alarms and permissions, and then dispatched to the store that
@@ -53,7 +53,7 @@ internal sealed partial class V3Applier
     public required SpaceAlarm SpaceAlarm { get; init; }
 
     /// <summary>Learns which user has each lease. It has no effect on how entries are applied.</summary>
-    internal Quotas.LeaseOwners? LeaseOwners { get; init; }
+    internal State.Quotas.LeaseOwners? LeaseOwners { get; init; }
 
     /// <summary>The index that linearizable reads wait for, or null if nothing is served.</summary>
     internal Consensus.AppliedIndex? Applied { get; init; }

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Apply;
+namespace Netcd.Core.Replication.Apply;
 
 /// <summary>Settings that change the effect of entries. They must be the same on all members of a cluster.</summary>
 /// <param name="PersistLeaseCheckpoints"><c>--experimental-enable-lease-checkpoint-persist</c>.</param>

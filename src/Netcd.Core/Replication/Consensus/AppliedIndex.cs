@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Tracks this member's applied index and the callers that wait for it to advance. Thread-safe.</summary>
 internal sealed class AppliedIndex

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>What a member tells its peers about its database. The values travel in heartbeats.</summary>
 internal enum DatabaseState

@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Reports a disk that has stopped responding, and whether the member can still serve its clients from memory. The

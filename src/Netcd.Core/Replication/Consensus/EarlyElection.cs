@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Replaces a suspected leader without waiting for the election timeout. Raft loop only.

@@ -1,7 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Lets the leader confirm a follower's read without a round of heartbeats. Raft loop only.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>What one follower has reported to the leader. A value is null until the follower reports it.</summary>
 /// <param name="AppliedIndex">The follower's applied index.</param>

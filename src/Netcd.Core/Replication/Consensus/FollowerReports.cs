@@ -1,7 +1,7 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Keeps what the followers report in their heartbeat responses to this member. Raft loop only.</summary>
 internal sealed class FollowerReports(ClusterMembership membership, RenewalWindow renewals, TurnClock clock)

@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Keeps one membership change at the leader until Raft would accept it. Raft loop only.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// The replicated state machine, which receives committed entries and snapshots. Its methods are called on the Raft

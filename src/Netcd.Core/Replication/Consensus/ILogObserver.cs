@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Is notified when writes to the WAL have become durable. The Raft loop implements it.</summary>
 internal interface ILogObserver

@@ -1,7 +1,7 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Warns when the leader's heartbeats to a member are too far apart. That reveals an overloaded machine or disk before

@@ -1,11 +1,11 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Transfers leadership, either at a client's request or before this member stops.</summary>
 internal sealed class LeaderTransfer(RaftLoop raft, ClusterMembership membership, PeerConnections connections, TimeProvider clock, RaftLoopOptions options, ILog log)

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Defines what netcd adds to etcd's Raft messages. Every hint uses a field that Raft does not read for that message

@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Hands each message from another member to the mechanisms that read its <see cref="MessageHints"/>, and then to Raft,

@@ -1,8 +1,8 @@
-using Netcd.Core.Membership;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Sends Raft's messages to the other members, and adds the <see cref="MessageHints"/> to them. Raft loop only.

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Transfers leadership to a healthy voter that has a higher priority. Raft loop only.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>A request that is waiting to be appended to the Raft log.</summary>
 /// <param name="RequestId">The ID of the waiting request, or 0 if no caller is waiting.</param>

@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Remembers which forwarded proposals the leader has appended in its term, so that a follower can send a proposal

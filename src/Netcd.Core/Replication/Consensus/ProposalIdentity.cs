@@ -1,4 +1,4 @@
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Identifies a proposal that a follower forwards to the leader.</summary>
 /// <param name="Sender">A random number that the follower's process draws once.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Queues proposals for the Raft loop. While another turn is already certain, proposals accumulate without waking the

@@ -1,11 +1,11 @@
-using Netcd.Core.Peers;
-using Netcd.Core.Requests;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Gets each proposal into the leader's log at most once, whichever member leads, and repeats those that were lost.

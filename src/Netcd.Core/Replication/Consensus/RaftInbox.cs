@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Holds the work for the Raft loop. Any thread adds to it, and only the Raft loop takes from it.</summary>
 internal sealed class RaftInbox

@@ -1,10 +1,10 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 using Netcd.Telemetry.Failpoints;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <content>One turn: gives Raft everything that is queued, and then carries out what Raft asks for.</content>
 internal sealed partial class RaftLoop

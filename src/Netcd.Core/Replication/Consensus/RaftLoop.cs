@@ -1,14 +1,14 @@
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.Requests;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Owns the Raft state machine. Ticks, peer messages, proposals, reads and storage responses are queued and then

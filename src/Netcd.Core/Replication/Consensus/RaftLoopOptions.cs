@@ -1,4 +1,4 @@
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Identity and timing of the raft loop.</summary>
 internal sealed record RaftLoopOptions

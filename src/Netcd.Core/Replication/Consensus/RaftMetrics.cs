@@ -1,7 +1,7 @@
 using Netcd.Raft;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>The metrics about leadership and proposals. Thread-safe.</summary>
 internal sealed class RaftMetrics(MetricRegistry registry)

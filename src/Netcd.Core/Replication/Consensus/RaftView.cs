@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// An immutable view of the Raft state for other threads. The Raft loop replaces it when the leader, role or term

@@ -1,9 +1,9 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Shows the leader, role, term and commit index to other threads. <see cref="Publish"/> is for the Raft loop only, and

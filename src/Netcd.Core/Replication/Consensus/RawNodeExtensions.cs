@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Reads Raft's state as it is now. The published <see cref="RaftView"/> is as of the last turn.</summary>
 internal static class RawNodeExtensions

@@ -1,11 +1,11 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Protocol.Errors;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Makes reads linearizable. All reads that arrive before a round starts share that round, and continue when this

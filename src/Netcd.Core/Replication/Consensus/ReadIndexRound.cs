@@ -1,7 +1,7 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// The reads that began before one read index request. The Raft loop fills it, and the Raft loop or the apply loop

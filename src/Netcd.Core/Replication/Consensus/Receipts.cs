@@ -1,7 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Keeps entries flowing to a follower with a slow disk. The leader stops sending to a follower that does not respond,

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Netcd.Primitives;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Decides whether the leader may confirm a lease renewal without asking the other members. <see cref="IsOpen"/> is

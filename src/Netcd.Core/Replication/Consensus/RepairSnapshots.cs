@@ -1,8 +1,8 @@
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Gets a snapshot to a member whose log is complete but whose database is damaged. Members report the state of their

@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Knows how much of the log is durable on every member, so that no leader has to send it again. Raft loop only.

@@ -1,8 +1,8 @@
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Decides when a member that was removed from its cluster stops. Thread-safe.

@@ -1,8 +1,8 @@
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Keeps the proposals that were given to a leader and still have no result, and decides what happens to them when

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Computes how long a leader may be silent before a follower suspects it: 2.5 heartbeat intervals, or twice the

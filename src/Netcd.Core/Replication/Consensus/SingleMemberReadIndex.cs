@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Lets a single-member cluster serve linearizable reads without a read index round. Only this member acknowledges

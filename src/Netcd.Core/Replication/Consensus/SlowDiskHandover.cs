@@ -1,8 +1,8 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Transfers leadership when the leader's WAL is much slower than its followers'. Raft loop only.</summary>
 /// <remarks>

@@ -1,10 +1,10 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Makes a leader that runs upstream etcd send a snapshot to this member. Raft loop only.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Passes Raft's storage messages to the WAL loop and the apply loop, and delivers the responses that waited for them.

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Gives the Raft loop its time: the ticks that are due, the time of the current turn, and an alarm for deadlines that

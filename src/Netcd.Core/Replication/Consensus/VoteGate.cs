@@ -1,7 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Holds back the votes for a candidate until its own vote is durable. Raft loop only.</summary>
 /// <remarks>

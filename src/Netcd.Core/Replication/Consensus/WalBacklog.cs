@@ -1,7 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Raft;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>Tracks the entries that wait for the WAL, and tells whether the disk is slow. Raft loop only.</summary>
 /// <param name="maxBytes">How much may wait while the member still works ahead of its WAL.</param>

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Failpoints;
 
-namespace Netcd.Core.Consensus;
+namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
 /// Owns the write-ahead log. It writes everything that waits as one group with one fdatasync, and then reports to the

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>
 /// A <see cref="LeaseTimeToLiveResponse"/> without its header, as it passes from the leader to a client. A lease can

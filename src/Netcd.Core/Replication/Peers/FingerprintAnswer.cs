@@ -1,4 +1,4 @@
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>The answer to a <see cref="FingerprintQuestion"/>.</summary>
 /// <param name="Point">The state, or null if the member has none that can be compared.</param>

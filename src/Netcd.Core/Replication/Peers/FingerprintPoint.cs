@@ -1,7 +1,7 @@
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>The state of a member's keys after one entry. It is the same on all members of a sound cluster.</summary>
 /// <param name="Index">The applied index.</param>
 /// <param name="Revision">The revision after that entry.</param>
-/// <param name="Fingerprint">The <see cref="Mvcc.Fingerprint"/> after that entry.</param>
+/// <param name="Fingerprint">The <see cref="State.Mvcc.Fingerprint"/> after that entry.</param>
 internal readonly record struct FingerprintPoint(ulong Index, long Revision, long Fingerprint);

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>Asks a member for the state of its keys at an index, or at its applied index if that is lower.</summary>
 /// <param name="ClusterId">The cluster of the asking member.</param>

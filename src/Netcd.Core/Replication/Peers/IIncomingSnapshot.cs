@@ -1,4 +1,4 @@
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>
 /// The database of a received snapshot on its way to the disk. One owner; write the parts in order, then complete. Disposing it

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>
 /// Questions to other members, by their peer URL. Nothing throws but cancellation: whatever goes wrong is a result. The caller
@@ -35,15 +35,15 @@ internal interface IPeerCalls
 
     /// <summary>POST /members/promote/ID, of the leader. Errors: member not found, not a learner, learner not ready.</summary>
     /// <returns>The members after the promotion.</returns>
-    Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation);
+    Task<PeerResult<ImmutableArray<State.Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Asks for a promotion with the client's token, which a leader that runs etcd checks again.</summary>
-    Task<PeerResult<ImmutableArray<Membership.Member>>> PromoteWithTokenAsync(
+    Task<PeerResult<ImmutableArray<State.Membership.Member>>> PromoteWithTokenAsync(
         string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>POST /members/rejoin/ID: asks netcd to replace a member that has lost its data by a learner at the same peer URLs.</summary>
     /// <returns>The members afterwards; a refusal is no answer, with its reason.</returns>
-    Task<PeerResult<ImmutableArray<Membership.Member>>> RejoinAsync(string url, Membership.Member lost, TimeSpan timeout, CancellationToken cancellation);
+    Task<PeerResult<ImmutableArray<State.Membership.Member>>> RejoinAsync(string url, State.Membership.Member lost, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>POST /leases, of the leader: renews a lease. Errors: lease not found, time-out while it waits for its applied index.</summary>
     /// <returns>The TTL in seconds.</returns>

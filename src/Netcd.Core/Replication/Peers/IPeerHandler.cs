@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>This member as the others see it. Thread-safe; nothing blocks but <see cref="IIncomingSnapshot"/>.</summary>
 internal interface IPeerHandler
@@ -17,7 +17,7 @@ internal interface IPeerHandler
     IReadOnlyList<string> PeerUrls { get; }
 
     /// <summary>The members, removed ids and versions as they are now.</summary>
-    Membership.MembershipView Membership { get; }
+    State.Membership.MembershipView Membership { get; }
 
     /// <summary>Answer to GET /version.</summary>
     PeerVersions Versions { get; }
@@ -78,10 +78,10 @@ internal interface IPeerHandler
     FingerprintAnswer FingerprintFor(FingerprintQuestion question);
 
     /// <summary>Answers <see cref="IPeerCalls.PromoteAsync"/>.</summary>
-    ValueTask<PeerResult<ImmutableArray<Membership.Member>>> PromoteAsync(ulong id);
+    ValueTask<PeerResult<ImmutableArray<State.Membership.Member>>> PromoteAsync(ulong id);
 
     /// <summary>Answers <see cref="IPeerCalls.RejoinAsync"/>.</summary>
-    ValueTask<PeerResult<ImmutableArray<Membership.Member>>> RejoinAsync(Membership.Member lost);
+    ValueTask<PeerResult<ImmutableArray<State.Membership.Member>>> RejoinAsync(State.Membership.Member lost);
 
     /// <summary>Answers <see cref="IPeerCalls.RenewLeaseAsync"/>.</summary>
     ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation);

@@ -1,6 +1,6 @@
 using Netcd.Raft;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>
 /// Carries raft messages to the other members and brings theirs to the handler. A peer is a member of the cluster, connected

@@ -1,8 +1,8 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Raft;
 using Netcd.Storage.Disk;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>
 /// A snapshot on its way to a member that lags: the raft message, whose data is the JSON of the v2 tree, and the database as of

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>Questions about which members are connected, as etcd asks them before it changes something. A member is connected to itself. Thread-safe.</summary>
 internal sealed class PeerConnections(ClusterMembership membership, IPeerTransport peers, TimeProvider clock)

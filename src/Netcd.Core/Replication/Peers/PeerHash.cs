@@ -1,4 +1,4 @@
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>The hash of a member's key-value history.</summary>
 /// <param name="Hash">CRC-32C of the history up to the asked revision.</param>

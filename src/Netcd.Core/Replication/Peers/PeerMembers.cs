@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>The cluster as one of its members knows it.</summary>
 /// <param name="ClusterId">Its id.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>The program that another member runs, as far as it matters for applying entries.</summary>
 internal enum PeerProgram

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>What became of a message that a peer brought.</summary>
 internal enum PeerReceipt

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>
 /// The server versions of the other members: they name them whenever they connect, and who has not done so is asked once. Thread-safe.

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>What asking another member gave: a value, one of etcd's errors, or no usable answer at all.</summary>
 /// <typeparam name="T">The value.</typeparam>

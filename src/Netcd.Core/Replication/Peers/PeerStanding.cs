@@ -1,4 +1,4 @@
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>How far the member list that a member reports can be trusted.</summary>
 internal enum PeerStanding

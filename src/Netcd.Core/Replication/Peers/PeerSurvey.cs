@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>Asks several members the same question at once; of each member the URLs in turn until one answers. Thread-safe.</summary>
 internal sealed class PeerSurvey(IPeerCalls calls, ILog log)

@@ -1,6 +1,6 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>Keeps the connections to other members in line with the membership. At the start, then on the apply loop.</summary>
 /// <param name="membership">The members.</param>

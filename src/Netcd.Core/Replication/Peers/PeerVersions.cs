@@ -1,6 +1,7 @@
 using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>What a member says about versions.</summary>
 /// <param name="Server">Its own, e.g. <c>3.5.33</c>.</param>

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Core.Peers;
+namespace Netcd.Core.Replication.Peers;
 
 /// <summary>What a member says about its part in a takeover, along with its member list.</summary>
 /// <param name="Lost">The members that it ignores.</param>

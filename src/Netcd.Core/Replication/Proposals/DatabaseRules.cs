@@ -1,9 +1,9 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Proposals;
+namespace Netcd.Core.Replication.Proposals;
 
 /// <summary>The checks of <see cref="ProposalRules"/> that look at this member's own database. Thread-safe.</summary>
 /// <param name="store">Knows which records are damaged.</param>

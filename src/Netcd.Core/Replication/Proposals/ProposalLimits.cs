@@ -1,4 +1,4 @@
-namespace Netcd.Core.Proposals;
+namespace Netcd.Core.Replication.Proposals;
 
 /// <summary>The limits that a member applies to each proposal.</summary>
 /// <param name="MaxEntryBytes">The size of the largest entry.</param>

@@ -1,7 +1,7 @@
-using Netcd.Core.Auth;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Proposals;
+namespace Netcd.Core.Replication.Proposals;
 
 /// <summary>A request that is about to be proposed, as a <see cref="ProposalRule"/> sees it.</summary>
 /// <param name="kind">The kind of a v3 request, or <see cref="InternalRequestKind.None"/> for a v2 request.</param>

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Proposals;
+namespace Netcd.Core.Replication.Proposals;
 
 /// <summary>One check that a request must pass before it is proposed.</summary>
 /// <param name="Check">Returns why the request is refused, or <see cref="EtcdError.None"/>. It is thread-safe.</param>

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
-using Netcd.Core.Alarms;
-using Netcd.Core.Auth;
-using Netcd.Core.Leases;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Proposals;
+namespace Netcd.Core.Replication.Proposals;
 
 /// <summary>
 /// The ordered list of checks that every request of a client must pass before it enters the log. Thread-safe.

@@ -1,17 +1,17 @@
 using System.Text;
 using Google.Protobuf;
-using Netcd.Core.Auth;
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Requests;
-using Netcd.Core.Scheduling;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Proposals;
+namespace Netcd.Core.Replication.Proposals;
 
 /// <summary>Puts requests into the replicated log and gives their results back. Thread-safe.</summary>
 internal sealed class Proposer

@@ -1,10 +1,10 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Alarms;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Proposals;
+namespace Netcd.Core.Replication.Proposals;
 
 /// <summary>Raises the NOSPACE alarm of this member, at most one proposal at a time. Thread-safe.</summary>
 internal sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore alarms)

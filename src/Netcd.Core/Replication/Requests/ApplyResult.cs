@@ -1,8 +1,8 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Requests;
+namespace Netcd.Core.Replication.Requests;
 
 /// <summary>What applying one entry gave the request that waits for it.</summary>
 /// <param name="Error">Why it had no effect, or <see cref="EtcdError.None"/>.</param>

@@ -1,6 +1,6 @@
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 
-namespace Netcd.Core.Requests;
+namespace Netcd.Core.Replication.Requests;
 
 /// <summary>What a client's write brings along from its admission. The default stands for any other proposal.</summary>
 /// <param name="Weight">The cost of applying it, which counts against the write window in addition to its size.</param>

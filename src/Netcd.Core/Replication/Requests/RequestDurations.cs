@@ -4,7 +4,7 @@ using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Requests;
+namespace Netcd.Core.Replication.Requests;
 
 /// <summary>
 /// The time that requests take: <c>etcd_server_range_duration_seconds</c> since etcd 3.6, <c>etcd_server_request_duration_seconds</c> since 3.7. For members

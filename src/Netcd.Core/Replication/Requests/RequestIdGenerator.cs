@@ -1,4 +1,4 @@
-namespace Netcd.Core.Requests;
+namespace Netcd.Core.Replication.Requests;
 
 /// <summary>
 /// Makes request ids that no other member and no earlier run of this member uses: two bytes of member id,

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Netcd.Core.Requests;
+namespace Netcd.Core.Replication.Requests;
 
 /// <summary>
 /// Maps request IDs to their waiters. IDs are consecutive, so each normally finds its slot in a ring free, and a lookup

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Requests;
+namespace Netcd.Core.Replication.Requests;
 
 /// <summary>How a transaction runs.</summary>
 internal enum TxnKind

@@ -1,7 +1,7 @@
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>
 /// The saved key index that follows a received database. Whoever loads it checks stamp and checksums, so it needs no sync, and a failure here costs

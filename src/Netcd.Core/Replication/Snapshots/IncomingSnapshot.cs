@@ -1,7 +1,7 @@
 using System.Buffers;
-using Netcd.Core.Backend;
-using Netcd.Core.Consensus;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Backend;
 using Netcd.Raft;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
@@ -9,7 +9,7 @@ using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>The database of a snapshot that a peer sends: written to a temporary file, checked, then named after its index. A key index may follow it.</summary>
 internal sealed class IncomingSnapshot : IIncomingSnapshot

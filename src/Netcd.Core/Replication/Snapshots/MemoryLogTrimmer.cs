@@ -1,10 +1,10 @@
-using Netcd.Core.Consensus;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>
 /// Shortens the Raft log in memory. After each snapshot, it keeps the catch-up entries. In between, it drops the

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>The database of a snapshot that has arrived and is durable.</summary>
 /// <param name="Sender">The member that sent it.</param>

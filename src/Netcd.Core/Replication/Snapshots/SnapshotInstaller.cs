@@ -1,12 +1,12 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.Auth;
-using Netcd.Core.Backend;
-using Netcd.Core.Leases;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.V2;
-using Netcd.Core.Watch;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
+using Netcd.Core.State.Watch;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Storage.Snapshots;
@@ -14,7 +14,7 @@ using Netcd.Telemetry.Failpoints;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>
 /// Replaces everything that was applied by a received snapshot, while clients are served: readers keep the old state

@@ -1,16 +1,16 @@
 using System.Collections.Concurrent;
-using Netcd.Core.Backend;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Peers;
-using Netcd.Core.V2;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>
 /// Makes the snapshots that the leader sends to members that lag: v2 tree, configuration and database of one applied index.

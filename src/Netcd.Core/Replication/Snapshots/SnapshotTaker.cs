@@ -1,14 +1,14 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Consensus;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.V2;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>
 /// Takes a raft snapshot when enough entries or bytes were applied since the last one: state is captured on the apply loop, everything

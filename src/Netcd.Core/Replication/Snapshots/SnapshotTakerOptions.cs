@@ -1,4 +1,4 @@
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>When snapshots are taken.</summary>
 /// <param name="SnapshotCount">Applied entries between two snapshots.</param>

@@ -1,10 +1,12 @@
 using System.Text;
-using Netcd.Core.Backend;
-using Netcd.Core.Lifecycle;
 using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance;
+namespace Netcd.Core.Replication.Snapshots;
 
 /// <summary>
 /// The release that the database is for. It follows the cluster version from 3.6 on; below, the database does not name one. Who downgrades a cluster

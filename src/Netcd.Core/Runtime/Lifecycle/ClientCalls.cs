@@ -1,4 +1,4 @@
-namespace Netcd.Core.Lifecycle;
+namespace Netcd.Core.Runtime.Lifecycle;
 
 /// <summary>The kinds of calls that a member serves or refuses separately. Each call is of one kind.</summary>
 [Flags]

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Lifecycle;
+namespace Netcd.Core.Runtime.Lifecycle;
 
 /// <summary>The requests for keys that a member serves.</summary>
 internal enum KeyService

@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.Lifecycle;
+namespace Netcd.Core.Runtime.Lifecycle;
 
 /// <summary>Holds the status of a member, and is the only place where it changes. Thread-safe.</summary>
 /// <remarks>

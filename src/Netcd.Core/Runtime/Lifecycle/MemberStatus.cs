@@ -1,6 +1,6 @@
-namespace Netcd.Core.Lifecycle;
+namespace Netcd.Core.Runtime.Lifecycle;
 
-/// <summary>The statuses of a member. LocalMember/README.md describes them.</summary>
+/// <summary>The statuses of a member. Host/README.md describes them.</summary>
 internal enum MemberStatus
 {
     Unconfirmed,

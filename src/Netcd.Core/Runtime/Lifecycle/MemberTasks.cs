@@ -1,7 +1,7 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Lifecycle;
+namespace Netcd.Core.Runtime.Lifecycle;
 
 /// <summary>Starts a member's background tasks, observes their failures and lists them. Thread-safe.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Disk;
 
-namespace Netcd.Core.Lifecycle;
+namespace Netcd.Core.Runtime.Lifecycle;
 
 /// <summary>The world of a member's parts, in which all blocking work has an owner.</summary>
 internal sealed class MemberWorld(IWorld world, MemberTasks tasks) : IWorld

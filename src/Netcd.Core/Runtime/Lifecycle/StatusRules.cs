@@ -1,8 +1,8 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Lifecycle;
+namespace Netcd.Core.Runtime.Lifecycle;
 
-/// <summary>What a member does in one status. A test compares the rows with LocalMember/README.md.</summary>
+/// <summary>What a member does in one status. A test compares the rows with Host/README.md.</summary>
 internal sealed record StatusRules(
     MemberStatus Status, bool Votes, bool Leads, KeyService Keys, bool SendsSnapshots, bool IsReady)
 {

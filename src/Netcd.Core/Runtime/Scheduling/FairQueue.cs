@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// A queue that shares service equally among clients, then among a client's connections, and then among a connection's

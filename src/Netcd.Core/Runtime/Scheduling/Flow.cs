@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>The requests that share one place in a fair queue.</summary>
 /// <param name="Client">The user, or the IP address of a caller without one.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>The cost of a flow's requests.</summary>
 /// <param name="Worked">The time spent on its heavy work.</param>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>Adds up the cost of each flow. When the table is full, its cheaper half is dropped. Thread-safe.</summary>
 internal sealed class FlowTotals

@@ -1,7 +1,7 @@
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>The settings of one <see cref="FairGate"/>, and the places that it reports to.</summary>
 /// <param name="Clock">Measures waits and work.</param>

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// Runs long computations on a few threads, so that the others stay free for small calls. The code that follows

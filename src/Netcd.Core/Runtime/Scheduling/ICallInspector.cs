@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>Describes the calls of a transport to the scheduler. Thread-safe.</summary>
 internal interface ICallInspector

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>The latest period in which the member had no leader. Thread-safe.</summary>
 /// <remarks>

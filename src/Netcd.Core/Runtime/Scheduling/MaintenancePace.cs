@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>Decides how long maintenance pauses between slices, so that it yields to clients. Thread-safe.</summary>
 /// <remarks>

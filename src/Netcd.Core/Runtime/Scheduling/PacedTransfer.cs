@@ -1,7 +1,7 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// Divides a long read or copy into slices, and pauses between them as <see cref="MaintenancePace"/> says. Not

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Netcd.Primitives;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>Bounds the memory of the requests that wait in all queues of a member. Thread-safe.</summary>
 /// <remarks>Gates call <see cref="Add"/> under their locks, so this type never calls a gate under its own.</remarks>

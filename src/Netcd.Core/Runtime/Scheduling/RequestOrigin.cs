@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// The call behind a request. Its flow is looked up only when a queue or pool needs it. The default value stands for a

@@ -1,9 +1,9 @@
-using Netcd.Core.Lifecycle;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>The queues in which requests wait for a member's resources. Thread-safe.</summary>
 internal sealed class RequestScheduler

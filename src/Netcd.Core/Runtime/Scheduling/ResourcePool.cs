@@ -1,7 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// Hands out a limited resource, such as bytes of memory, which a request reserves before it uses it. Thread-safe.

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// Counts the memory of the uploads that have lost their turn. They never wait for it: when it is short, an upload of

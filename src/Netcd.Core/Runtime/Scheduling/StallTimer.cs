@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>Ends a client that makes no progress while it holds something that others need. Thread-safe.</summary>
 internal sealed class StallTimer : IDisposable

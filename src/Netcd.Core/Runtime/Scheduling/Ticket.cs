@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// A request's place in a queue. Awaiting it yields an error if the request was refused or its caller has left. It is

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// Checks the uploads that have a turn. A timer for each would wake threads thousands of times per second. Thread-safe.

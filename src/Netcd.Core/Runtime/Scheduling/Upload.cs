@@ -1,7 +1,7 @@
 using System.Numerics;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>The memory of one large request, from its first bytes to its response. Thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>Chooses the size of the write window from the last two rounds.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>What was measured while the write window had one size.</summary>
 /// <param name="Size">The size of the window.</param>

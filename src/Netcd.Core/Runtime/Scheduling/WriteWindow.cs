@@ -1,4 +1,4 @@
-namespace Netcd.Core.Scheduling;
+namespace Netcd.Core.Runtime.Scheduling;
 
 /// <summary>
 /// Bounds the writes that are proposed but not yet applied. The log is strictly ordered, so a queue can only be fair

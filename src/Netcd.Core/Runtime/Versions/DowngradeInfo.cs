@@ -1,4 +1,4 @@
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.Runtime.Versions;
 
 /// <summary>Whether the cluster is on its way to an older version.</summary>
 /// <param name="Enabled">A downgrade is under way.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>
 /// Branches that are right whenever they are taken and that circumstances rarely lead to. The simulator takes them at random

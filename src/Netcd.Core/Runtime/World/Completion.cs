@@ -1,6 +1,6 @@
 using System.Threading.Tasks.Sources;
 
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>
 /// One caller's wait for a result that a loop will give. It goes back to its pool when the caller has read the result,

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>Keeps finished waits for the next callers. Holds at most <see cref="Bound"/>; more are left to the collector. Thread-safe.</summary>
 internal sealed class CompletionPool<T>(IWorld world)

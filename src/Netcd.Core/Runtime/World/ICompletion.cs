@@ -1,4 +1,4 @@
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>The end of a wait: a loop's turn has the result that a caller awaits.</summary>
 internal interface ICompletion

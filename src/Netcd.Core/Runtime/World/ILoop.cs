@@ -1,4 +1,4 @@
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>A single-threaded piece of a member that sleeps until it is woken.</summary>
 internal interface ILoop

@@ -1,6 +1,6 @@
 using Netcd.Storage.Disk;
 
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>
 /// Everything a member may do to the outside. Production and the simulator implement it; Core has no other way out.

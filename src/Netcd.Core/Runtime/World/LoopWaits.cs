@@ -1,4 +1,4 @@
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>How long a loop's turns may wait for the disk.</summary>
 internal enum LoopWaits

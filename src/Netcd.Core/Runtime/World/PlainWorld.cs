@@ -1,6 +1,6 @@
 using Netcd.Storage.Disk;
 
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>
 /// The base of a world with one clock, one processor and no memory limit, which never takes a rare branch on purpose.

@@ -1,4 +1,4 @@
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>
 /// Bounded waits that stay in the caller's world. <c>Task.WaitAsync</c> continues on the thread pool when the task was made to

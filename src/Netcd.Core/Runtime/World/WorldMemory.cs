@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.World;
+namespace Netcd.Core.Runtime.World;
 
 /// <summary>Applies the <see cref="MemoryPlan"/> to the heap of a member.</summary>
 internal static class WorldMemory

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Alarms;
+namespace Netcd.Core.State.Alarms;
 
 /// <summary>One active alarm.</summary>
 /// <param name="MemberId">Whose alarm it is.</param>

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Alarms;
+namespace Netcd.Core.State.Alarms;
 
 /// <summary>
 /// The active alarms of the cluster, one per member and type, kept in bucket alarm. The apply loop changes them; questions

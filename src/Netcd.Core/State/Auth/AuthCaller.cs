@@ -1,4 +1,4 @@
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>On whose behalf a request is made. The default value is nobody: no credentials, or authentication is off.</summary>
 /// <param name="Name">User name; taken from a token or certificate, so the user need not exist any more.</param>

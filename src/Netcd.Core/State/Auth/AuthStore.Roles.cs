@@ -1,12 +1,12 @@
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <content>Changes of roles.</content>
 internal sealed partial class AuthStore

@@ -1,12 +1,12 @@
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.V2;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <content>Changes of users.</content>
 internal sealed partial class AuthStore

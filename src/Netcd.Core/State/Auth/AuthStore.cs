@@ -1,14 +1,14 @@
 using System.Buffers.Binary;
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.Backend;
-using Netcd.Core.V2;
+using Netcd.Core.State.Auth.Passwords;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>
 /// Users, roles and whether authentication is on. The apply loop changes it, inside a backend entry; each change is published as a

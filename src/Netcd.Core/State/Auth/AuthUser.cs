@@ -1,6 +1,6 @@
 using Netcd.Protocol.Auth;
 
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>A user with the keys that its roles add up to. Immutable, thread-safe.</summary>
 internal sealed class AuthUser

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>Users and permissions as of one auth revision. Immutable, thread-safe.</summary>
 internal sealed class AuthView

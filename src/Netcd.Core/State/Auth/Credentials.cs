@@ -1,4 +1,4 @@
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>What a client has shown to say who it is. The default value is nothing.</summary>
 /// <param name="Token">The token of its login, or null.</param>

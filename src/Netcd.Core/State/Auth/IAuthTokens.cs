@@ -1,4 +1,4 @@
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>
 /// What clients get for a login and show with each request. <see cref="Assign"/>, <see cref="DropUser"/> and <see cref="DropAll"/> are

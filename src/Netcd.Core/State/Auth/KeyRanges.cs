@@ -1,7 +1,7 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Auth;
 
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>A set of keys: the union of ranges, joined where they touch, in order. Immutable, thread-safe.</summary>
 internal sealed class KeyRanges

@@ -1,7 +1,7 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>What one caller may do under one <see cref="AuthView"/>. The default value allows everything: authentication is off.</summary>
 internal readonly struct Permit

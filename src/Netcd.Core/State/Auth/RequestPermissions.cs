@@ -1,9 +1,9 @@
-using Netcd.Core.Leases;
+using Netcd.Core.State.Leases;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Auth;
+namespace Netcd.Core.State.Auth;
 
 /// <summary>
 /// Which permissions a request needs: for exactly the ranges it will execute, in a transaction for both branches and everything

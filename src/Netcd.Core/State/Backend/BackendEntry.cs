@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// The scope in which one Raft entry is applied. Always dispose it. If it ends without <see cref="Complete"/>, only

@@ -1,7 +1,7 @@
 using Netcd.Primitives.Checksums;
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Computes the hash of a whole database.</summary>
 internal static class BackendHash

@@ -1,8 +1,8 @@
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// The database file as of one commit, for a backup or for a member that needs a snapshot. Not thread-safe.

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Netcd.Storage;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Runs the backend loop's long jobs, one at a time and in slices. <see cref="Add"/> and <see cref="SetDue"/> are

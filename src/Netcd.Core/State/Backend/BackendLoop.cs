@@ -1,8 +1,8 @@
 using System.Runtime.ExceptionServices;
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// The backend loop. Each turn runs a commit if one is due, a slice of a job, and the waiting requests. Its members are

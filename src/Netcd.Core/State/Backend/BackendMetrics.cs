@@ -1,7 +1,7 @@
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>The <c>etcd_disk_backend_*</c> metrics.</summary>
 internal sealed class BackendMetrics(MetricRegistry registry)

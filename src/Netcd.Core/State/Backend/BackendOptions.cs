@@ -1,6 +1,6 @@
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Settings of the backend.</summary>
 internal sealed record BackendOptions

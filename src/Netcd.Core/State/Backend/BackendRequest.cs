@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <inheritdoc cref="IBackendRequest"/>
 internal sealed class BackendRequest<T>(Func<T> answer) : IBackendRequest

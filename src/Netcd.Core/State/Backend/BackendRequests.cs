@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Holds the callers that wait for a commit, or for work that the backend loop does after one. Thread-safe.

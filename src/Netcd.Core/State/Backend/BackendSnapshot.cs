@@ -1,6 +1,6 @@
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// The state that readers see: the committed pages, the buffer that is being committed, and the buffer that is being

@@ -1,10 +1,10 @@
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// A member's backend: the bbolt database, a write buffer, and the loop that commits the buffer to the database.

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Receives one key-value pair of a bucket scan. The spans are valid only during the call.</summary>
 /// <returns>False to end the scan.</returns>

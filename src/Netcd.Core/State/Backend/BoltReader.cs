@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Reads records straight out of a database file, without a running member.</summary>
 /// <param name="transaction">What is read.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>The buckets of the backend database, in the order of their names. Backups store these numbers.</summary>
 internal enum BucketId

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>The names of the buckets and of the keys in <c>meta</c>, as they are stored in the file.</summary>
 internal static class BucketNames

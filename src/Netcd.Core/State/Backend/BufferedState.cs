@@ -1,7 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Holds the uncommitted writes, the applied position that they belong to, and the snapshot through which readers see

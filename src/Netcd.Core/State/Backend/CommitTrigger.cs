@@ -1,6 +1,6 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Decides when a commit is due: on request, when the buffer is large, or an interval after the first buffered write.

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>The amount of data that commits have added to the <c>key</c> bucket.</summary>
 /// <param name="Records">Number of records.</param>

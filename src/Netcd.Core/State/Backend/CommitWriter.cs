@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Writes a frozen buffer into a database transaction, each bucket in key order.</summary>
 internal static class CommitWriter

@@ -2,7 +2,7 @@ using Netcd.Primitives;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// A reference-counted bolt read transaction that all readers of one commit share. It ends once a later commit is

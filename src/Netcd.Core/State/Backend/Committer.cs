@@ -1,11 +1,11 @@
 using System.Buffers.Binary;
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Failpoints;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Advances the durable state that readers see, either by committing the buffered writes or by switching to another

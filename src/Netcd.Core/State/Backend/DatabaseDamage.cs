@@ -1,6 +1,6 @@
 using Netcd.Storage;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Records the damage that readers and the scrubber have found in the database. Thread-safe.</summary>
 internal sealed class DatabaseDamage

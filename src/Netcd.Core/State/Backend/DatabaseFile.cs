@@ -1,10 +1,10 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Owns the backend's open bbolt file: it opens, verifies, exchanges and closes it. The members that change the file

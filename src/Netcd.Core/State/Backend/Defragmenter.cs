@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Starts a defragmentation, or lets the caller join the one that is in progress. Thread-safe.</summary>
 internal sealed class Defragmenter(BackendLoop loop, Func<DefragmentJob> createJob)

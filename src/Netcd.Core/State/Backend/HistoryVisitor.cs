@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Receives one stored change of a history scan. <paramref name="keyValue"/> is valid only during the call.

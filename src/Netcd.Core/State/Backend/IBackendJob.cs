@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>A long job that the backend loop runs in slices between its commits.</summary>
 internal interface IBackendJob

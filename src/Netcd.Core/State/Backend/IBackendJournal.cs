@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Receives every write of every entry, including the records of the <c>key</c> bucket, but not the deletions of

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Is notified when readers must switch to a new snapshot.</summary>
 internal interface IBackendObserver

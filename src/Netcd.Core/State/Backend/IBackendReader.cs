@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Reads the small buckets (all but <c>key</c>) at startup, before the apply loop runs. Afterward, the owner of each

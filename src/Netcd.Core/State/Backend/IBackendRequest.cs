@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Work that the backend loop does after a commit, on behalf of a waiting caller.</summary>
 internal interface IBackendRequest

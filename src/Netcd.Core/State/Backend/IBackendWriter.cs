@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Writes to the backend. All writes of one entry become durable atomically with that entry's consistent index. Apply

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Writes of the backend loop's own jobs since the last commit.</summary>
 internal sealed class JobWrites

@@ -1,6 +1,6 @@
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>The record in bucket <c>meta</c> that exists while entries are applied as in netcd 0.4.</summary>
 internal static class LegacyRulesRecord

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>The last write to each key of one small bucket since the last freeze. A null value is a deletion.</summary>
 internal sealed class PendingWrites

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Identifies one change by its transaction (<paramref name="Main"/>) and its position in that transaction

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Netcd.Primitives;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// The records of the <c>key</c> bucket that are not committed yet. Revisions only increase, so this is an append-only

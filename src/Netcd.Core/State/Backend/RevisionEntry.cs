@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>One buffered record of the <c>key</c> bucket, packed into 24 bytes.</summary>
 /// <param name="revision">Its key.</param>

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Encodes the keys of the <c>key</c> bucket: the main revision (8 bytes, big-endian), <c>_</c>, the sub revision (8

@@ -1,6 +1,6 @@
 using Netcd.Storage.Bolt.Tree;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>Presents a frozen buffer as the records of the <c>key</c> bucket.</summary>
 internal sealed class RevisionRecords(RevisionBuffer buffer) : ISortedRecords

@@ -1,7 +1,7 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Reads and verifies the pages that a long scan will need next, on another thread. The scan never waits for it, and

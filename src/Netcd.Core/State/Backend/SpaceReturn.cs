@@ -1,8 +1,8 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Bolt;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Returns free database space to the file system without defragmentation. Each commit moves some pages away from the

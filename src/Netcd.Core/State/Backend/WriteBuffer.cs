@@ -1,4 +1,4 @@
-namespace Netcd.Core.Backend;
+namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// All writes since the last freeze. The buffer is changed under the gate and is immutable once frozen.

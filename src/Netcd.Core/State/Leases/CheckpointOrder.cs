@@ -1,6 +1,6 @@
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>Puts checkpoints, and the entries that clear them, into the log in the right order. Thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>Orders leases by deadline and then by ID, so that the order is deterministic.</summary>
 internal sealed class DeadlineOrder : IComparer<(long Deadline, Lease Lease)>

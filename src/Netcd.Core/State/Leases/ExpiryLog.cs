@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>
 /// Logs the leases whose expiry has deleted keys: the first ten of every ten seconds, and then a total. Thread-safe.

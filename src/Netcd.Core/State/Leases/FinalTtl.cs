@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>Makes all members agree on the TTL of a lease.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>
 /// The lease operations that the MVCC store needs while it applies writes. Apply loop only, unless stated otherwise.

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>
 /// Proposes the primary's lease changes through the Raft log. An implementation must propose only while this member is

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>Sorts keys by their bytes.</summary>
 /// <remarks>

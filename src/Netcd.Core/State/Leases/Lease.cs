@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>
 /// One lease. Its deadline is a single word that renewal, expiry, revocation and leader changes all update atomically.

@@ -1,8 +1,8 @@
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>
 /// Drives lease expiry on the primary. Every 500 ms it proposes checkpoints that are due and revocations of expired

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>Outcome of a grant.</summary>
 /// <param name="Error">

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>Outcome of a keepalive.</summary>
 /// <param name="Status">Whether the lease was renewed.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>The status of a keepalive.</summary>
 internal enum LeaseRenewalStatus

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>The result of a TTL query for one lease.</summary>
 /// <param name="Id">Lease id.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>
 /// A key that is attached to a lease. <see cref="Slot"/> is its position in the lease's list, so that it can be

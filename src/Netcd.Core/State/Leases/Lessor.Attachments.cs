@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <content>Which key belongs to which lease.</content>
 internal sealed partial class Lessor : ILeaseAttachments

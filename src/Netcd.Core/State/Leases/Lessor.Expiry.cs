@@ -1,6 +1,6 @@
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <content>Counting time: only while this member is the primary.</content>
 internal sealed partial class Lessor

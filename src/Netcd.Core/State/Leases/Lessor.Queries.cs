@@ -1,6 +1,6 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <content>Questions and renewals; any thread.</content>
 internal sealed partial class Lessor

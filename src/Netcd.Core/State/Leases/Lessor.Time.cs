@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <content>The time of leases, which stands still while the leader cannot accept renewals.</content>
 internal sealed partial class Lessor

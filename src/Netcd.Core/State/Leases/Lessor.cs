@@ -1,14 +1,14 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using Google.Protobuf;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 using Record = Netcd.Protocol.Leases.Lease;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>
 /// Owns this member's leases. Every member applies grants, revocations, checkpoints and key attachments from the log.

@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>The lessor's metrics under etcd's names.</summary>
 internal sealed class LessorMetrics(MetricRegistry registry)

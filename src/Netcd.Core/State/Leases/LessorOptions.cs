@@ -1,4 +1,4 @@
-namespace Netcd.Core.Leases;
+namespace Netcd.Core.State.Leases;
 
 /// <summary>Settings of the lessor. The defaults are etcd's.</summary>
 internal sealed record LessorOptions

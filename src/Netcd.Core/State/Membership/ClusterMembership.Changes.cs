@@ -1,10 +1,12 @@
 using System.Text;
-using Netcd.Core.Backend;
-using Netcd.Core.V2;
+using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <content>What the log changes. A null backend means: the backend holds the effects of this entry already.</content>
 internal sealed partial class ClusterMembership

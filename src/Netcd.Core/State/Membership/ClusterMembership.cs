@@ -1,10 +1,11 @@
 using System.Text;
-using Netcd.Core.Backend;
-using Netcd.Core.V2;
+using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>
 /// This member's knowledge of the cluster. The apply loop changes it, in both copies; anybody reads <see cref="View"/>.

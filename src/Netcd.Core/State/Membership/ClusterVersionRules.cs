@@ -1,6 +1,8 @@
+using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Versions;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>How the cluster version is decided, raised, lowered and enforced. Pure functions.</summary>
 internal static class ClusterVersionRules

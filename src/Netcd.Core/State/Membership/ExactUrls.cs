@@ -1,4 +1,4 @@
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>Compares URLs as texts.</summary>
 internal sealed class ExactUrls : IUrlComparer

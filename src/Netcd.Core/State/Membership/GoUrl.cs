@@ -1,6 +1,6 @@
 using Netcd.Primitives.GoText;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>A URL split as Go's net/url does, as far as etcd's addresses need it.</summary>
 /// <param name="Scheme">Lower case; empty when there is none.</param>

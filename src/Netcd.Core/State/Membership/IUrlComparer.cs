@@ -1,4 +1,4 @@
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>Says whether lists of peer URLs name the same addresses.</summary>
 internal interface IUrlComparer

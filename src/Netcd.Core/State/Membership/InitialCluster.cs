@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>What <c>--initial-cluster</c> says: names and their peer URLs. Immutable.</summary>
 internal sealed class InitialCluster

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>Matches the cluster a joining member was told about with the cluster that exists. Pure function.</summary>
 internal static class JoinedCluster

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>One member of the cluster. Immutable; equal when all parts are.</summary>
 internal sealed record Member

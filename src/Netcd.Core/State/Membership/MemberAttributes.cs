@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>What a member publishes about itself after each start.</summary>
 /// <param name="Name">Its <c>--name</c>.</param>

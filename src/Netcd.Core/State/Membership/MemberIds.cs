@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>How etcd computes and writes the ids of members and clusters. Thread-safe.</summary>
 internal static class MemberIds

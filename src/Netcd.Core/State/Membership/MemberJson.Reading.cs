@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Netcd.Core.Runtime.Versions;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <content>Reading. Unknown fields are skipped, null lists and names are empty ones.</content>
 internal static partial class MemberJson

@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Netcd.Core.V2;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>JSON of members with the bytes of etcd. Ids are numbers up to 2^64-1. Thread-safe.</summary>
 internal static partial class MemberJson

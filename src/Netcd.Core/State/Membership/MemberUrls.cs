@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>
 /// Validates and compares peer and client URLs. Flags, API requests and the offline tools all use these rules, so they

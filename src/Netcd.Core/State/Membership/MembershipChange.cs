@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Raft;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>One change of the membership, as proposed in and read from a raft ConfChange. Immutable.</summary>
 internal sealed class MembershipChange

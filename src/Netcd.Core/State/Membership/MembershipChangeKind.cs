@@ -1,4 +1,4 @@
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>What a configuration change means for the membership.</summary>
 internal enum MembershipChangeKind

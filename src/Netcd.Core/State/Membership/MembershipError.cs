@@ -1,4 +1,4 @@
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>Why a membership change is refused when it is applied.</summary>
 internal enum MembershipError

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>Texts and API errors of <see cref="MembershipError"/>.</summary>
 internal static class MembershipErrors

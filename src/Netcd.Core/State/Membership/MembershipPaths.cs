@@ -1,4 +1,4 @@
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>Where membership lives in the v2 tree and in the backend.</summary>
 internal static class MembershipPaths

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
-using Netcd.Core.Backend;
-using Netcd.Core.V2;
+using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Versions;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>Reads the membership out of its two copies. Thread-safe.</summary>
 internal static class MembershipReader

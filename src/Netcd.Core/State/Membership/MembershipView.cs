@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Versions;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>The membership at one moment. Immutable; any thread.</summary>
 internal sealed class MembershipView

@@ -1,7 +1,7 @@
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>Counts learners that this member, as the leader, has made voters or refused to. Thread-safe.</summary>
 internal sealed class PromotionMetrics(MetricRegistry registry)

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Membership;
+namespace Netcd.Core.State.Membership;
 
 /// <summary>The part of <c>--strict-reconfig-check</c> that counts started members: a change must leave a quorum of them. Pure functions.</summary>
 internal static class ReconfigurationGuard

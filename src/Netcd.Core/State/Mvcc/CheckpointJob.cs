@@ -1,10 +1,10 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Saves an <see cref="IndexCheckpoint"/> between commits, while compactions pause. Backend loop only.

@@ -1,7 +1,7 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Disk;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Reads the saved key index in the background while a starting member reads its log and opens its database.</summary>
 internal sealed class CheckpointLoad

@@ -1,11 +1,11 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Telemetry.Failpoints;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Removes the revisions that a compaction made unreachable. The index is pruned in slices under the gate, and the

@@ -1,7 +1,7 @@
-using Netcd.Core.Leases;
+using Netcd.Core.State.Leases;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>An allocation-free fast path for the common transaction that puts a few different keys.</summary>
 internal static class DistinctPuts

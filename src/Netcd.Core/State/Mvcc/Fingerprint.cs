@@ -1,9 +1,9 @@
 using System.IO.Hashing;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// The fingerprint of the keys at a revision is the sum of the hashes of all live keys' records. It depends only on the

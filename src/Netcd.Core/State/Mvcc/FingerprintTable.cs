@@ -1,7 +1,7 @@
 using System.IO.Hashing;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Keeps the <see cref="Fingerprint"/> of keys without a store, in about 40 bytes for each key.</summary>
 internal sealed class FingerprintTable

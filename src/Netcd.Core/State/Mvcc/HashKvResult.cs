@@ -1,6 +1,6 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>The result of a HashKV request.</summary>
 /// <param name="Error">The error if the revision is compacted or in the future.</param>

@@ -1,11 +1,11 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Primitives.Checksums;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Computes the HashKV of a range of history. The hash is the same on all members, regardless of how far their

@@ -1,8 +1,8 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Keeps the history from a revision on readable, even if a compaction removes it. Thread-safe.</summary>
 /// <remarks>

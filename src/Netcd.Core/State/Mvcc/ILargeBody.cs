@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>The part of a response that is sent as the client reads it. Thread-safe.</summary>
 internal interface ILargeBody : IDisposable

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Is notified of every store revision in order. It is called on the apply loop after the revision has become readable,

@@ -1,6 +1,6 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Provides the revisions of a long list of pairs in small batches. It is read twice: once to compute the size of the

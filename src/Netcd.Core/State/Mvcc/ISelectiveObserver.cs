@@ -1,6 +1,6 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>An observer that may not need the changes of a mass deletion, which are expensive to list.</summary>
 internal interface ISelectiveObserver

@@ -1,9 +1,9 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Leases;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Storage.Disk;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// The state that startup would otherwise rebuild from all records up to a revision. Its file consists of a header

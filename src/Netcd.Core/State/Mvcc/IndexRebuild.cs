@@ -1,10 +1,10 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Brings a key index up to date with the records of a database.</summary>
 internal sealed class IndexRebuild(IWorld world, BackendStore backend, ILog log)

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// One change of one key, as the watch hub receives it. The memory is immutable and may be kept and shared.

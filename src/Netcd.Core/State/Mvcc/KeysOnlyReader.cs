@@ -1,10 +1,10 @@
 using System.Buffers;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Writes the pairs of a keys-only range from the key index, so that the values are not read from the disk. It walks

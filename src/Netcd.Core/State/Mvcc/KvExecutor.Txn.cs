@@ -2,7 +2,7 @@ using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Applies transactions in three phases: evaluate all conditions, including nested ones, check everything that could

@@ -1,11 +1,11 @@
-using Netcd.Core.Leases;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Applies key-value requests. Call it on the apply loop, inside a backend entry. Requests normally passed

@@ -1,7 +1,7 @@
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Validates key-value requests before they are proposed or served. The checks do not depend on any state. Thread-safe.

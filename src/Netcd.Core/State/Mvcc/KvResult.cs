@@ -1,7 +1,7 @@
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>The outcome of one key-value request. Dispose it after the response has been written.</summary>
 internal readonly struct KvResult : IDisposable

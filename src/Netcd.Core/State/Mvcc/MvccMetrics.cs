@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>The <c>etcd_mvcc_*</c> and <c>etcd_debugging_mvcc_*</c> metrics of the store.</summary>
 internal sealed class MvccMetrics(MetricRegistry registry, bool countsRangesTwice)

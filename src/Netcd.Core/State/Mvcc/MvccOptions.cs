@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Settings of the store.</summary>
 internal sealed record MvccOptions

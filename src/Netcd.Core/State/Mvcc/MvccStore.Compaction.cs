@@ -1,7 +1,7 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Applies compaction entries. <see cref="CompactionJob"/> does the removal.</summary>
 internal sealed partial class MvccStore

@@ -1,11 +1,11 @@
 using Google.Protobuf;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Storage;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Finds out which keys a damaged database page affects.</summary>
 internal sealed partial class MvccStore

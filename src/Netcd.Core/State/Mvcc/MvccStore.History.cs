@@ -1,7 +1,7 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Reads the history, for watches and for HashKV.</summary>
 internal sealed partial class MvccStore

@@ -1,7 +1,7 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Rebuilds the store from the database.</summary>
 internal sealed partial class MvccStore

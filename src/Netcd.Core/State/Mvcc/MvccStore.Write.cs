@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// The write transaction, which has one main revision and a sub revision for each changed key. Call these members on

@@ -1,13 +1,13 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Leases;
-using Netcd.Core.Mvcc.Index;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// A member's multi-version key-value store. <see cref="KvExecutor"/> writes to it on the apply loop. Reads are

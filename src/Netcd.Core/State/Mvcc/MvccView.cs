@@ -1,7 +1,7 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>A published state of the store. Each acquisition must be released exactly once.</summary>
 internal sealed class MvccView(ReadState state)

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Acquires states for timers, which can outlive the store.</summary>
 internal static class MvccViews

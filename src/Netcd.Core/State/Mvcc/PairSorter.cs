@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Runtime.ExceptionServices;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Storage;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Sorts the pairs of a range by the request's sort target. Ties stay in key order. Values are compared where they are

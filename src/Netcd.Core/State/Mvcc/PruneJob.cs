@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Prunes the key index in slices under the gate. A <see cref="CompactionJob"/> runs it, and it runs again on its own

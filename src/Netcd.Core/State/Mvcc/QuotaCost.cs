@@ -1,7 +1,7 @@
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Estimates how many bytes a request adds to the database, for the space quota.</summary>
 internal static class QuotaCost

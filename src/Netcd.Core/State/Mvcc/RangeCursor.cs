@@ -1,7 +1,7 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Walks a range in key order at a fixed revision, and applies its filters and its limit. It holds only its position,

@@ -1,8 +1,8 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>The filters, the sort order and the limit of a range request. The default value changes nothing.</summary>
 internal readonly struct RangeOrder(in RangeRequestView request)

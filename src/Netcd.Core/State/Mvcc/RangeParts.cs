@@ -3,7 +3,7 @@ using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Reads a range in parts, all at the revision of the first. A part looks only at its own keys, so the whole stream

@@ -3,7 +3,7 @@ using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// A range read whose keys were found in one published state. The pairs stay in storage until <see cref="WriteBody"/>

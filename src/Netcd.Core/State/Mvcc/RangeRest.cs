@@ -1,11 +1,11 @@
 using System.Buffers;
-using Netcd.Core.Scheduling;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.Runtime.World;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Storage;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// The remainder of a large response, which is copied from storage as it is sent. It holds one state of the store, and

@@ -1,9 +1,9 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Counts the keys of a range request in short steps, between which the store may change. It also lists them, unless

@@ -1,7 +1,7 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>The estimated cost of a key-value request, which is known before it runs.</summary>
 /// <param name="Listed">The number of keys whose revisions it lists or changes.</param>

@@ -2,7 +2,7 @@ using System.Buffers;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Turns the outline of a response, which has a placeholder for each deferred list of pairs, into the bytes that are

@@ -1,7 +1,7 @@
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Rewrites a transaction that reads at specific revisions, so that each such read is in its own nested transaction.

@@ -1,10 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Serves the most common range, which gets the current value of one key, without the lists that a

@@ -3,7 +3,7 @@ using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>
 /// Does the work of <see cref="TxnRead"/> in short steps, between which the store may change. All steps read one

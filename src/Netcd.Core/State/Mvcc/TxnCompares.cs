@@ -1,7 +1,7 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>The conditions of transactions, evaluated against the state before the transaction.</summary>
 internal static class TxnCompares

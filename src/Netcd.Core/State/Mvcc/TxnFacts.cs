@@ -1,6 +1,6 @@
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Classifies transactions to decide how they are executed.</summary>
 internal static class TxnFacts

@@ -2,7 +2,7 @@ using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Mvcc;
+namespace Netcd.Core.State.Mvcc;
 
 /// <summary>Executes transactions that only read.</summary>
 internal static class TxnRead

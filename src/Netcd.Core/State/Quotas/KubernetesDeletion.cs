@@ -1,6 +1,6 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>
 /// Recognizes the updates with which Kubernetes deletes an object. Its API server first adds a deletion timestamp to a

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Netcd.Core.Leases;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Mvcc.Index;
 
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>Counts the leases of each user. Thread-safe.</summary>
 /// <remarks>

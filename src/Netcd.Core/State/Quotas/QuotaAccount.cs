@@ -1,11 +1,11 @@
 using System.Text;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
-using Netcd.Core.Scheduling;
-using Netcd.Core.Usage;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Mvcc.Index;
+using Netcd.Core.State.Usage;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>Tracks how much of one rule's limits is used. Thread-safe.</summary>
 /// <remarks>

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Usage;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Usage;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>The most that a request can take from each account, whichever branches it runs.</summary>
 internal sealed class QuotaDemand(QuotaTable table, QuotaAccount? user)

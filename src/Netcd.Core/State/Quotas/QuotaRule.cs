@@ -1,6 +1,6 @@
-using Netcd.Core.Auth;
+using Netcd.Core.State.Auth;
 
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>One line of the quota file. A null limit does not apply.</summary>
 /// <param name="IsUser">Whether the rule names a user instead of a key prefix.</param>

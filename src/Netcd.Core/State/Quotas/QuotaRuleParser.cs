@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>Parses lines such as <c>prefix /a/ bytes=10MB keys=1000 write-rate=100kB/s</c>.</summary>
 internal static class QuotaRuleParser

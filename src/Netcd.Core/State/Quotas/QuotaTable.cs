@@ -1,6 +1,6 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>Finds the accounts that apply to a key or a user. Thread-safe.</summary>
 internal sealed class QuotaTable

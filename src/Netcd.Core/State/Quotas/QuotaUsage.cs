@@ -1,9 +1,9 @@
-using Netcd.Core.Auth;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Sharing;
 
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>Reports how much of each limit is used.</summary>
 internal static class QuotaUsage

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Quotas;
+namespace Netcd.Core.State.Quotas;
 
 /// <summary>A token bucket for bytes, with a burst of one second. A write may go into debt. Thread-safe.</summary>
 internal sealed class WriteRate(long bytesPerSecond, TimeProvider clock)

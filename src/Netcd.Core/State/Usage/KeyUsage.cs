@@ -1,4 +1,4 @@
-namespace Netcd.Core.Usage;
+namespace Netcd.Core.State.Usage;
 
 /// <summary>The space of one or more keys, as the sum of the lengths of keys and values.</summary>
 /// <param name="Keys">The number of keys that exist.</param>

@@ -1,11 +1,11 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Usage;
+namespace Netcd.Core.State.Usage;
 
 /// <summary>
 /// Visits the index entries below a prefix in slices of heavy work. Each slice reads the newest state, so a scan

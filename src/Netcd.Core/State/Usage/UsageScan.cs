@@ -1,10 +1,10 @@
-using Netcd.Core.Auth;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Sharing;
 
-namespace Netcd.Core.Usage;
+namespace Netcd.Core.State.Usage;
 
 /// <summary>
 /// Measures the readable keys below a prefix with their history. The index has the counts, but each size takes a

@@ -2,7 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Netcd.Protocol.Sharing;
 
-namespace Netcd.Core.Usage;
+namespace Netcd.Core.State.Usage;
 
 /// <summary>
 /// Groups keys, which must arrive in order, by the first directory in which they differ. It keeps only the largest

@@ -3,7 +3,7 @@ using System.Buffers.Text;
 using System.Text;
 using Netcd.Primitives.GoText;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// Writes compact JSON with the bytes of Go's <c>encoding/json</c>: <c>&lt; &gt; &amp;</c>, U+2028 and U+2029 escaped in lower-case hex, other

@@ -1,6 +1,6 @@
 using Netcd.Primitives.Protobuf;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Tells the kinds of normal entries apart. Thread-safe.</summary>
 internal static class NormalEntries

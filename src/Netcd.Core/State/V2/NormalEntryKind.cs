@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>What the data of a normal log entry is.</summary>
 internal enum NormalEntryKind

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// What was made of the texts seen last, so that a text that comes again costs one comparison. A text may push out another one. Not

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Orders strings as Go does: by their UTF-8 bytes. Thread-safe.</summary>
 internal sealed class Utf8Order : IComparer<string>

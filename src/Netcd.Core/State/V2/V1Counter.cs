@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// Numbers the commands as etcd 0.1 did by its raft log: every write of a user counts, failed ones too; expirations and elections do

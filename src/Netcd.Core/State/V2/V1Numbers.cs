@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>What a snapshot keeps of the <see cref="V1Counter"/>.</summary>
 /// <param name="Writes">Users' writes.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>What an event says happened. Names on the wire: <see cref="V2Actions"/>.</summary>
 internal enum V2Action

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Names of <see cref="V2Action"/> on the wire.</summary>
 internal static class V2Actions

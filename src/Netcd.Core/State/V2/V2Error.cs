@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>An error of the v2 API as a value.</summary>
 /// <param name="Code">Error number; <see cref="V2ErrorCode.None"/> means success.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Error numbers of the v2 API. Text and HTTP status: <see cref="V2Error"/>.</summary>
 internal enum V2ErrorCode

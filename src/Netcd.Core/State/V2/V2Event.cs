@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>The outcome of one operation, and what watchers are told. Immutable.</summary>
 internal sealed class V2Event

@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>The ring of the last events of the whole store. Guarded by the hub's lock.</summary>
 internal sealed class V2EventHistory

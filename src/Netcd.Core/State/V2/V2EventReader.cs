@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Reads an event as it stands in a snapshot.</summary>
 internal static class V2EventReader

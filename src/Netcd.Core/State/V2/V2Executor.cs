@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Maps a v2 request of the Raft log to its operation on a store.</summary>
 internal static class V2Executor

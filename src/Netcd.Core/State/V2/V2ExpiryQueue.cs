@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// Nodes with an expiry, soonest first. Equal times go by path: etcd leaves their order to the history of its heap, which members

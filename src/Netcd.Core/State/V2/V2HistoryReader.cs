@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Reads the event history of a snapshot and checks that the ring is whole.</summary>
 internal static class V2HistoryReader

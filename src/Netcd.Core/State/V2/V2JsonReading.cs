@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Typed steps over <see cref="Utf8JsonReader"/> with errors that name the expected thing.</summary>
 internal static class V2JsonReading

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>A file or directory of the tree. Immutable: a change copies the nodes on the way to the root and shares everything else.</summary>
 internal sealed class V2Node

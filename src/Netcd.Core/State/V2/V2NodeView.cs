@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>A node as clients see it in an event. Immutable.</summary>
 internal sealed class V2NodeView

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Rules of v2 key paths. Thread-safe.</summary>
 internal static class V2Path

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>One v2 operation as it stands in the log. Codec: <see cref="V2RequestCodec"/>.</summary>
 internal sealed record V2Request

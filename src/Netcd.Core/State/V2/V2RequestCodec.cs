@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Primitives.Protobuf;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Bytes of a <see cref="V2Request"/>: proto2, every field but PrevExist and Refresh always written. Thread-safe.</summary>
 internal static class V2RequestCodec

@@ -1,6 +1,6 @@
 using Netcd.Primitives.Protobuf;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>A <see cref="V2Request"/> while its fields come in.</summary>
 internal struct V2RequestDraft

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>The whole store at one index, ready to be saved while the store moves on. Immutable; any thread.</summary>
 internal sealed class V2Snapshot

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Reads the JSON of a <c>.snap</c> file. Unknown fields (of 0.4 and 2.x) are skipped.</summary>
 internal static class V2SnapshotReader

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>What <see cref="V2Statistics"/> counts, in the order of the JSON.</summary>
 internal enum V2Statistic

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Counters of operations since the data directory was made. Thread-safe.</summary>
 internal sealed class V2Statistics

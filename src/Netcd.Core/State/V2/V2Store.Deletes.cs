@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <content>Operations that take nodes away.</content>
 internal sealed partial class V2Store

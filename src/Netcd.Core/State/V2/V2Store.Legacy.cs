@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <content>Taking over the data of etcd 0.x, before the store serves anybody.</content>
 internal sealed partial class V2Store

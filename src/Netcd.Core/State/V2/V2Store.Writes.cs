@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <content>Operations that put values.</content>
 internal sealed partial class V2Store

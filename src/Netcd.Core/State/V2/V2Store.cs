@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// The v2 key space with its history, watchers and statistics. Writes come from the apply loop only; <see cref="View"/>,

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// Lossless exchange between bytes of the wire and .NET strings: etcd's v2 strings are arbitrary bytes, so each byte that is not

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// Time of the v2 store: nanoseconds since the Unix epoch, UTC, 1677 to 2262, as in the entries of the log.

@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Path operations on immutable trees.</summary>
 internal static class V2Tree

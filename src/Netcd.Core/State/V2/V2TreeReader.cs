@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Reads the nested <c>Root</c> object of a snapshot, without recursion.</summary>
 internal static class V2TreeReader

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Writes a tree as the nested <c>Root</c> object of a snapshot, without recursion: directories may be nested without limit.</summary>
 internal static class V2TreeWriter

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>When a node expires and whether only that changes.</summary>
 /// <param name="ExpireAt">Nanoseconds since the Unix epoch, or <see cref="V2Time.Never"/>.</param>

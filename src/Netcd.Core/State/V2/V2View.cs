@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>The key space at one index. Immutable; any thread.</summary>
 internal sealed class V2View

@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>Why a watch ended.</summary>
 internal enum V2WatchEnd

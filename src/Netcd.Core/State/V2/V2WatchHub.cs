@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// Event history and watchers. The apply loop publishes; any thread may watch. One lock, held for at most a scan of the history

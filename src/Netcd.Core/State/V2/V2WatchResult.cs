@@ -1,4 +1,4 @@
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>A watch, or why there is none.</summary>
 /// <param name="Watcher">The watch; null when <paramref name="Error"/> says why not.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Netcd.Core.V2;
+namespace Netcd.Core.State.V2;
 
 /// <summary>
 /// One watch. Events wait in a queue of 100 (plus what the history gave at the start); a stream that does not keep up is ended.

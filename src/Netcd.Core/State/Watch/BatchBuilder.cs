@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Groups the events of a revision or a scan by watched range. Its arrays are reused. Not thread-safe.

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// One pass over a slice of history for a group of watchers at nearby revisions. Watch loop only. During the scan, its

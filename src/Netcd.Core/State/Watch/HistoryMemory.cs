@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Netcd.Core.Scheduling;
+using Netcd.Core.Runtime.Scheduling;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Bounds the history that was read for lagging watchers and is not sent yet. Thread-safe. Its lock is taken last.

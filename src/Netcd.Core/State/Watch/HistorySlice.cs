@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>The events that one catch-up scan copied. Responses of many streams may share them.</summary>
 internal sealed class HistorySlice(long bytes)

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Provides the IDs and the term for response headers. It is called on connection tasks, so it must be thread-safe and

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>A node of <see cref="RangeTree"/>.</summary>
 internal sealed class RangeNode(WatcherSet set, uint priority)

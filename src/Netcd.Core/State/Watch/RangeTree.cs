@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Finds the ranges that contain a key in O(log n + matches) comparisons. It is a treap ordered by (begin, end), in

@@ -1,6 +1,6 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Keeps the most recent revisions while any watcher is lagging. Not thread-safe.

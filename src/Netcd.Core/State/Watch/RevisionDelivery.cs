@@ -1,7 +1,7 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Delivers each revision from the apply loop to the streams that watch its keys. Requires the table's lock.

@@ -1,9 +1,9 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// One change, shared by all watchers of all streams. It refers to the key-value pair as the store encoded it. It is

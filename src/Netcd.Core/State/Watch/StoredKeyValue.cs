@@ -1,6 +1,6 @@
 using Netcd.Primitives.Protobuf;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>Reads the fields that the watch hub needs from a stored, encoded mvccpb.KeyValue.</summary>
 internal static class StoredKeyValue

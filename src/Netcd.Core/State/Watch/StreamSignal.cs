@@ -1,7 +1,7 @@
 using System.Threading.Tasks.Sources;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Lets one task at a time wait without allocating. <see cref="Wait"/> and <see cref="Set"/> require the owner's

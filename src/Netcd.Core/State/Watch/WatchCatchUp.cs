@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Storage;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Catches up lagging watchers, reading one slice of history in each turn of the watch loop. Watch loop only.

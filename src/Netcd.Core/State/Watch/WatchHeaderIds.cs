@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>The part of a response header that does not depend on the store.</summary>
 /// <param name="ClusterId">The cluster ID.</param>

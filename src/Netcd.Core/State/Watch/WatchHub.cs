@@ -1,13 +1,13 @@
-using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Failpoints;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Delivers each change in the store to the watchers of its key. Synced watchers receive it immediately, on the apply

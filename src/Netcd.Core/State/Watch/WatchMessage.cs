@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Text;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// One etcdserverpb.WatchResponse, or a group of responses on one stream that differ only in the watch ID. It holds its

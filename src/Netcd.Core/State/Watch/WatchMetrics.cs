@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>The watch metrics under etcd's names.</summary>
 internal sealed class WatchMetrics

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>The limits and intervals of the watch hub. The defaults match etcd's.</summary>
 internal sealed record WatchOptions

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>Sends progress notifications, both on request and periodically for idle watchers.</summary>
 internal sealed class WatchProgress : IDisposable

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>The range of keys that a watcher watches.</summary>
 /// <param name="Key">The first key, which is never empty.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>A large response remained unfinished for too long after a compaction removed its previous values.</summary>
 internal sealed class WatchResponseLostException()

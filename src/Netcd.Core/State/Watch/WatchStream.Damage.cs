@@ -1,7 +1,7 @@
 using Netcd.Protocol.Errors;
 using Netcd.Storage;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <content>Ends a stream whose events are on a damaged database page.</content>
 internal sealed partial class WatchStream

@@ -1,6 +1,6 @@
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Mvcc;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <content>The queue of responses.</content>
 internal sealed partial class WatchStream

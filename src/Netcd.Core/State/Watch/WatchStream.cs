@@ -1,8 +1,8 @@
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// The watchers of one client stream and the responses that are queued for it.

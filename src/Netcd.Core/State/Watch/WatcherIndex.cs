@@ -1,7 +1,7 @@
-using Netcd.Core.Leases;
+using Netcd.Core.State.Leases;
 using Netcd.Primitives;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Finds the watchers of a key, using a hash table for single keys and a tree for ranges. Not thread-safe.

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Adjacent watchers in a <see cref="WatcherSet"/> that belong to one stream and want the same kind of response.

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// The watchers of one range, in no particular order. While a batch is matched, it also collects that range's events.

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// The state of a watcher. Changing it requires the table's lock, and changing it to one of the last two states also

@@ -1,6 +1,6 @@
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Watch;
+namespace Netcd.Core.State.Watch;
 
 /// <summary>
 /// Tracks the streams and watchers of a hub. Synced watchers are indexed by key, and lagging watchers wait for the

@@ -1,8 +1,8 @@
 using System.Reflection;
-using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.Modules;
+namespace Netcd.Server.Classic.Modules;
 
 /// <summary><c>/mod/dashboard/</c>: a page that shows keys, members and statistics. <c>ETCD_DASHBOARD_DIR</c> puts other files in place of the built-in ones.</summary>
 internal sealed class DashboardHandler : IPathHandler

@@ -1,4 +1,4 @@
-namespace Netcd.Classic.Modules;
+namespace Netcd.Server.Classic.Modules;
 
 /// <summary>One who holds a lock or waits for it.</summary>
 /// <param name="Index">Index of the entry.</param>

@@ -1,12 +1,12 @@
 using System.Globalization;
-using Netcd.Classic.V2;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.Modules;
+namespace Netcd.Server.Classic.Modules;
 
 /// <summary><c>/mod/v2/lock</c> and <c>/mod/v2/leader</c>, which is a lock whose value is the leader's name.</summary>
 internal sealed class LockHandler(V2Api v2, V2Access access, ILog log) : IPathHandler

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Threading.Channels;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.Modules;
+namespace Netcd.Server.Classic.Modules;
 
 /// <summary>One lock: the keys of those who hold it or wait for it, in the order in which they came. Thread-safe.</summary>
 /// <param name="requests">The way to the tree.</param>

@@ -1,12 +1,12 @@
 using Netcd.Core.Api;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Server.Standby;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary>
 /// Keeps the cluster at its active size while this member leads. It removes a random member if there are too many, and

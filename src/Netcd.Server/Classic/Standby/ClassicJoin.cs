@@ -2,19 +2,19 @@ using System.Diagnostics;
 using System.Net.Http.Headers;
 using System.Text;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Core.V2;
-using Netcd.Network.Peers;
-using Netcd.Network.Tls;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Server.Hosting;
+using Netcd.Server.Peers.Calls;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary>
 /// Joins a running cluster through one of its members, as <c>-peers</c> of etcd 0.x did: asks for the member list, adds this member,

@@ -5,7 +5,7 @@ using Netcd.Storage.Disk.Local;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary>What etcd 0.x did before a member started: set old data aside when asked to, join a running cluster.</summary>
 internal static class ClassicStart

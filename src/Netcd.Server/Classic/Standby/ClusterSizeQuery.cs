@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text.Json;
-using Netcd.Network.Peers;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Standby;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary>What a server outside of a cluster asks it about its size.</summary>
 /// <param name="http">The client for peer ports.</param>

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Netcd.Core.Api;
 using Netcd.Primitives.GoText;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary>A member as the admin pages of 0.4 show it.</summary>
 /// <param name="Name">Its name.</param>

@@ -1,7 +1,7 @@
-using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary>The peer port of a standby, which is outside of raft: 404.</summary>
 internal sealed class NotFoundHandler : IHttpHandler

@@ -1,13 +1,13 @@
 using System.Text.Json;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 using Netcd.Server.Peers.Endpoints;
 using Netcd.Server.Standby;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary><c>/v2/admin/</c> of the peer port: the configuration of the cluster's size, and its members.</summary>
 internal sealed class SizeAdminEndpoint(ClusterApi cluster, V2Api v2) : IHttpHandler

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary><c>standby_info</c> in the data directory: whether this server stands by, and for which cluster.</summary>
 /// <param name="IsRunning">Whether it stands by.</param>

@@ -1,8 +1,8 @@
-using Netcd.Classic.V2;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary>The client port of a standby: everybody is sent to the leader, or to the first member known while there is none.</summary>
 /// <param name="cluster">The members as last seen.</param>

@@ -1,16 +1,15 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Network.Listeners;
-using Netcd.Network.Peers;
-using Netcd.Network.Startup;
-using Netcd.Network.Tls;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Listeners;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Peers.Calls;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
-using DataDirCheck = Netcd.Network.Startup.DataDirCheck;
-using EndPoints = Netcd.Network.Settings.EndPoints;
 
-namespace Netcd.Classic.Standby;
+namespace Netcd.Server.Classic.Standby;
 
 /// <summary>A server that stands by: it answers on its ports and waits for room in its cluster.</summary>
 internal sealed class StandbyServer : IAsyncDisposable

@@ -2,11 +2,12 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Netcd.Core.Lifecycle;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Rpc.Connections;
+using Netcd.Server.Statistics;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.Timers;
+namespace Netcd.Server.Classic.Timers;
 
 /// <summary>Sends all metrics to a Carbon server every two seconds, on a new connection. It does not retry.</summary>
 /// <exception cref="InvalidDataException">The host is not HOST:PORT, or cannot be resolved.</exception>

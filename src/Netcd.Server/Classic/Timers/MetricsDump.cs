@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Text;
-using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Statistics;
 
-namespace Netcd.Classic.Timers;
+namespace Netcd.Server.Classic.Timers;
 
 /// <summary><c>/debug/metrics</c>: all timers and gauges as text.</summary>
 /// <param name="timers">What is shown.</param>

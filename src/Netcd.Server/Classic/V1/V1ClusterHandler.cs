@@ -1,11 +1,11 @@
-using Netcd.Classic.V2;
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary>Who is in the cluster and who leads, in both forms of 0.1: with schemes below <c>/v1</c>, <c>host:port</c> alone outside; and the counters.</summary>
 internal sealed class V1ClusterHandler(ClusterApi cluster, V2Api v2, StatsHandler stats) : IPathHandler

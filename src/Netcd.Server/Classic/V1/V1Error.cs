@@ -1,6 +1,6 @@
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary>An error of v1.</summary>
 /// <param name="Code">Number; 0 for none.</param>

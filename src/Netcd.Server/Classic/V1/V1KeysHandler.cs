@@ -1,10 +1,10 @@
-using Netcd.Classic.V2;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary><c>/v1/keys</c>, and <c>/v1/get</c>, which is the same.</summary>
 internal sealed class V1KeysHandler(V2Api v2, ClusterApi cluster, V2Access access) : IPathHandler

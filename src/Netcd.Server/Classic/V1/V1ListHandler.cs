@@ -1,11 +1,11 @@
 using System.Buffers;
-using Netcd.Classic.V2;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary><c>/v1/list</c>: the entries of a directory, objects side by side, or an array for clients that ask for JSON.</summary>
 internal sealed class V1ListHandler(V2Api v2, V2Access access) : IPathHandler

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary>The answer object of v1.</summary>
 internal readonly record struct V1Response

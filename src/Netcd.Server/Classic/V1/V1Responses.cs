@@ -1,9 +1,9 @@
-using Netcd.Classic.V2;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary>Answers of v1: JSON that calls itself plain text, always 200 when it worked.</summary>
 internal static class V1Responses

@@ -1,10 +1,10 @@
-using Netcd.Classic.V2;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary><c>/v1/testAndSet</c> of the first weeks of etcd, with its errors in plain text.</summary>
 internal sealed class V1TestAndSetHandler(V2Api v2, V2Access access) : IPathHandler

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Threading.Channels;
-using Netcd.Classic.V2;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary><c>/v1/watch</c>: the next change at or below a key, or with POST the first one since an index.</summary>
 internal sealed class V1WatchHandler(V2Api v2, V2Access access) : IPathHandler

@@ -1,11 +1,11 @@
 using System.Globalization;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 using Netcd.Server.Uploads;
 
-namespace Netcd.Classic.V1;
+namespace Netcd.Server.Classic.V1;
 
 /// <summary>The writes of v1 as v2 requests. Stateless.</summary>
 internal static class V1Write

@@ -1,11 +1,11 @@
-using Netcd.Classic.V2.Auth;
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2.Auth;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary><c>/v2/auth</c>: users, roles and the switch.</summary>
 internal sealed class AuthHandler(V2Api v2, ulong clusterId, V2Access access) : IPathHandler

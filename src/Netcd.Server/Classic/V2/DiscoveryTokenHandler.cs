@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary><c>/new?size=N</c>: a fresh directory at which the members of a new cluster find each other, as discovery.etcd.io gives.</summary>
 /// <param name="v2">Who keeps the directory.</param>

@@ -1,8 +1,8 @@
 using System.Buffers;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary>Collects one JSON answer, because its length goes into the headers. One per thread, used without a wait in between.</summary>
 internal sealed class JsonResponse

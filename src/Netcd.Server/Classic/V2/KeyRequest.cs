@@ -1,8 +1,8 @@
 using System.Globalization;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary>The parameters of one request on <c>/v2/keys</c>, checked in etcd's order.</summary>
 internal readonly record struct KeyRequest

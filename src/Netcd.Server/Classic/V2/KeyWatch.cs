@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Threading.Channels;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary>Long polls and streams of <c>/v2/keys</c>.</summary>
 internal static class KeyWatch

@@ -1,14 +1,14 @@
 using System.Runtime.CompilerServices;
-using Netcd.Classic.Timers;
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
-using Netcd.Core.Requests;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Statistics;
 using Netcd.Server.Uploads;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary><c>/v2/keys</c>: reads, watches and changes of keys.</summary>
 /// <param name="v2">Who serves.</param>

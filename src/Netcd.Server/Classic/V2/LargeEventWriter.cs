@@ -1,12 +1,12 @@
 using System.Buffers;
-using Netcd.Core.Scheduling;
-using Netcd.Core.V2;
+using Netcd.Core.Runtime.Scheduling;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
 using Netcd.Server.Uploads;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary>Encodes a listing or a large value as the client reads it, so that a slow client holds one piece.</summary>
 /// <param name="work">Gives the pieces their turns.</param>

@@ -1,8 +1,8 @@
 using Netcd.Core.Api;
-using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary><c>/v2/machines</c>: client URLs of all members, sorted; of 0.4 also <c>/v2/peers</c>, the same, and <c>/v2/leader</c>, the leader's peer URL.</summary>
 internal sealed class MachinesHandler(ClusterApi cluster) : IPathHandler
@@ -22,6 +22,6 @@ internal sealed class MachinesHandler(ClusterApi cluster) : IPathHandler
 
         return cluster.Leader is { PeerUrls: [var url, ..] }
             ? V2Responses.Text(exchange, url)
-            : V2Responses.Error(exchange, new Core.V2.V2Error(Core.V2.V2ErrorCode.LeaderElect, "", 0));
+            : V2Responses.Error(exchange, new Core.State.V2.V2Error(Core.State.V2.V2ErrorCode.LeaderElect, "", 0));
     }
 }

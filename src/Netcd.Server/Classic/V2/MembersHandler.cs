@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary><c>/v2/members</c>.</summary>
 internal sealed class MembersHandler(ClusterApi cluster, V2Access access) : IPathHandler

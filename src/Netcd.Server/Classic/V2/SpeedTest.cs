@@ -1,9 +1,9 @@
 using Netcd.Core.Api;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary><c>/v2/speedTest</c> and, in 0.1, <c>/test/speed</c>: 10,000 writes of <c>foo</c>, then a word. Served only while timers are on.</summary>
 /// <param name="requests">Takes the writes.</param>

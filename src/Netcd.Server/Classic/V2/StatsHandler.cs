@@ -1,13 +1,13 @@
-using Netcd.Classic.Statistics;
 using Netcd.Core.Api;
-using Netcd.Core.Consensus;
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Statistics;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary><c>/v2/stats/self</c>, <c>leader</c> and <c>store</c>.</summary>
 internal sealed class StatsHandler(ClusterApi cluster, V2Api v2, PeerStatistics peers, TimeProvider clock) : IPathHandler

@@ -1,14 +1,14 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Netcd.Classic.V2.Auth;
 using Netcd.Core.Api;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2.Auth;
 using Netcd.Server.Uploads;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary>Who may do what in the v2 API. Everybody everything while auth is off. Thread-safe.</summary>
 /// <param name="store">Where the auth records are.</param>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Primitives;
 using Netcd.Core.Api;
 using Netcd.Rpc.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary>Headers of v2 answers, with the capitals of Go.</summary>
 internal static class V2Headers

@@ -1,8 +1,8 @@
-using Netcd.Core.V2;
-using Netcd.Network.Http;
+using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V2;
+namespace Netcd.Server.Classic.V2;
 
 /// <summary>Answers that several v2 handlers give.</summary>
 internal static class V2Responses

@@ -1,23 +1,21 @@
 using System.Net.Sockets;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Peers;
-using Netcd.Network.Discovery;
-using Netcd.Network.Http;
-using Netcd.Network.Listeners;
-using Netcd.Network.Peers;
-using Netcd.Network.Startup;
-using Netcd.Network.Tls;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Server;
+using Netcd.Server.Discovery;
 using Netcd.Server.Hosting;
+using Netcd.Server.Http;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Listeners;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Peers.Calls;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using DataDirCheck = Netcd.Network.Startup.DataDirCheck;
-using EndPoints = Netcd.Network.Settings.EndPoints;
-using IMember = Netcd.Network.Startup.IMember;
-using InitialCluster = Netcd.Core.Membership.InitialCluster;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary>The v2 proxy as the process sees it: in the place of a member.</summary>
 internal sealed class HostedProxy(EtcdOptions options, ILog log, MetricRegistry metrics) : IMember

@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary>Knows where requests may go: the client URLs of the members, asked for anew from time to time. Thread-safe.</summary>
 /// <param name="find">Gives the client URLs of the cluster; none when nobody answers.</param>

@@ -1,6 +1,6 @@
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary>A client URL of a member. One that failed is left alone for a while. Thread-safe.</summary>
 /// <param name="url">The URL without a path.</param>

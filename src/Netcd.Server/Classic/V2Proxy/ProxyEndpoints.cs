@@ -1,8 +1,8 @@
-using Netcd.Network.Http;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary>Everything on the ports of a proxy but its metrics: what it says of itself, refusals, the rest is passed on.</summary>
 /// <param name="director">Knows the endpoints.</param>

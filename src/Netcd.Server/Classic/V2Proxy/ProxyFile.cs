@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Netcd.Primitives.GoText;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary><c>proxy/cluster</c> in the data directory: the peer URLs of the cluster as last seen, so that a restart needs no flags.</summary>
 /// <param name="dataDirectory">The data directory.</param>

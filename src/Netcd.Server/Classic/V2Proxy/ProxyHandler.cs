@@ -1,14 +1,14 @@
 using System.Buffers;
 using System.Collections.Frozen;
-using Netcd.Classic.V2;
-using Netcd.Network.Http;
-using Netcd.Network.Peers;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
+using Netcd.Server.Http;
+using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary>Passes a request on to the members, one after the other until one answers, and the answer back as it comes.</summary>
 /// <param name="director">Who may be asked.</param>

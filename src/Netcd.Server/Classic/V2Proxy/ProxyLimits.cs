@@ -1,6 +1,6 @@
 using Netcd.Server.Hosting;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary>How long the members may take; <see cref="Timeout.InfiniteTimeSpan"/> for no limit.</summary>
 /// <param name="Write">For a request to be sent.</param>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary>The etcd_proxy_* series.</summary>
 internal sealed class ProxyMetrics(MetricRegistry registry)

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Netcd.Classic.V2Proxy;
+namespace Netcd.Server.Classic.V2Proxy;
 
 /// <summary>A request body that is in memory and tells when it has been sent, so that only the sending is timed.</summary>
 internal sealed class SentContent(byte[] body, Action sent) : HttpContent

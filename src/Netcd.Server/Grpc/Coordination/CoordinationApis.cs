@@ -1,8 +1,9 @@
 using Google.Protobuf;
 using Netcd.Core.Api;
-using Netcd.Core.Coordination;
+using Netcd.Core.Api.Coordination;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
+using Netcd.Server.Calls;
 
 namespace Netcd.Server.Grpc.Coordination;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Coordination;
+using Netcd.Core.Api.Coordination;
 using Netcd.Protocol.Election;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;

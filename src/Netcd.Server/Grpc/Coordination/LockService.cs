@@ -1,4 +1,4 @@
-using Netcd.Core.Coordination;
+using Netcd.Core.Api.Coordination;
 using Netcd.Protocol.Lock;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;

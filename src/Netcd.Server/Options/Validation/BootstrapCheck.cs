@@ -2,7 +2,7 @@ using System.Net;
 using Netcd.Primitives.GoText;
 using Netcd.Server.Hosting;
 
-namespace Netcd.Network.Settings;
+namespace Netcd.Server.Options.Validation;
 
 /// <summary>Validates the settings of a first start, in the same order and with the same messages as etcd.</summary>
 internal static class BootstrapCheck
@@ -13,7 +13,7 @@ internal static class BootstrapCheck
     public static string FirstError(EtcdOptions options)
     {
         ClusterOptions cluster = options.Cluster;
-        if (!Core.Membership.InitialCluster.TryParse(cluster.InitialCluster, out var members, out string error))
+        if (!Core.State.Membership.InitialCluster.TryParse(cluster.InitialCluster, out var members, out string error))
         {
             return "error setting up initial cluster: " + error;
         }
@@ -50,7 +50,7 @@ internal static class BootstrapCheck
     /// <summary>Returns whether <see cref="FirstError"/> would resolve a host name.</summary>
     internal static bool NeedsLookup(EtcdOptions options) =>
         options.Cluster.IsNew
-        && Core.Membership.InitialCluster.TryParse(options.Cluster.InitialCluster, out var members, out _)
+        && Core.State.Membership.InitialCluster.TryParse(options.Cluster.InitialCluster, out var members, out _)
         && EtcdUrlList.Of(members!.UrlsOf(options.Name) ?? []) is [_, ..] own
         && !own.ToHashSet().SetEquals(options.Urls.AdvertisePeer)
         && own.Concat(options.Urls.AdvertisePeer)

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Netcd.Core.Membership;
 using Netcd.Primitives;
 
-namespace Netcd.Network.Settings;
+namespace Netcd.Server.Options.Validation;
 
 /// <summary>Versions the server reports.</summary>
 internal static class BuildInfo

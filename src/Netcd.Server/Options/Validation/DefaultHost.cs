@@ -3,7 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Netcd.Server.Hosting;
 
-namespace Netcd.Network.Settings;
+namespace Netcd.Server.Options.Validation;
 
 /// <summary>The address of the interface that the default route uses: what etcd advertises in place of localhost when it listens everywhere.</summary>
 internal static class DefaultHost
@@ -56,7 +56,7 @@ internal static class DefaultHost
         string cluster = options.Cluster.InitialCluster;
         if (options.Name != defaults.Name && cluster == defaults.Cluster.InitialCluster)
         {
-            cluster = Core.Membership.InitialCluster.ForName(options.Name, urls.AdvertisePeer.Select(u => u.Text));
+            cluster = Core.State.Membership.InitialCluster.ForName(options.Name, urls.AdvertisePeer.Select(u => u.Text));
         }
 
         if (host.Length > 0 && urls.AdvertiseClient.SequenceEqual(defaults.Urls.AdvertiseClient) && urls.ListenClient[0].HostName == "0.0.0.0")

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Netcd.Server.Hosting;
 
-namespace Netcd.Network.Settings;
+namespace Netcd.Server.Options.Validation;
 
 /// <summary>Turns listen URLs into end points.</summary>
 internal static class EndPoints

@@ -1,7 +1,7 @@
-using Netcd.Core.Membership;
-using EtcdUrl = Netcd.Server.Hosting.EtcdUrl;
+using Netcd.Core.State.Membership;
+using Netcd.Server.Hosting;
 
-namespace Netcd.Network.Settings;
+namespace Netcd.Server.Options.Validation;
 
 /// <summary>Parses comma-separated URLs with etcd's rules and error messages.</summary>
 internal static class EtcdUrlList

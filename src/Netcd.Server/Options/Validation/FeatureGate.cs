@@ -1,7 +1,7 @@
+using Netcd.Core.Membership;
 using Netcd.Server.Hosting;
-using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
 
-namespace Netcd.Network.Settings;
+namespace Netcd.Server.Options.Validation;
 
 /// <summary>A switch of <c>--feature-gates</c>.</summary>
 /// <param name="Name">Its name.</param>

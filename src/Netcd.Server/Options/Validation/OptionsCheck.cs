@@ -2,7 +2,7 @@ using System.Net;
 using Netcd.Primitives.GoText;
 using Netcd.Server.Hosting;
 
-namespace Netcd.Network.Settings;
+namespace Netcd.Server.Options.Validation;
 
 /// <summary>Validates combinations of settings, in the same order and with the same messages as etcd.</summary>
 internal static class OptionsCheck

@@ -1,7 +1,7 @@
+using Netcd.Core.Membership;
 using Netcd.Server.Hosting;
-using EtcdRelease = Netcd.Core.Membership.EtcdRelease;
 
-namespace Netcd.Network.Settings;
+namespace Netcd.Server.Options.Validation;
 
 /// <summary>Resolves the settings whose default depends on the emulated etcd version.</summary>
 internal static class ReleaseDefaults

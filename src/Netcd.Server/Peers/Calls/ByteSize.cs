@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>Sizes for people, as etcd logs them: <c>73 kB</c>, <c>1.2 MB</c>; powers of 1000.</summary>
 internal static class ByteSize

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Netcd.Rpc;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>What went wrong with a connection, in the words that people know from etcd's logs.</summary>
 internal static class FailureText

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>
 /// Encodes the comparison of fingerprints as a probe with a query. etcd and earlier releases ignore the query, and

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>Answers of /members/hashkv, as Go's JSON of the message: fields that are zero are left out. Pure.</summary>
 internal static class HashKvJson

@@ -6,14 +6,14 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>Questions to other members over HTTP/1.1.</summary>
 internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls

@@ -1,9 +1,9 @@
 using Google.Protobuf;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>
 /// leasepb.LeaseInternalRequest and LeaseInternalResponse: the messages of LeaseTimeToLive as field 1 of another message. Pure.

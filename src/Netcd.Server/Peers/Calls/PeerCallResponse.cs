@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>A whole answer of another member.</summary>
 /// <param name="Status">Status of the response.</param>

@@ -1,8 +1,9 @@
 using System.Net.Http.Headers;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>Headers of the peer protocol; names as Go writes them.</summary>
 internal static class PeerHeaders

@@ -3,11 +3,11 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>
 /// The HTTP/1.1 client for peer ports; HTTP/2 would reach the gRPC server there. No proxy, no redirects, no cookies. Thread-safe.

@@ -1,9 +1,9 @@
 using System.Net;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>How a peer answered a raft request, for the sender. Pure but for the log.</summary>
 internal static class PeerResponse

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Security;
 
-namespace Netcd.Network.Peers;
+namespace Netcd.Server.Peers.Calls;
 
 /// <summary>Settings of the connections to other members. Immutable.</summary>
 internal sealed record PeerTransportOptions

@@ -1,12 +1,12 @@
 using System.Buffers;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
-using Netcd.Core.Peers;
-using Netcd.Network.Http;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Peers.Calls;
 
 namespace Netcd.Server.Peers.Endpoints;
 

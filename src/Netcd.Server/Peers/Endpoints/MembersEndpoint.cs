@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Globalization;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Rpc.Http;
+using Netcd.Server.Peers.Calls;
 
 namespace Netcd.Server.Peers.Endpoints;
 

@@ -1,9 +1,9 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Http;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Peers.Links;
 using Netcd.Server.Peers.Streams;
 using Netcd.Telemetry.Logging;

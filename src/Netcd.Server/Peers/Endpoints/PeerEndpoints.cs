@@ -1,6 +1,6 @@
-using Netcd.Network.Http;
-using Netcd.Network.Peers;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Peers.Links;
 
 namespace Netcd.Server.Peers.Endpoints;

@@ -1,6 +1,6 @@
 using System.Text;
-using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
 namespace Netcd.Server.Peers.Endpoints;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Netcd.Network.Http;
-using Netcd.Network.Peers;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Peers.Calls;
 
 namespace Netcd.Server.Peers.Endpoints;
 

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Http;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
+using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Peers.Endpoints;

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Http;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Rpc.Http;
 using Netcd.Server.Audit;
+using Netcd.Server.Http;
+using Netcd.Server.Peers.Calls;
 
 namespace Netcd.Server.Peers.Endpoints;
 

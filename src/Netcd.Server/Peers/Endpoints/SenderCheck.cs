@@ -1,8 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Rpc.Http;
+using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Peers.Endpoints;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Netcd.Network.Http;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 using Netcd.Server.Peers.Links;
 
 namespace Netcd.Server.Peers.Endpoints;

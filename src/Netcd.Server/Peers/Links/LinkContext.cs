@@ -1,7 +1,7 @@
-using Netcd.Classic.Statistics;
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
+using Netcd.Server.Peers.Calls;
+using Netcd.Server.Statistics;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 

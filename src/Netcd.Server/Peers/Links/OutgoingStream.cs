@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Threading.Channels;
-using Netcd.Network.Peers;
 using Netcd.Raft;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Peers.Streams;
 using Netcd.Server.World;
 

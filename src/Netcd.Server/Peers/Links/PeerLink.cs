@@ -1,5 +1,5 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Rpc.Http;
 using Netcd.Server.Peers.Streams;

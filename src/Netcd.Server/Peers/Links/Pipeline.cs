@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Threading.Channels;
-using Netcd.Network.Peers;
 using Netcd.Raft;
+using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Peers.Links;

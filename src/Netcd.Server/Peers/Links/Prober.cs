@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json;
-using Netcd.Network.Peers;
+using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Peers.Links;

@@ -1,4 +1,4 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 
 namespace Netcd.Server.Peers.Links;
 

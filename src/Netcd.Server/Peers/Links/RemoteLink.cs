@@ -1,4 +1,4 @@
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 

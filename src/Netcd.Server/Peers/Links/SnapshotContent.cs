@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Http.Headers;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Server.Peers.Streams;
 
 namespace Netcd.Server.Peers.Links;

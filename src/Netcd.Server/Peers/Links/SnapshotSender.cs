@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Primitives;
 using Netcd.Raft;
+using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Peers.Links;

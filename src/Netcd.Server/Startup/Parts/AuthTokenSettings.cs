@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
-using Netcd.Core.Auth;
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.Auth.Tokens;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Auth.Passwords;
+using Netcd.Core.State.Auth.Tokens;
 using Netcd.Server.Hosting;
 using Netcd.Server.Jwt;
 using Netcd.Telemetry.Logging;

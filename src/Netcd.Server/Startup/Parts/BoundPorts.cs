@@ -1,9 +1,8 @@
 using System.Net;
+using Netcd.Core.State.Membership;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
-using EndPoints = Netcd.Network.Settings.EndPoints;
-using EtcdUrlList = Netcd.Network.Settings.EtcdUrlList;
-using InitialCluster = Netcd.Core.Membership.InitialCluster;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Server.Startup.Parts;
 

@@ -1,12 +1,14 @@
 using Netcd.Backup.Recording;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Health;
 using Netcd.Server.Audit;
+using Netcd.Server.Calls;
 using Netcd.Server.Grpc;
 using Netcd.Server.Grpc.Coordination;
 using Netcd.Server.Hosting;
+using Netcd.Server.Limits;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Watch;
+using Netcd.Core.State.Watch;
 using Netcd.Rpc.Connections;
 using Netcd.Server.Hosting;
 using Netcd.Server.Options;

@@ -1,6 +1,6 @@
-using Netcd.Network.Peers;
-using Netcd.Network.Tls;
 using Netcd.Server.Hosting;
+using Netcd.Server.Peers.Calls;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Startup.Parts;

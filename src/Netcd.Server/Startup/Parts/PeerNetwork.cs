@@ -1,17 +1,16 @@
-using Netcd.Classic.Standby;
-using Netcd.Classic.Statistics;
-using Netcd.Classic.Timers;
-using Netcd.Core.LocalMember;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
-using Netcd.Network.Tls;
+using Netcd.Core.Host;
+using Netcd.Core.Replication.Peers;
 using Netcd.Rpc.Http;
 using Netcd.Server.Audit;
+using Netcd.Server.Classic.Standby;
 using Netcd.Server.Hosting;
 using Netcd.Server.Metrics;
 using Netcd.Server.Peers;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Peers.Endpoints;
 using Netcd.Server.Peers.Links;
+using Netcd.Server.Statistics;
+using Netcd.Server.Tls;
 
 namespace Netcd.Server.Startup.Parts;
 

@@ -1,5 +1,5 @@
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 

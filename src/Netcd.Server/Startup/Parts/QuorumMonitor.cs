@@ -1,6 +1,6 @@
 using Netcd.Core.Api;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Membership;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Membership;
 using Netcd.Rpc.Certificates;
 using Netcd.Telemetry.Logging;
 

@@ -1,5 +1,5 @@
-using Netcd.Core.Membership;
-using Netcd.Network.Settings;
+using Netcd.Core.State.Membership;
+using Netcd.Server.Options.Validation;
 
 namespace Netcd.Server.Startup.Parts;
 

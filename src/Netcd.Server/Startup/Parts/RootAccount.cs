@@ -1,6 +1,6 @@
 using Netcd.Core.Api;
-using Netcd.Core.Auth;
-using Netcd.Core.Requests;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.LocalMember;
+using Netcd.Core.Host;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives;
+using Netcd.Server.Hosting;
+using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
-using EtcdOptions = Netcd.Server.Hosting.EtcdOptions;
 
 namespace Netcd.Server.Startup.Parts;
 

@@ -1,16 +1,16 @@
-using Netcd.Network.Http;
-using Netcd.Network.Listeners;
-using Netcd.Network.Startup;
-using Netcd.Network.Tls;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
+using Netcd.Server.Http;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Listeners;
 using Netcd.Server.Metrics;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using EndPoints = Netcd.Network.Settings.EndPoints;
 
 namespace Netcd.Server.Startup.Parts;
 

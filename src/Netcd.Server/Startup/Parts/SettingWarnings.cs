@@ -1,10 +1,9 @@
 using Netcd.Backup.Stores;
 using Netcd.Core.Api;
-using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using InitialCluster = Netcd.Core.Membership.InitialCluster;
 
 namespace Netcd.Server.Startup.Parts;
 

@@ -1,4 +1,4 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Startup.Parts;

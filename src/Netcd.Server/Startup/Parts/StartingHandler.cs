@@ -1,9 +1,9 @@
 using System.Collections.Frozen;
-using Netcd.Network.Http;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Http;
 using Netcd.Server.Gateway;
+using Netcd.Server.Http;
 using Netcd.Server.Refusals;
 
 namespace Netcd.Server.Startup.Parts;

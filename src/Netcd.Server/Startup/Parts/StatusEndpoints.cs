@@ -1,10 +1,10 @@
 using Netcd.Core.Api;
-using Netcd.Core.Consensus;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
-using Netcd.Network.Http;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Peers;
 using Netcd.Rpc.Http;
 using Netcd.Server.Health;
+using Netcd.Server.Http;
 using Netcd.Server.Metrics;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;

@@ -1,5 +1,5 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
 namespace Netcd.Server.Startup.Parts;
 

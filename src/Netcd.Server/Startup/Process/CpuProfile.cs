@@ -1,7 +1,7 @@
 using Netcd.Server.Http;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Server.Lifetime;
+namespace Netcd.Server.Startup.Process;
 
 /// <summary>
 /// Implements <c>-cpuprofile</c> of etcd 0.x: at exit, writes how much CPU time each thread has used.

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Server.Lifetime;
+namespace Netcd.Server.Startup.Process;
 
 /// <summary>Delivers the signals that ask the process to exit.</summary>
 internal interface ISignalSource

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Netcd.Server.Native;
+using Netcd.Primitives.Native;
 
-namespace Netcd.Server.Lifetime;
+namespace Netcd.Server.Startup.Process;
 
 /// <summary>The signals of this process.</summary>
 internal sealed class ProcessSignals : ISignalSource

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Server.Lifetime;
+namespace Netcd.Server.Startup.Process;
 
 /// <summary>Notifies systemd that the server is ready.</summary>
 internal static class SystemdNotifier

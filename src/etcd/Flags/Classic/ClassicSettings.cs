@@ -1,5 +1,5 @@
 using System.Globalization;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 using Netcd.Server.Hosting;
 using Netcd.Server.Standby;
 

@@ -1,10 +1,10 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using Netcd.Client;
-using Netcd.Network.Http;
 using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http;
+using Netcd.Server.Http;
 
 namespace Netcd.Etcd.Proxies.Grpc;
 

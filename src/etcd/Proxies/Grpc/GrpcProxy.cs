@@ -1,7 +1,5 @@
 using System.Net;
 using Netcd.Client;
-using Netcd.Network.Http;
-using Netcd.Network.Tls;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Http;
@@ -9,9 +7,10 @@ using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
 using Netcd.Server.Http;
 using Netcd.Server.Metrics;
+using Netcd.Server.Options.Validation;
+using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
-using EndPoints = Netcd.Network.Settings.EndPoints;
 
 namespace Netcd.Etcd.Proxies.Grpc;
 

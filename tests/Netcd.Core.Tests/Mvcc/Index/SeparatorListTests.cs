@@ -1,4 +1,4 @@
-using Netcd.Core.Mvcc.Index;
+using Netcd.Core.State.Mvcc.Index;
 
 namespace Netcd.Core.MvccTests.Index;
 

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Network.Peers;
 using Netcd.Rpc.Server;
 using Netcd.Server.Peers;
-using Netcd.Server.Peers.Links;
+using Netcd.Server.Peers.Calls;
 using Netcd.Server.Peers.Endpoints;
+using Netcd.Server.Peers.Links;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
 

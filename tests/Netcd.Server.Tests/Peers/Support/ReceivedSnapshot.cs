@@ -1,4 +1,4 @@
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
 using Netcd.Raft;
 
 namespace Netcd.Server.Tests.Peers.Support;

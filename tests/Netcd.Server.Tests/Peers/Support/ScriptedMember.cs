@@ -2,12 +2,13 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.TestSupport;
-using Member = Netcd.Core.Membership.Member;
+using Member = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Server.Tests.Peers.Support;
 

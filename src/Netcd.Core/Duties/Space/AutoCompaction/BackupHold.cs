@@ -1,8 +1,8 @@
-using Netcd.Core.Membership;
-using Netcd.Core.Peers;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>Keeps early compactions from removing changes that <c>etcdctl backup</c> has yet to receive.</summary>
 /// <remarks>A member's own backup needs no hold, because it records each write when it is applied.</remarks>

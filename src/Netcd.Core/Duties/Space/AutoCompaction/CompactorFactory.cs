@@ -1,14 +1,14 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Proposals;
-using Netcd.Core.World;
+using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>Creates the compactors that a member's options ask for.</summary>
 internal static class CompactorFactory

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>Chooses the revision of a compaction by size. A result of 0 means none. Not thread-safe.</summary>
 internal sealed class EarlyCompactionRule(

@@ -1,10 +1,10 @@
-using Netcd.Core.Backend;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Mvcc.Index;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>Estimates how much space a compaction to each revision would free. Not thread-safe.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>
 /// Keeps the history of a period. Samples the revision ten times per period, or every six minutes when the period is longer

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>Remembers the age of recent revisions and the growth of the database. Not thread-safe.</summary>
 /// <remarks>It knows nothing about earlier runs, so all history counts as new when the member starts.</remarks>

@@ -3,7 +3,7 @@ using Netcd.Core.Bootstrap;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>
 /// Continues periodic compaction after a restart, while <see cref="PeriodicCompactor"/> waits for its first period. It

@@ -1,7 +1,7 @@
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>Keeps a number of revisions: every five minutes it compacts to the newest revision minus that number.</summary>
 internal sealed class RevisionCompactor : AutoCompactor

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>The results of <see cref="SpaceDecision"/>.</summary>
 internal enum SpaceAction { Wait, Compact, Defragment, ClearAlarm }

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>Chooses what a member with sound data does about the size of its database. It is pure.</summary>
 internal sealed class SpaceDecision(SpaceLevels levels)

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>What <see cref="SpaceDecision"/> knows about a member. Sizes are in bytes.</summary>
 /// <param name="Size">The size of the file, including its free pages.</param>

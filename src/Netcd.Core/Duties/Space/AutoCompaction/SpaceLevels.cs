@@ -1,4 +1,4 @@
-namespace Netcd.Core.Maintenance.AutoCompaction;
+namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>The database sizes at which early compaction and the recovery from a NOSPACE alarm act.</summary>
 internal sealed class SpaceLevels(long quota, long maxRequestBytes)

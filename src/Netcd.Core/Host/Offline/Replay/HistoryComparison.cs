@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Codec;
 using Netcd.Storage.Bolt;
 
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>Compares every stored change of every key in two databases whose compactions have finished.</summary>
 internal static class HistoryComparison

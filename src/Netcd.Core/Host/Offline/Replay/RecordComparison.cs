@@ -1,14 +1,14 @@
 using System.Buffers.Binary;
 using System.Text;
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Auth.Passwords;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Leases;
 using Netcd.Protocol.Rpc;
 
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>Compares the leases, users, roles and alarms of two databases by their meaning.</summary>
 internal sealed class RecordComparison

@@ -1,4 +1,4 @@
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>The first difference that a replay found. It never contains a value or a password.</summary>
 /// <param name="Subject">What differs, such as <c>lease 1f</c>.</param>

@@ -3,7 +3,7 @@ using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>
 /// The entries of a WAL that lead from one snapshot to another. A snapshot has no cluster ID, so the member IDs, the

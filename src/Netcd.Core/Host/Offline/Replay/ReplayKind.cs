@@ -1,13 +1,13 @@
-using Netcd.Core.Auth;
-using Netcd.Core.Membership;
-using Netcd.Core.V2;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Storage.Wal;
 using static Netcd.Protocol.Codec.InternalRequestKind;
 
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>The kind of an entry in the report of a replay.</summary>
 /// <param name="Name">Its name in the report.</param>

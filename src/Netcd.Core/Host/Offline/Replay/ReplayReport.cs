@@ -1,6 +1,6 @@
 using Netcd.Storage.Wal;
 
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>The result of a replay that reached a verdict.</summary>
 /// <param name="Owner">The member whose WAL was replayed.</param>

@@ -1,12 +1,12 @@
-using Netcd.Core.Backend;
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>A snapshot or a database that is open for reading, without a lock.</summary>
 internal sealed class ReplaySnapshot : IDisposable

@@ -1,21 +1,22 @@
-using Netcd.Core.Alarms;
-using Netcd.Core.Apply;
-using Netcd.Core.Auth;
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.Auth.Tokens;
-using Netcd.Core.Backend;
-using Netcd.Core.Leases;
 using Netcd.Core.Membership;
-using Netcd.Core.Mvcc;
-using Netcd.Core.Requests;
-using Netcd.Core.V2;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.Replication.Requests;
+using Netcd.Core.State.Alarms;
+using Netcd.Core.State.Auth;
+using Netcd.Core.State.Auth.Passwords;
+using Netcd.Core.State.Auth.Tokens;
+using Netcd.Core.State.Backend;
+using Netcd.Core.State.Leases;
+using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Raft;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>
 /// The server's apply code on a temporary database. It has no Raft and no timers, so nothing but the given entries can

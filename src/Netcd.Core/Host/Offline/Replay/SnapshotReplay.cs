@@ -1,13 +1,13 @@
 using Google.Protobuf;
-using Netcd.Core.Apply;
-using Netcd.Core.Backend;
 using Netcd.Core.Membership;
+using Netcd.Core.Replication.Apply;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives;
 using Netcd.Protocol.Leases;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 
-namespace Netcd.Offline.Replay;
+namespace Netcd.Core.Host.Offline.Replay;
 
 /// <summary>Applies a WAL to a temporary copy of one snapshot, and compares the result with a later snapshot.</summary>
 internal sealed class SnapshotReplay(IToolWorld world)

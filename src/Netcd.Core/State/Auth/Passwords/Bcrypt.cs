@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Org.BouncyCastle.Crypto.Generators;
 
-namespace Netcd.Core.Auth.Passwords;
+namespace Netcd.Core.State.Auth.Passwords;
 
 /// <summary>
 /// Password hashes of the form <c>$2a$10$</c>, 22 characters of salt, 31 characters of hash (Provos and Mazières, 1999), as Go's

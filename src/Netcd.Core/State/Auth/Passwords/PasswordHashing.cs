@@ -1,8 +1,8 @@
 using System.Text;
-using Netcd.Core.Lifecycle;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.Runtime.World;
 
-namespace Netcd.Core.Auth.Passwords;
+namespace Netcd.Core.State.Auth.Passwords;
 
 /// <summary>
 /// Hashes and checks passwords on background threads. A limited number run at once, and at

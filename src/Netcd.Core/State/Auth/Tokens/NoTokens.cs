@@ -1,6 +1,6 @@
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Auth.Tokens;
+namespace Netcd.Core.State.Auth.Tokens;
 
 /// <summary><c>--auth-token=''</c>: nobody can log in, only certificates identify users.</summary>
 internal sealed class NoTokens : IAuthTokens

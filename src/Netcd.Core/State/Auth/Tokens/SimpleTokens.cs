@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Netcd.Core.World;
+using Netcd.Core.Runtime.World;
 using Netcd.Protocol.Errors;
 
-namespace Netcd.Core.Auth.Tokens;
+namespace Netcd.Core.State.Auth.Tokens;
 
 /// <summary>
 /// Random tokens that every member keeps in memory: 16 letters, a dot, and the index of the entry before the login. A token lives

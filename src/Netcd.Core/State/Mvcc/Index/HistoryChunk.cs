@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>A fixed-size chunk of the <see cref="HistoryLog"/>.</summary>
 /// <param name="number">The chunk's number, which is any of its places divided by <see cref="Size"/>.</param>

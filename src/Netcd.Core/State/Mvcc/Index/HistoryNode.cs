@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>A superseded change of a key.</summary>
 internal struct HistoryNode

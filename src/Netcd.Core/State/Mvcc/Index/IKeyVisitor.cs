@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>Receives the keys that a range deletion removes.</summary>
 internal interface IKeyVisitor

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>Lists and counts ranges of a <see cref="KeyIndex"/>, without locks and on any thread.</summary>
 internal static class IndexScans

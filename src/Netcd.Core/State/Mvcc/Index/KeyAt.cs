@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>The state of a key at a revision.</summary>
 /// <param name="Exists">Whether the key existed. If not, the other values are meaningless.</param>

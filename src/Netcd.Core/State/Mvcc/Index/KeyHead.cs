@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// Encodes the start of a key as a number (its "head") that sorts like the key. A head has the first seven bytes,

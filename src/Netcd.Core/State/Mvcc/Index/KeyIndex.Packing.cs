@@ -1,6 +1,6 @@
 using Netcd.Primitives;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// Serializes the index as of a revision. Packing runs as a reader while writes continue, but the index must not be

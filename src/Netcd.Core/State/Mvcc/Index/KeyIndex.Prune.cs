@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>Removes the state that a compaction made unreachable. Requires the backend's gate.</summary>
 internal sealed partial class KeyIndex

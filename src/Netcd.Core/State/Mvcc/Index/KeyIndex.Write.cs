@@ -1,8 +1,8 @@
 using System.Buffers;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 using Netcd.Primitives;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>The writer's operations, which require the backend's gate.</summary>
 internal sealed partial class KeyIndex

@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// An ordered map from each key to the revisions of its changes, implemented as a B+ tree. Members marked "Writer"

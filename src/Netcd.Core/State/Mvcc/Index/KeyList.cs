@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>A reusable buffer in which the index's writer reassembles whole keys from prefix, head and tail.</summary>
 internal sealed class KeyList

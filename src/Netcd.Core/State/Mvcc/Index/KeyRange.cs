@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>The keys that a request selects with <c>key</c> and <c>range_end</c>.</summary>
 internal readonly ref struct KeyRange

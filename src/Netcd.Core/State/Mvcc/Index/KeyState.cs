@@ -1,6 +1,6 @@
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>The newest change of one key.</summary>
 internal struct KeyState

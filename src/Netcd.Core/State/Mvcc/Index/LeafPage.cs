@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>The contents of a leaf in one array: <see cref="Heads"/>, <see cref="Starts"/>, <see cref="Body"/>.</summary>
 internal readonly struct LeafPage

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// A sequence lock, which lets readers run without locking while one writer changes the data. The number is odd during

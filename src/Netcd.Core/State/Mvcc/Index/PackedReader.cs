@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// Reads what a <see cref="PackedWriter"/> has written. It does not validate its input, so verify the checksum first.

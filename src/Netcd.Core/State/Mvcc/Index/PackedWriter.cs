@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>A growing buffer of varints and bytes without tags; <see cref="PackedReader"/> reads them in the same order.</summary>
 internal sealed class PackedWriter

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>A put that the index has located. Its record is encoded from the new state, and then hashed.</summary>
 internal struct PendingPut

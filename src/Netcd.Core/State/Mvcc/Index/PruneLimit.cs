@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// Decides how far an index may be pruned. A reader that comes back to the index pins its revision, and pruning stops

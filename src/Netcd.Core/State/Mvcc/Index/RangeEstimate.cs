@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// Estimates the size of a range from the paths to its two ends, without visiting the leaves between them. It takes no

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// The sorted separators of a branch, laid out so that a search follows few references. The common prefix is stored

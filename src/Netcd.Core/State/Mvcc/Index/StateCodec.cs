@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// Encodes a <see cref="KeyState"/> as a group varint: two bytes with the widths of its five numbers (three bits each),

@@ -1,4 +1,4 @@
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>Lets a scan step over whole subtrees by their totals, without locks and on any thread.</summary>
 internal static class SubtreeSkipping

@@ -1,7 +1,7 @@
 using System.Collections;
-using Netcd.Core.Backend;
+using Netcd.Core.State.Backend;
 
-namespace Netcd.Core.Mvcc.Index;
+namespace Netcd.Core.State.Mvcc.Index;
 
 /// <summary>
 /// Records which changes a compaction removes. It is built from the history log in one sequential pass, and spares the

@@ -1,7 +1,7 @@
 using Netcd.Core.Api;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.V2.Auth;
+namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>Changes of users, roles and the switch, with etcd's rules and words. Thread-safe.</summary>
 internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)

@@ -1,4 +1,4 @@
-namespace Netcd.Classic.V2.Auth;
+namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>Why an auth request was refused.</summary>
 /// <param name="Status">HTTP status; 0 when it was not refused.</param>

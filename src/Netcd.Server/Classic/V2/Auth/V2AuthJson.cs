@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.V2.Auth;
+namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>JSON of users and roles, read with Go's tolerance (names in any case, unknown ones skipped, text after the value ignored). Pure.</summary>
 internal static class V2AuthJson

@@ -1,6 +1,6 @@
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.V2.Auth;
+namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>Reads the auth records of a tree. Not counted as reads of clients. Thread-safe.</summary>
 internal sealed class V2AuthRecords(V2Store store)

@@ -1,6 +1,6 @@
-using Netcd.Core.V2;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.V2.Auth;
+namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>Lists of names as Go treats them: null is not the empty list, changed lists are sorted sets. Pure.</summary>
 internal static class V2Lists

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using Netcd.Core.Auth.Passwords;
-using Netcd.Core.V2;
+using Netcd.Core.State.Auth.Passwords;
+using Netcd.Core.State.V2;
 
-namespace Netcd.Classic.V2.Auth;
+namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>
 /// Hashes and checks passwords. Clients send theirs with every request, so recent results are remembered, under keyed

@@ -1,4 +1,4 @@
-namespace Netcd.Classic.V2.Auth;
+namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>Key patterns to read and to write: exact keys, or prefixes with a star at the end.</summary>
 /// <param name="Read">Null and empty print differently.</param>

@@ -1,4 +1,4 @@
-namespace Netcd.Classic.V2.Auth;
+namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>A user record, or a request to change one.</summary>
 internal sealed record V2User
