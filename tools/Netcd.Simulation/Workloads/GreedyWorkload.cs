@@ -1,6 +1,7 @@
 using Netcd.Core.Scheduling;
 using Netcd.Core.World;
 using Netcd.Primitives;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;
@@ -100,7 +101,7 @@ internal sealed class GreedyWorkload(SimStage stage, Client pacer, int connectio
 
         foreach ((Flow flow, FlowCost cost) in scheduler.Totals.Ranked())
         {
-            if (cost.Refused > 0 && flow.Client != Name && cost.Refused > UploadsOf(flow.Client, machine))
+            if (cost.Refused > 0 && flow.Client != Name && cost.Refused > RefusedUploadsOf(flow.Client, machine))
             {
                 stage.Cluster.Violations.Add("fairness", $"{machine.Name} refused {flow.Client}, which is not greedy");
             }
@@ -108,10 +109,12 @@ internal sealed class GreedyWorkload(SimStage stage, Client pacer, int connectio
     }
 
     /// <summary>
-    /// Counts the large requests that a client has sent to a member. They may be refused, because a simulated queue is
-    /// so small that one waiting upload can make its client the heaviest.
+    /// Counts the uploads of a client that the running member has refused, or whose outcome the client does not know.
+    /// Only these refusals are fair, because one waiting upload counts for more than half of a simulated queue and
+    /// therefore makes its client the heaviest.
     /// </summary>
-    private int UploadsOf(string client, SimMachine machine) => stage.Record.Count(call =>
-        call.Client == client && call.Member.Name == machine.Name
+    private int RefusedUploadsOf(string client, SimMachine machine) => stage.Record.Count(call =>
+        call.Client == client && call.Member == (machine.Name, machine.Incarnation)
+        && (call.Status == CallStatus.Lost || call.Answer.Error == EtcdError.TooManyRequests)
         && call.Request.CalculateSize() > SimCall.LargeRequest);
 }
