@@ -29,6 +29,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
     private readonly HashSet<string> _downgrades = [];
     private readonly Dictionary<ulong, (string Member, string Versions)> _byIndex = [];
     private readonly Random _random = new(1);
+    private InheritedVersion? _inherited;
     private EtcdVersion? _newest;
     private EtcdVersion _highest;
     private long _settledAt = long.MaxValue;
@@ -69,6 +70,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
             InDatabase = inDatabase,
             Known = member.IsRepairing ? ulong.MaxValue : member.Backend.ConsistentIndex,
             Storage = member.Storage.Current,
+            StorageAt = member.IsRepairing ? 0 : member.Backend.ConsistentIndex,
         };
     }
 
@@ -153,12 +155,14 @@ public sealed class ReleaseJudge(SimCluster cluster)
 
             MembershipView view = member.Membership.View;
             isSettled &= view.ClusterVersion >= V35;
-            JudgeVersion(machine, seen, view);
-            JudgeAgreement(machine, member.AppliedIndex.Value, seen, view);
+            ulong applied = member.AppliedIndex.Value;
+            JudgeVersion(machine, applied, seen, view);
+            JudgeAgreement(machine, applied, seen, view);
             seen.AboveOldFormSince = view.ClusterVersion >= V35 ? Math.Min(seen.AboveOldFormSince, cluster.Schedule.Now) : long.MaxValue;
             if (member.Storage.Current is { } stored && stored != seen.Storage)
             {
-                if (stored < seen.Storage && !_downgrades.Contains(stored.ToString()))
+                if (stored < seen.Storage && !_downgrades.Contains(stored.ToString())
+                    && _inherited?.MayFall(seen.Storage, stored, seen.StorageAt) != true)
                 {
                     cluster.Violations.Add("older release takes over", $"{machine.Name} says that its files are for {stored.MajorMinor} and no more for {seen.Storage}, without a downgrade");
                 }
@@ -169,6 +173,8 @@ public sealed class ReleaseJudge(SimCluster cluster)
                 copy.Crash(_random);
                 JudgeFiles(machine, member, copy);
             }
+
+            seen.StorageAt = Math.Max(seen.StorageAt, applied);
         }
 
         _settledAt = isSettled ? Math.Min(_settledAt, cluster.Schedule.Now) : long.MaxValue;
@@ -193,7 +199,7 @@ public sealed class ReleaseJudge(SimCluster cluster)
         }
     }
 
-    private void JudgeVersion(SimMachine machine, MemberVersions seen, MembershipView view)
+    private void JudgeVersion(SimMachine machine, ulong applied, MemberVersions seen, MembershipView view)
     {
         if (view.Downgrade.Enabled)
         {
@@ -212,12 +218,14 @@ public sealed class ReleaseJudge(SimCluster cluster)
             cluster.Violations.Add("cluster version", $"{machine.Name} of {seen.Release.MajorMinor} runs in a cluster at {version.MajorMinor}");
         }
 
-        if (seen.Version > version && seen.Version > V35 && !_downgrades.Contains(version.ToString()))
+        if (seen.Version > version && seen.Version > V35 && !_downgrades.Contains(version.ToString())
+            && _inherited?.MayFall(seen.Version, version, seen.VersionAt) != true)
         {
             cluster.Violations.Add("cluster version", $"{machine.Name} saw it go from {seen.Version} to {version} without a downgrade");
         }
 
-        seen.Version = version;
+        (seen.Version, seen.VersionAt) = (version, applied);
+        _inherited?.OnSeen(version, applied);
     }
 
     /// <summary>Members that applied the same entries stand at the same versions.</summary>
@@ -232,10 +240,9 @@ public sealed class ReleaseJudge(SimCluster cluster)
         seen.Compared = applied;
 
         // Like etcd 3.5, a member ignores a newer version that a restored cluster has only inherited from its snapshot.
-        // That version is not in the log yet, so the leader lowers it as in a downgrade.
-        if (view.ClusterVersion is null && seen.InDatabase > seen.Release)
+        if (view.ClusterVersion is null && seen.InDatabase is { } inherited && inherited > seen.Release)
         {
-            _downgrades.UnionWith([EtcdVersion.MinCluster.ToString(), seen.Release.ToString()]);
+            (_inherited ??= new InheritedVersion(inherited)).OnIgnoredBy(seen.Release);
             return;
         }
 
@@ -341,10 +348,16 @@ public sealed class ReleaseJudge(SimCluster cluster)
 
         public EtcdVersion? Version { get; set; }
 
+        /// <summary>The applied index at which it was last seen with <see cref="Version"/>.</summary>
+        public ulong VersionAt { get; set; }
+
         /// <summary>How often in a row it ran in a cluster of a newer release.</summary>
         public int LooksTooOld { get; set; }
 
         public EtcdVersion? Storage { get; set; }
+
+        /// <summary>The index that its database had reached when it was last seen with <see cref="Storage"/>.</summary>
+        public ulong StorageAt { get; set; }
 
         public long AboveOldFormSince { get; set; } = long.MaxValue;
     }
