@@ -4,9 +4,11 @@ using Netcd.Backup.Format;
 using Netcd.Backup.Recording;
 using Netcd.Backup.Restoring;
 using Netcd.Backup.Stores;
+using Netcd.Core.Auth;
 using Netcd.Offline;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Runs;
 using Netcd.Simulation.World;
@@ -67,22 +69,29 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         }
 
         SimMachine writer = cluster.Machines[0];
-        byte[] put = new PutRequest { Key = ByteString.CopyFromUtf8("successor") }.ToByteArray();
-        long firstOwn = long.MaxValue;
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("successor") };
+        bool hasWritten = false;
         for (int i = 0; i < 4; i++)
         {
             writer.Process!.After(TimeSpan.Zero, () => _ = PutAsync());
             time.TryRun(static () => false, Second);
         }
 
-        Judge(before, origin?.Copy.Revision ?? 1, firstOwn);
+        if (!hasWritten)
+        {
+            old.Violations.Add("liveness", "the cluster that started over accepts no put");
+        }
+
+        Judge(before, origin?.Copy.Revision ?? 1);
 
         async Task PutAsync()
         {
-            if (writer.Member is { } member && await member.Kv.PutAsync(put) is var result)
+            if (writer.Member is { } member)
             {
+                // The restored data may have authentication enabled.
+                Answer result = await Api.CallAsync(member, AuthCaller.Root, OperationKind.Put, put);
                 old.Trace.Line("backup", $"the successor's put returns {result.Error}");
-                firstOwn = result.Error == EtcdError.None ? Math.Min(firstOwn, result.Revision) : firstOwn;
+                hasWritten |= result.Error == EtcdError.None;
             }
         }
     }
@@ -109,7 +118,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         machine.Disk.ReplaceWith(disk);
     }
 
-    private void Judge(Chain[] before, long shared, long firstOwn)
+    private void Judge(Chain[] before, long shared)
     {
         var catalog = BackupCatalog.Read(_archive.Store);
         ILookup<bool, Chain> chains = catalog.Chains.ToLookup(chain => before.Any(b => b.Timeline == chain.Timeline));
@@ -127,12 +136,12 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
             old.Violations.Add("lost history is kept", "the cluster that started over has no backup under the same ID");
         }
 
-        // Until the successor's first write, the same leases can expire in both histories, which then still agree.
-        foreach (Chain chain in chains[false].Where(chain => chain.LastRevision >= firstOwn))
+        foreach (Chain chain in chains[false].Where(chain => chain.LastRevision > shared))
         {
             long revision = chain.LastRevision;
             bool isShared = chains[true].Any(c => c.Copy.Revision <= revision && revision <= c.LastRevision);
-            if (IsRefused(new RestoreTarget(Revision: revision), catalog) != isShared)
+            if (IsRefused(new RestoreTarget(Revision: revision), catalog) != isShared
+                && !(isShared && AgreesWithOldHistory(chain)))
             {
                 string wrong = isShared ? "is in both histories, but is restored" : "is unique, but is refused";
                 old.Violations.Add("histories stay apart", $"revision {revision} {wrong}");
@@ -140,6 +149,18 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         }
 
         static (FullCopy, int) Content(Chain chain) => (chain.Copy, chain.Segments.Count);
+    }
+
+    /// <summary>
+    /// Returns whether a chain ends with the pairs that the old cluster had at that revision. This happens if the same
+    /// leases expire in both histories before the successor's first put, and a restore then need not be refused.
+    /// </summary>
+    private bool AgreesWithOldHistory(Chain chain)
+    {
+        const string Restored = "/restored";
+        var disk = new MemoryDisk();
+        new ChainReplay(_archive, disk).WriteTo(Restored, chain, new RestoreTarget());
+        return DatabaseFile.HasPairsOf(old.Truth, chain.LastRevision, disk, Restored);
     }
 
     private bool IsRefused(RestoreTarget target, BackupCatalog catalog)
