@@ -190,6 +190,7 @@ public sealed class SimulationRun
         }
 
         TimeSpan length = _options.Length ?? _progress?.Length ?? _length;
+        length += _availability?.Extension ?? TimeSpan.Zero;
         _cluster.Schedule.TryRun(() => _cluster.Violations.Any || _progress is { IsDone: true }, length);
         if (!_cluster.Violations.Any && length >= _progress?.Length)
         {

@@ -24,6 +24,12 @@ internal sealed class AvailabilityWorkload(SimStage stage, Random random)
     private SimMachine? _oldLeader;
     private ulong _term;
 
+    /// <summary>
+    /// How much later than usual the verdict and the end of the run are. A leader times one entry at a time, and an
+    /// entry that joins a sync just before it ends looks fast, so a slow disk can take many syncs to be noticed.
+    /// </summary>
+    public TimeSpan Extension => TimeSpan.FromSeconds(_fault == MinorityFault.SlowDisk && _hitsLeader ? 10 : 0);
+
     private SimCluster Cluster => stage.Cluster;
 
     /// <summary>The longest time that a call may take, including the client's own network delay.</summary>
@@ -59,7 +65,7 @@ internal sealed class AvailabilityWorkload(SimStage stage, Random random)
         }
 
         Cluster.Schedule.Add(FaultAt * (1 + (random.NextDouble() / 5)), Strike);
-        Cluster.Schedule.Add(VerdictAt, JudgeLeader);
+        Cluster.Schedule.Add(VerdictAt + Extension, JudgeLeader);
     }
 
     private Client ClientOf(SimMachine machine) =>
@@ -123,8 +129,7 @@ internal sealed class AvailabilityWorkload(SimStage stage, Random random)
         _excused = _fault <= MinorityFault.Deafen ? victim : null;
 
         // A simulated sync includes whatever arrives while it waits, so an entry waits for a third of this on average.
-        // With a faster disk, so many entries can be lucky that the leader sees too few slow ones before the verdict.
-        TimeSpan sync = TimeSpan.FromMilliseconds(_fault == MinorityFault.SlowDisk ? 2500 : 900);
+        TimeSpan sync = TimeSpan.FromMilliseconds(_fault == MinorityFault.SlowDisk ? 1500 : 900);
         double slowness = sync / Cluster.Settings.SyncLatency;
         long end = Cluster.Schedule.Now + (VerdictAt - FaultAt).Ticks;
         SimNetwork network = Cluster.Network;
