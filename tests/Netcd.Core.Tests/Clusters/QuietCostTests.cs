@@ -9,7 +9,8 @@ namespace Netcd.Core.Tests.Clusters;
 
 /// <summary>
 /// Costs that do not depend on the machine's load. A simulated member runs on the test's thread, so that thread's
-/// allocations include all of the member's, and those of the simulated disk and clock.
+/// allocations include all of the member's, and those of the simulated clock. The simulated disk copies what is
+/// written to it, so its allocations are counted separately and subtracted.
 /// </summary>
 public sealed class QuietCostTests
 {
@@ -20,13 +21,20 @@ public sealed class QuietCostTests
     private static readonly byte[] Put =
         new PutRequest { Key = Key, Value = ByteString.CopyFrom(new byte[256]) }.ToByteArray();
 
-    private readonly TestCluster _cluster = new TestCluster(1, 1, static o => o with { DefersCommits = true }).Start();
+    private readonly TestCluster _cluster = new(1, 1, static o => o with { DefersCommits = true });
+    private readonly MeteredDisk _disk;
+
+    public QuietCostTests()
+    {
+        TestMember member = _cluster.Members[0];
+        member.Meter = _disk = new MeteredDisk(member.Disk);
+        _cluster.Start();
+    }
 
     private Core.LocalMember.EtcdMember Member => _cluster.Members[0].Member!;
 
-    // The calls include one step of the WAL's zeros, which the simulated disk copies.
     [Fact]
-    public void Put_allocates_a_bounded_number_of_bytes() => Assert.InRange(BytesPerCall(PutAsync), 0, 5200);
+    public void Put_allocates_a_bounded_number_of_bytes() => Assert.InRange(BytesPerCall(PutAsync), 0, 4200);
 
     [Fact]
     public void Get_allocates_a_bounded_number_of_bytes()
@@ -109,8 +117,8 @@ public sealed class QuietCostTests
     private long BytesPerCall(Func<Task> call)
     {
         Repeat(call, Calls);
-        long before = GC.GetAllocatedBytesForCurrentThread();
+        long before = GC.GetAllocatedBytesForCurrentThread() - _disk.AllocatedBytes;
         Repeat(call, Calls);
-        return (GC.GetAllocatedBytesForCurrentThread() - before) / Calls;
+        return (GC.GetAllocatedBytesForCurrentThread() - _disk.AllocatedBytes - before) / Calls;
     }
 }

@@ -28,6 +28,9 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
     /// <summary>Its files; replace it only while the member is down.</summary>
     public MemoryDisk Disk { get; set; } = new();
 
+    /// <summary>A wrapper of <see cref="Disk"/> that the member uses from its next start on, or null.</summary>
+    public MeteredDisk? Meter { get; set; }
+
     /// <summary>A loop whose turns come late, and by how much. "disk" names all loops that write.</summary>
     public (string Name, TimeSpan Delay) SlowLoop { get; set; }
 
@@ -56,7 +59,7 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
 
     public void Start()
     {
-        _world = new SimWorld(cluster.Schedule, Disk)
+        _world = new SimWorld(cluster.Schedule, Disk, Meter)
         {
             RareBranches = Branches,
             TurnDelay = (loop, blocks) => loop == SlowLoop.Name || (blocks && SlowLoop.Name == "disk")

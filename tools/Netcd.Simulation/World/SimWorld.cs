@@ -14,12 +14,15 @@ public sealed class SimWorld : IWorld
     private readonly SimClock _clock;
 
     /// <summary>Creates a world over a schedule that outlives it, as a machine outlives its processes.</summary>
-    public SimWorld(SimSchedule schedule, MemoryDisk disk)
+    /// <param name="schedule">Orders the events of the process.</param>
+    /// <param name="disk">The machine's disk.</param>
+    /// <param name="wrapper">A wrapper of that disk that the process uses instead, or null.</param>
+    public SimWorld(SimSchedule schedule, MemoryDisk disk, IDisk? wrapper = null)
     {
         _schedule = schedule;
         _clock = new SimClock(this, schedule);
         SimulatedDisk = disk;
-        Disk = disk.HasWindowsRules ? new WindowsDisk(disk) : disk;
+        Disk = disk.HasWindowsRules ? new WindowsDisk(wrapper ?? disk) : wrapper ?? disk;
         Context = new SimContext(schedule, this);
     }
 
