@@ -38,6 +38,7 @@ public sealed class ReleasedFormatTests
     [InlineData("format6")]
     [InlineData("format7")]
     [InlineData("format8")]
+    [InlineData("format9")]
     public async Task Directory_opens_with_its_saved_key_index(string format)
     {
         using var folder = new TempFolder();
@@ -62,6 +63,8 @@ public sealed class ReleasedFormatTests
     [InlineData("format7", "backup-encrypted", true)]
     [InlineData("format8", "backup-plain", false)]
     [InlineData("format8", "backup-encrypted", true)]
+    [InlineData("format9", "backup-plain", false)]
+    [InlineData("format9", "backup-encrypted", true)]
     public async Task Backups_restore_to_each_recorded_revision(string format, string name, bool isEncrypted)
     {
         using var folder = new TempFolder();
