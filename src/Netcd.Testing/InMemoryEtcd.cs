@@ -106,7 +106,7 @@ public sealed class InMemoryEtcd : IAsyncDisposable
         ILeaseProposer proposer = leader.Leases;
         foreach (long[] leases in leader.Lessor.Expired().Chunk(ConcurrentRevocations))
         {
-            await Task.WhenAll(leases.Select(id => proposer.RevokeAsync(id).AsTask())).WaitAsync(cancellation);
+            await Task.WhenAll(leases.Select(id => proposer.RevokeExpiredAsync(id).AsTask())).WaitAsync(cancellation);
             if (leases.Any(leader.Lessor.Exists))
             {
                 throw new InvalidOperationException(
@@ -158,12 +158,12 @@ public sealed class InMemoryEtcd : IAsyncDisposable
             Member? old = leader.Membership.View.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl));
             if (error == EtcdError.None && old is not null)
             {
-                (error, _) = await leader.Members.RemoveAsync(old.Id);
+                (error, _) = await leader.Members.ProposeRemovalAsync(old.Id);
             }
 
             if (error == EtcdError.None)
             {
-                (error, _) = await leader.Members.AddAsync([member.PeerUrl], isLearner: false, out _);
+                (error, _) = await leader.Members.ProposeAdditionAsync([member.PeerUrl], isLearner: false, out _);
             }
         }
 

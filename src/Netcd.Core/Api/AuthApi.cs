@@ -154,20 +154,13 @@ internal sealed class AuthApi
     /// </summary>
     public bool IsStale(in AuthCaller caller) => caller.IsKnown && caller.Revision != View.Revision;
 
-    /// <summary>Logs a user in.</summary>
-    /// <returns>A result whose response is an <see cref="AuthenticateResponse"/> with the token.</returns>
-    public ValueTask<ApplyResult> LogInAsync(AuthenticateRequest request) => LogInAsync(request, default);
-
     /// <summary>Logs a client in. Its password is checked when it is the turn of its connection.</summary>
-    internal async ValueTask<ApplyResult> LogInAsync(AuthenticateRequest request, RequestOrigin origin)
+    /// <returns>A result whose response is an <see cref="AuthenticateResponse"/> with the token.</returns>
+    public async ValueTask<ApplyResult> LogInAsync(AuthenticateRequest request, RequestOrigin origin)
     {
         (EtcdError error, long revision, string token) = await AuthenticateAsync(request, origin);
         return error == EtcdError.None ? new(error, revision, null, new AuthenticateResponse { Token = token }) : ApplyResult.Failed(error);
     }
-
-    /// <summary>Verifies the user name and password and issues a token.</summary>
-    public ValueTask<(EtcdError Error, long Revision, string Token)> AuthenticateAsync(AuthenticateRequest request) =>
-        AuthenticateAsync(request, default);
 
     private async ValueTask<(EtcdError Error, long Revision, string Token)> AuthenticateAsync(
         AuthenticateRequest request, RequestOrigin origin)
@@ -197,12 +190,7 @@ internal sealed class AuthApi
         return (error, 0, "");
     }
 
-    /// <summary>
-    /// Proposes a new user. If the cluster version is 3.5 or later, the Raft log contains only the password's hash.
-    /// </summary>
-    public ValueTask<ApplyResult> AddUserAsync(AuthUserAddRequest request, AuthCaller caller) =>
-        AddUserAsync(request, caller, origin: default);
-
+    /// <summary>If the cluster version is 3.5 or later, the Raft log contains only the password's hash.</summary>
     private async ValueTask<ApplyResult> AddUserAsync(
         AuthUserAddRequest request, AuthCaller caller, RequestOrigin origin)
     {
@@ -219,10 +207,7 @@ internal sealed class AuthApi
             : ApplyResult.Failed(error);
     }
 
-    /// <summary>Proposes a new password. As in etcd, an empty password prevents the user from logging in.</summary>
-    public ValueTask<ApplyResult> ChangePasswordAsync(AuthUserChangePasswordRequest request, AuthCaller caller) =>
-        ChangePasswordAsync(request, caller, origin: default);
-
+    /// <summary>As in etcd, an empty password prevents the user from logging in.</summary>
     private async ValueTask<ApplyResult> ChangePasswordAsync(
         AuthUserChangePasswordRequest request, AuthCaller caller, RequestOrigin origin)
     {
@@ -244,7 +229,7 @@ internal sealed class AuthApi
     public async ValueTask<ApplyResult> StatusAsync(Credentials credentials)
     {
         EtcdError error = Identify(credentials, out _);
-        (error, AuthView view) = error == EtcdError.None ? await StatusAsync() : (error, View);
+        (error, AuthView view) = error == EtcdError.None ? await ReadViewAsync() : (error, View);
         return error == EtcdError.None
             ? new(error, _mvcc.CurrentRevision, null, new AuthStatusResponse { Enabled = view.IsEnabled, AuthRevision = view.Revision })
             : ApplyResult.Failed(error);
@@ -254,14 +239,18 @@ internal sealed class AuthApi
     /// Reads the authentication state linearizably. This uses a read barrier instead of a log entry, because etcd 3.4
     /// does not know that entry and would crash on it at every startup.
     /// </summary>
-    public async ValueTask<(EtcdError Error, AuthView View)> StatusAsync()
+    private async ValueTask<(EtcdError Error, AuthView View)> ReadViewAsync()
     {
         EtcdError error = await _raft.Reads.WaitAsync();
         return (error, View);
     }
 
-    /// <summary>Proposes any request about users and roles for a client, and hashes its password.</summary>
-    internal ValueTask<ApplyResult> ChangeAsync(
+    /// <summary>
+    /// Proposes any request about users and roles, including queries, and hashes its password. Permissions are checked
+    /// when the entry is applied.
+    /// </summary>
+    /// <returns>A result with the response message, or with a null response if the request returns no data.</returns>
+    public ValueTask<ApplyResult> ChangeAsync(
         in Credentials credentials, InternalRequestKind kind, Google.Protobuf.IMessage request, in RequestOrigin origin)
     {
         EtcdError error = Identify(credentials, out AuthCaller caller);
@@ -272,10 +261,6 @@ internal sealed class AuthApi
             _ => _proposer.ProposeAsync(kind, request, caller, origin),
         };
     }
-
-    /// <summary>Proposes an auth request for a caller that is already identified.</summary>
-    public ValueTask<ApplyResult> ProposeAsync(InternalRequestKind kind, Google.Protobuf.IMessage request, in AuthCaller caller) =>
-        _proposer.ProposeAsync(kind, request, caller);
 
     private bool LogsInLocally => _raft.Service.LogsInLocally;
 

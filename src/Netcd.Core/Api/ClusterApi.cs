@@ -90,7 +90,7 @@ internal sealed class ClusterApi(
             return ApplyResult.Failed(error);
         }
 
-        (error, MembershipView view) = await AddAsync(request.PeerURLs, request.IsLearner, out Member? added);
+        (error, MembershipView view) = await ProposeAdditionAsync(request.PeerURLs, request.IsLearner, out Member? added);
         return error != EtcdError.None ? ApplyResult.Failed(error)
             : ResultOf(error, new MemberAddResponse { Member = MessageOf(added!), Members = { MessagesOf(view.Members) } });
     }
@@ -105,7 +105,7 @@ internal sealed class ClusterApi(
             return ApplyResult.Failed(error);
         }
 
-        (error, MembershipView view) = await RemoveAsync(request.ID);
+        (error, MembershipView view) = await ProposeRemovalAsync(request.ID);
         return ResultOf(error, new MemberRemoveResponse { Members = { MessagesOf(view.Members) } });
     }
 
@@ -119,7 +119,7 @@ internal sealed class ClusterApi(
             return ApplyResult.Failed(error);
         }
 
-        (error, MembershipView view) = await UpdateAsync(request.ID, request.PeerURLs);
+        (error, MembershipView view) = await ProposeUpdateAsync(request.ID, request.PeerURLs);
         return ResultOf(error, new MemberUpdateResponse { Members = { MessagesOf(view.Members) } });
     }
 
@@ -134,16 +134,14 @@ internal sealed class ClusterApi(
             return ApplyResult.Failed(error);
         }
 
-        (error, ImmutableArray<Member> members) = await PromoteAsync(request.ID, credentials.Token, cancellation);
+        (error, ImmutableArray<Member> members) =
+            await PromoteAtLeaderAsync(request.ID, credentials.Token, cancellation);
         return ResultOf(error, new MemberPromoteResponse { Members = { MessagesOf(members) } });
     }
 
-    /// <summary>Adds a member, which must be started afterwards.</summary>
-    /// <param name="peerUrls">Where others reach it.</param>
-    /// <param name="isLearner">Whether it has no vote.</param>
-    /// <param name="added">The new member.</param>
-    /// <returns>The members after the change.</returns>
-    public ValueTask<(EtcdError Error, MembershipView View)> AddAsync(IReadOnlyList<string> peerUrls, bool isLearner, out Member? added)
+    /// <summary>Adds a member without a check of permissions, and returns the members after the change.</summary>
+    public ValueTask<(EtcdError Error, MembershipView View)> ProposeAdditionAsync(
+        IReadOnlyList<string> peerUrls, bool isLearner, out Member? added)
     {
         added = null;
         if (!MemberUrls.TryParseAll(peerUrls, out string[] urls, out _))
@@ -158,28 +156,21 @@ internal sealed class ClusterApi(
             : ProposeAsync(MembershipChange.Add(added));
     }
 
-    /// <summary>Removes a member for good.</summary>
-    /// <returns>The members after the change.</returns>
-    public ValueTask<(EtcdError Error, MembershipView View)> RemoveAsync(ulong id)
+    /// <summary>Removes a member without a check of permissions, and returns the members after the change.</summary>
+    public ValueTask<(EtcdError Error, MembershipView View)> ProposeRemovalAsync(ulong id)
     {
         EtcdError error = MayRemove(id);
         return error == EtcdError.None ? ProposeAsync(MembershipChange.Remove(id)) : Refuse(error);
     }
 
-    /// <summary>Gives a member other peer URLs.</summary>
-    /// <returns>The members after the change.</returns>
-    public ValueTask<(EtcdError Error, MembershipView View)> UpdateAsync(ulong id, IReadOnlyList<string> peerUrls) =>
+    /// <summary>Changes a member's peer URLs without a check of permissions, and returns the members after the change.</summary>
+    public ValueTask<(EtcdError Error, MembershipView View)> ProposeUpdateAsync(
+        ulong id, IReadOnlyList<string> peerUrls) =>
         MemberUrls.TryParseAll(peerUrls, out _, out _)
             ? ProposeAsync(MembershipChange.Update(membership.View, id, [.. peerUrls.Select(static url => url.Trim())]))
             : Refuse(membership.View.Find(id) is null ? EtcdError.MemberNotFound : EtcdError.MemberBadUrls);
 
-    /// <summary>Gives a learner a vote; the leader decides whether it is ready.</summary>
-    /// <returns>The members after the change.</returns>
-    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
-    public ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAsync(
-        ulong id, CancellationToken cancellation) => PromoteAsync(id, token: null, cancellation);
-
-    private async ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAsync(
+    private async ValueTask<(EtcdError Error, ImmutableArray<Member> Members)> PromoteAtLeaderAsync(
         ulong id, string? token, CancellationToken cancellation)
     {
         PeerResult<ImmutableArray<Member>> result = await PromoteHereAsync(id);
@@ -187,7 +178,7 @@ internal sealed class ClusterApi(
         {
             result = await leader.AskAsync(
                 () => PromoteHereAsync(id),
-                (url, timeout) => peers.PromoteWithTokenAsync(url, id, token, timeout, cancellation),
+                (url, timeout) => peers.PromoteAsync(url, id, token, timeout, cancellation),
                 static _ => true,
                 cancellation);
         }
@@ -195,7 +186,7 @@ internal sealed class ClusterApi(
         return (result.Error, result.Succeeded ? result.Value : []);
     }
 
-    /// <summary>Promotes a learner if this member leads; no answer otherwise.</summary>
+    /// <summary>Promotes a learner if this member leads, and otherwise returns no answer.</summary>
     public async ValueTask<PeerResult<ImmutableArray<Member>>> PromoteHereAsync(ulong id)
     {
         EtcdError? readiness = await ReadinessAsync(id);

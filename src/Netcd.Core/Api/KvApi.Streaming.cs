@@ -12,8 +12,17 @@ namespace Netcd.Core.Api;
 /// <content>Ranges in parts, as etcd 3.7 has them.</content>
 internal sealed partial class KvApi
 {
-    /// <summary>Does the same, but a part with a large pair is an outline and a <see cref="RangeRest"/>.</summary>
-    internal async IAsyncEnumerable<ApplyResult> DeferredRangeStreamAsync(Credentials credentials, RangeRequest request)
+    /// <summary>
+    /// Reads a range in parts, so that neither side holds all of it in memory. Every part is read at the revision of
+    /// the first one. Parts grow to at most 64 KiB, unless a single pair is larger.
+    /// </summary>
+    /// <param name="credentials">The caller's credentials.</param>
+    /// <param name="request">The range, which must be in key order and have no filters.</param>
+    /// <returns>
+    /// The parts, whose bodies the caller must dispose. A part with a large pair is an outline and a
+    /// <see cref="RangeRest"/>. Only the last part has a revision and the total count. An error ends the sequence.
+    /// </returns>
+    public async IAsyncEnumerable<ApplyResult> RangeStreamAsync(Credentials credentials, RangeRequest request)
     {
         AuthCaller caller = default;
         EtcdError error = CheckStream(request);

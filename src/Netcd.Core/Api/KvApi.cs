@@ -54,7 +54,7 @@ internal sealed partial class KvApi
         _streamPartBytes = maxRequestBytes;
     }
 
-    /// <summary>Reads go here once <see cref="ReadBarrierAsync"/> allows them.</summary>
+    /// <summary>The keys. A read from them is linearizable only after <see cref="ReadBarrierAsync"/>.</summary>
     public MvccStore Store { get; }
 
     /// <summary>Records the duration of reads.</summary>
@@ -80,14 +80,11 @@ internal sealed partial class KvApi
     /// <param name="credentials">The caller's credentials.</param>
     /// <param name="request">The encoded <c>RangeRequest</c>.</param>
     /// <param name="started">The timestamp at which the request arrived, or null for now.</param>
+    /// <param name="origin">The call behind the request.</param>
     /// <returns>
     /// A result whose body is the start of the response. If more follows, its response is a <see cref="RangeRest"/>.
     /// </returns>
-    public ValueTask<ApplyResult> RangeAsync(in Credentials credentials, in ReadOnlySequence<byte> request, long? started = null) =>
-        RangeAsync(credentials, request, started, origin: default);
-
-    /// <summary>Reads a key or a range of keys for a client connection.</summary>
-    internal ValueTask<ApplyResult> RangeAsync(
+    public ValueTask<ApplyResult> RangeAsync(
         in Credentials credentials, in ReadOnlySequence<byte> request, long? started, in RequestOrigin origin)
     {
         RequestBytes bytes = RequestBytes.Of(request);
@@ -116,26 +113,15 @@ internal sealed partial class KvApi
         return Reader.RangeNowAsync(range, bytes, credentials, barrier.Result, arrived, origin);
     }
 
-    /// <summary>Proposes a put and completes when it is applied or has failed.</summary>
-    /// <param name="credentials">The caller's credentials.</param>
-    /// <param name="request">The encoded <c>PutRequest</c>.</param>
-    public ValueTask<ApplyResult> PutAsync(in Credentials credentials, in ReadOnlySequence<byte> request) =>
-        PutAsync(credentials, request, origin: default);
-
+    /// <summary>Proposes an encoded <c>PutRequest</c>, and completes when it is applied or has failed.</summary>
     /// <inheritdoc cref="WriteAdmission.ProposeAsync"/>
-    internal ValueTask<ApplyResult> PutAsync(
+    public ValueTask<ApplyResult> PutAsync(
         in Credentials credentials, in ReadOnlySequence<byte> request, in RequestOrigin origin)
     {
         using RequestBytes bytes = RequestBytes.Of(request);
         EtcdError error = _auth.Identify(credentials, out AuthCaller caller);
         return error == EtcdError.None ? ProposePut(bytes.Span, caller, origin) : Refused(error);
     }
-
-    /// <summary>Proposes a put.</summary>
-    /// <param name="request">Encoded <c>PutRequest</c>; not kept.</param>
-    /// <param name="caller">On whose behalf.</param>
-    public ValueTask<ApplyResult> PutAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default) =>
-        ProposePut(request, caller, default);
 
     private ValueTask<ApplyResult> ProposePut(ReadOnlySpan<byte> request, in AuthCaller caller, in RequestOrigin origin)
     {
@@ -150,26 +136,15 @@ internal sealed partial class KvApi
             : Refused(error);
     }
 
-    /// <summary>Proposes the deletion of a key or range and completes when it is applied or has failed.</summary>
-    /// <param name="credentials">The caller's credentials.</param>
-    /// <param name="request">The encoded <c>DeleteRangeRequest</c>.</param>
-    public ValueTask<ApplyResult> DeleteRangeAsync(in Credentials credentials, in ReadOnlySequence<byte> request) =>
-        DeleteRangeAsync(credentials, request, origin: default);
-
+    /// <summary>Proposes an encoded <c>DeleteRangeRequest</c>, and completes when it is applied or has failed.</summary>
     /// <inheritdoc cref="WriteAdmission.ProposeAsync"/>
-    internal ValueTask<ApplyResult> DeleteRangeAsync(
+    public ValueTask<ApplyResult> DeleteRangeAsync(
         in Credentials credentials, in ReadOnlySequence<byte> request, in RequestOrigin origin)
     {
         using RequestBytes bytes = RequestBytes.Of(request);
         EtcdError error = _auth.Identify(credentials, out AuthCaller caller);
         return error == EtcdError.None ? ProposeDelete(bytes.Span, caller, origin) : Refused(error);
     }
-
-    /// <summary>Proposes a delete of a key or range.</summary>
-    /// <param name="request">Encoded <c>DeleteRangeRequest</c>; not kept.</param>
-    /// <param name="caller">On whose behalf.</param>
-    public ValueTask<ApplyResult> DeleteRangeAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default) =>
-        ProposeDelete(request, caller, default);
 
     private ValueTask<ApplyResult> ProposeDelete(
         ReadOnlySpan<byte> request, in AuthCaller caller, in RequestOrigin origin)
@@ -187,17 +162,11 @@ internal sealed partial class KvApi
     }
 
     /// <summary>
-    /// Runs a transaction. A read-only transaction is served like a range, and any other goes through the Raft log.
+    /// Runs an encoded <c>TxnRequest</c>. A read-only transaction is served like a range, and any other goes through
+    /// the Raft log.
     /// </summary>
-    /// <param name="credentials">The caller's credentials.</param>
-    /// <param name="request">The encoded <c>TxnRequest</c>.</param>
-    /// <param name="started">The timestamp at which the request arrived, or null for now.</param>
-    public ValueTask<ApplyResult> TxnAsync(in Credentials credentials, in ReadOnlySequence<byte> request, long? started = null) =>
-        TxnAsync(credentials, request, started, origin: default);
-
-    /// <summary>Runs a transaction for a client connection.</summary>
     /// <inheritdoc cref="WriteAdmission.ProposeAsync"/>
-    internal ValueTask<ApplyResult> TxnAsync(
+    public ValueTask<ApplyResult> TxnAsync(
         in Credentials credentials, in ReadOnlySequence<byte> request, long? started, in RequestOrigin origin)
     {
         RequestBytes bytes = RequestBytes.Of(request);
@@ -227,22 +196,13 @@ internal sealed partial class KvApi
         }
     }
 
-    /// <summary>Checks a transaction and says how it has to run.</summary>
-    /// <param name="request">Parsed transaction.</param>
-    /// <param name="kind">Whether it only reads.</param>
-    public EtcdError CheckTxn(in TxnRequestView request, out TxnKind kind)
+    private EtcdError CheckTxn(in TxnRequestView request, out TxnKind kind)
     {
         kind = !TxnFacts.IsReadOnly(request) ? TxnKind.Write
             : TxnFacts.IsSerializable(request) ? TxnKind.SerializableRead
             : TxnKind.LinearizableRead;
         return KvRequestChecks.Txn(request, _maxTxnOps);
     }
-
-    /// <summary>Proposes a transaction that writes; <see cref="CheckTxn"/> has passed it.</summary>
-    /// <param name="request">The transaction; not kept.</param>
-    /// <param name="caller">On whose behalf.</param>
-    public ValueTask<ApplyResult> TxnAsync(in TxnRequestView request, in AuthCaller caller = default) =>
-        ProposeTxn(request, caller, default);
 
     private ValueTask<ApplyResult> ProposeTxn(in TxnRequestView request, in AuthCaller caller, in RequestOrigin origin)
     {
@@ -262,13 +222,10 @@ internal sealed partial class KvApi
     {
         using RequestBytes bytes = RequestBytes.Of(request);
         EtcdError error = _auth.RequireRoot(credentials, out AuthCaller caller);
-        return error == EtcdError.None ? CompactAsync(bytes.Span, caller) : Refused(error);
+        return error == EtcdError.None ? ProposeCompaction(bytes.Span, caller) : Refused(error);
     }
 
-    /// <summary>Proposes a compaction; a physical one answers when the revisions are removed and that is durable.</summary>
-    /// <param name="request">Encoded <c>CompactionRequest</c>; not kept.</param>
-    /// <param name="caller">On whose behalf; it must be known to be root.</param>
-    public ValueTask<ApplyResult> CompactAsync(ReadOnlySpan<byte> request, in AuthCaller caller = default)
+    private ValueTask<ApplyResult> ProposeCompaction(ReadOnlySpan<byte> request, in AuthCaller caller)
     {
         if (!CompactionRequestView.TryParse(request, out CompactionRequestView compaction))
         {

@@ -49,7 +49,7 @@ internal sealed class LeaseApi : ILeaseProposer
         _clock = clock;
     }
 
-    /// <summary>Answers what needs no proposal.</summary>
+    /// <summary>The leases as this member knows them.</summary>
     public Lessor Lessor { get; }
 
     /// <summary>
@@ -64,17 +64,14 @@ internal sealed class LeaseApi : ILeaseProposer
     /// <summary>Whether a renewal is waiting at this leader, which also delays the others on its stream.</summary>
     internal bool HasWaitingRenewal => Volatile.Read(ref _waitingRenewals) > 0;
 
-    /// <summary>Grants a lease for a client connection.</summary>
-    internal ValueTask<ApplyResult> GrantAsync(
+    /// <summary>Grants a lease. If the request has no ID, one is generated.</summary>
+    /// <returns>A result whose response is a <see cref="LeaseGrantResponse"/>.</returns>
+    public ValueTask<ApplyResult> GrantAsync(
         in Credentials credentials, LeaseGrantRequest request, in RequestOrigin origin)
     {
         EtcdError error = _auth.RequireUser(credentials, out AuthCaller caller);
         return error == EtcdError.None ? ProposeGrant(request, caller, origin) : Refused(error);
     }
-
-    /// <summary>Proposes a grant; a request without id gets one.</summary>
-    public ValueTask<ApplyResult> GrantAsync(LeaseGrantRequest request, AuthCaller caller = default) =>
-        ProposeGrant(request, caller, default);
 
     private ValueTask<ApplyResult> ProposeGrant(LeaseGrantRequest request, AuthCaller caller, in RequestOrigin origin)
     {
@@ -88,8 +85,8 @@ internal sealed class LeaseApi : ILeaseProposer
             ?? _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller);
     }
 
-    /// <summary>Revokes a lease for a client connection.</summary>
-    internal ValueTask<ApplyResult> RevokeAsync(
+    /// <summary>Revokes a lease and deletes its keys.</summary>
+    public ValueTask<ApplyResult> RevokeAsync(
         in Credentials credentials, LeaseRevokeRequest request, in RequestOrigin origin)
     {
         EtcdError error = _auth.RequireUser(credentials, out AuthCaller caller);
@@ -98,12 +95,12 @@ internal sealed class LeaseApi : ILeaseProposer
             : Refused(error);
     }
 
-    /// <summary>Proposes the end of a lease.</summary>
-    public ValueTask<ApplyResult> RevokeAsync(LeaseRevokeRequest request, AuthCaller caller = default) =>
-        _proposer.ProposeAsync(InternalRequestKind.LeaseRevoke, request, caller);
-
-    /// <summary>Renews a lease for a client connection.</summary>
-    internal async ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
+    /// <summary>
+    /// Renews a lease. On the leader, this completes immediately unless the leader is behind in applying entries.
+    /// </summary>
+    /// <returns>The granted TTL in seconds, or 0 if the lease does not exist.</returns>
+    /// <exception cref="OperationCanceledException">The request was canceled.</exception>
+    public async ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
         Credentials credentials, long leaseId, RequestOrigin origin, CancellationToken cancellation)
     {
         await _auth.WaitForTokenAsync(credentials);
@@ -111,12 +108,6 @@ internal sealed class LeaseApi : ILeaseProposer
         error = error == EtcdError.None ? RequestPermissions.LeaseWrites(_auth.PermitOf(caller), leaseId, Lessor) : error;
         return error == EtcdError.None ? await RenewAsync(leaseId, origin, cancellation) : (error, 0);
     }
-
-    /// <summary>Renews a lease at the leader. On the leader the answer comes at once unless it lags behind the log.</summary>
-    /// <returns>The granted TTL in seconds, 0 when there is no such lease.</returns>
-    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
-    public ValueTask<(EtcdError Error, long Ttl)> KeepAliveAsync(
-        long leaseId, CancellationToken cancellation) => RenewAsync(leaseId, origin: default, cancellation);
 
     private async ValueTask<(EtcdError Error, long Ttl)> RenewAsync(
         long leaseId, RequestOrigin origin, CancellationToken cancellation)
@@ -136,23 +127,10 @@ internal sealed class LeaseApi : ILeaseProposer
 
     /// <summary>Returns the remaining TTL of a lease.</summary>
     /// <returns>
-    /// A result whose response is a <see cref="LeaseTimeToLiveResponse"/>. Its TTL is -1 if the lease does not exist.
+    /// A result whose response is an <see cref="EncodedLease"/>. Its TTL is -1 if the lease does not exist.
     /// </returns>
     /// <exception cref="OperationCanceledException">The request was canceled.</exception>
-    public ValueTask<ApplyResult> TimeToLiveAsync(
-        Credentials credentials, LeaseTimeToLiveRequest request, CancellationToken cancellation) =>
-        TimeToLiveAsync(credentials, request, origin: default, cancellation);
-
-    /// <summary>Returns the remaining TTL of a lease to a client connection.</summary>
-    internal async ValueTask<ApplyResult> TimeToLiveAsync(
-        Credentials credentials, LeaseTimeToLiveRequest request, RequestOrigin origin, CancellationToken cancellation)
-    {
-        ApplyResult result = await EncodeTimeToLiveAsync(credentials, request, origin, cancellation);
-        return result with { Response = ((EncodedLease?)result.Response)?.Decode() };
-    }
-
-    /// <summary>Returns a result whose response is an <see cref="EncodedLease"/>.</summary>
-    internal async ValueTask<ApplyResult> EncodeTimeToLiveAsync(
+    public async ValueTask<ApplyResult> TimeToLiveAsync(
         Credentials credentials, LeaseTimeToLiveRequest request, RequestOrigin origin, CancellationToken cancellation)
     {
         EtcdError error = _auth.RequireUser(credentials, out AuthCaller caller);
@@ -172,16 +150,6 @@ internal sealed class LeaseApi : ILeaseProposer
             : new(EtcdError.None, _store.CurrentRevision, null, response ?? EncodedLease.Of(request.ID, -1, 0, []));
     }
 
-    /// <summary>What is left of a lease, as the leader knows it.</summary>
-    /// <returns>The answer without header; an error when there is no such lease.</returns>
-    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
-    public async ValueTask<(EtcdError Error, LeaseTimeToLiveResponse? Status)> TimeToLiveAsync(
-        LeaseTimeToLiveRequest request, CancellationToken cancellation)
-    {
-        (EtcdError error, EncodedLease? lease) = await LookUpAsync(request, origin: default, cancellation);
-        return (error, lease?.Decode());
-    }
-
     private async ValueTask<(EtcdError Error, EncodedLease? Status)> LookUpAsync(
         LeaseTimeToLiveRequest request, RequestOrigin origin, CancellationToken cancellation)
     {
@@ -191,7 +159,7 @@ internal sealed class LeaseApi : ILeaseProposer
         {
             result = await _leader.AskAboutLeaseAsync(
                 () => LookUpAsLeaderAsync(request),
-                (url, timeout) => _peers.GetEncodedLeaseAsync(url, request, timeout, cancellation),
+                (url, timeout) => _peers.GetLeaseAsync(url, request, timeout, cancellation),
                 origin,
                 cancellation);
         }
@@ -221,17 +189,13 @@ internal sealed class LeaseApi : ILeaseProposer
         return error == EtcdError.None ? new(error, _store.CurrentRevision, null, response) : ApplyResult.Failed(error);
     }
 
-    /// <summary>Renews a lease if this member counts its time; no answer otherwise.</summary>
-    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
+    /// <summary>Renews a lease if this member leads, and otherwise returns no answer.</summary>
+    /// <exception cref="OperationCanceledException">The request was canceled.</exception>
     public ValueTask<PeerResult<long>> RenewHereAsync(long leaseId, CancellationToken cancellation)
     {
         ValueTask<PeerResult<long>> renewal = RenewAsLeaderAsync(leaseId, cancellation);
         return renewal.IsCompleted ? renewal : CountAsWaitingAsync(renewal);
     }
-
-    /// <summary>Tells what is left of a lease if this member counts its time; no answer otherwise.</summary>
-    public async ValueTask<PeerResult<LeaseTimeToLiveResponse>> LookUpHereAsync(
-        LeaseTimeToLiveRequest request) => (await LookUpAsLeaderAsync(request)).Select(static lease => lease.Decode());
 
     private async ValueTask<PeerResult<EncodedLease>> LookUpAsLeaderAsync(LeaseTimeToLiveRequest request)
     {
@@ -278,9 +242,9 @@ internal sealed class LeaseApi : ILeaseProposer
     internal ValueTask<PeerResult<EncodedLease>> LookUpForPeerAsync(LeaseTimeToLiveRequest request) =>
         _leader.ServeOrRelayAsync(
             () => LookUpAsLeaderAsync(request),
-            (url, timeout) => _peers.GetEncodedLeaseAsync(url, request, timeout, CancellationToken.None));
+            (url, timeout) => _peers.GetLeaseAsync(url, request, timeout, CancellationToken.None));
 
-    async ValueTask<bool> ILeaseProposer.RevokeAsync(long leaseId) =>
+    async ValueTask<bool> ILeaseProposer.RevokeExpiredAsync(long leaseId) =>
         (await _proposer.ProposeAsLeaderAsync(InternalRequestKind.LeaseRevoke, new LeaseRevokeRequest { ID = leaseId }, _auth.Self)).Error == EtcdError.None;
 
     async ValueTask<bool> ILeaseProposer.CheckpointAsync(LeaseCheckpointRequest request) =>

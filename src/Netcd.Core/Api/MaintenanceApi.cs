@@ -238,7 +238,7 @@ internal sealed class MaintenanceApi(
         {
             DowngradeRequest.Types.DowngradeAction.Validate => await ValidateAsync(request.Version),
             DowngradeRequest.Types.DowngradeAction.Enable => await EnableAsync(request.Version),
-            DowngradeRequest.Types.DowngradeAction.Cancel => await CancelAsync(),
+            DowngradeRequest.Types.DowngradeAction.Cancel => await EndDowngradeAsync(),
             _ => EtcdError.UnknownDowngradeAction,
         };
         bool isSince36 = membership.Release.IsSince(EtcdRelease.V36.Line);
@@ -252,15 +252,13 @@ internal sealed class MaintenanceApi(
             : new(error, store.CurrentRevision, null, new DowngradeResponse { Version = (isSince36 ? cluster?.MajorMinor : cluster?.ToString()) ?? "" });
     }
 
-    /// <summary>Whether a downgrade to a version may begin.</summary>
-    public async ValueTask<EtcdError> ValidateAsync(string target)
+    private async ValueTask<EtcdError> ValidateAsync(string target)
     {
         EtcdError error = await raft.Reads.WaitAsync();
         return error != EtcdError.None ? error : ClusterVersionRules.ValidateDowngrade(membership.View, ClusterVersionRules.ParseDowngradeTarget(target));
     }
 
-    /// <summary>Begins a downgrade.</summary>
-    public async ValueTask<EtcdError> EnableAsync(string target)
+    private async ValueTask<EtcdError> EnableAsync(string target)
     {
         EtcdError error = await ValidateAsync(target);
         if (error == EtcdError.None && ClusterVersionRules.ParseDowngradeTarget(target) < EtcdRelease.V35.Line)
@@ -273,8 +271,8 @@ internal sealed class MaintenanceApi(
             : await ProposeAsync(new DowngradeInfoSetRequest { Enabled = true, Ver = ClusterVersionRules.ParseDowngradeTarget(target)!.Value.ToString() });
     }
 
-    /// <summary>Ends a downgrade, finished or not.</summary>
-    public async ValueTask<EtcdError> CancelAsync()
+    /// <summary>Ends a downgrade without a check of permissions. The leader does so when it has finished.</summary>
+    public async ValueTask<EtcdError> EndDowngradeAsync()
     {
         EtcdError error = await raft.Reads.WaitAsync();
         return error != EtcdError.None ? error

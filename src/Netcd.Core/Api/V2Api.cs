@@ -33,35 +33,27 @@ internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clu
     /// <summary>The current Raft term.</summary>
     public ulong Term => raft.View.Term;
 
-    /// <summary>Whether the log takes changes, as far as this member knows.</summary>
+    /// <summary>Whether all members can apply v2 writes, as far as this member knows.</summary>
     public bool MayWrite => !membership.Release.IsSince(FirstWithoutV2) && !releases.AnySince(FirstWithoutV2);
 
-    /// <summary>Local reads, watches and statistics.</summary>
+    /// <summary>The store for local reads, watches and statistics.</summary>
     public V2Store Store => store;
 
     /// <summary>Nanoseconds since the Unix epoch.</summary>
     public long Now => V2Time.From(clock.GetUtcNow());
 
-    /// <summary>Number of the last command, as v1 clients see it.</summary>
+    /// <summary>The index of the last command, as v1 clients see it.</summary>
     public ulong V1Index => Store.V1.IndexAt(membership.View.Joined);
 
     /// <summary>Gives the writes of clients their turns, or is null if they never wait.</summary>
     internal WriteAdmission? Writes { get; init; }
-
-    /// <summary>Puts a change into the log and waits until this member has applied it.</summary>
-    /// <param name="request">The change; it gets its id here.</param>
-    /// <returns>The event, or why there is none: code 300 with the reason when the log did not take it.</returns>
-    public ValueTask<V2Result> ProposeAsync(V2Request request) => ProposeAsync(request, default);
-
-    /// <summary>The same, with a result for <see cref="ResultOf"/>: a wait less for callers that have many.</summary>
-    public ValueTask<ApplyResult> StartAsync(V2Request request) => StartAsync(request, default);
 
     /// <summary>Reads what this member knows now.</summary>
     /// <param name="path">Full path with namespace.</param>
     /// <param name="recursive">Whole subtree.</param>
     public V2Result Get(string path, bool recursive) => Store.Get(path, recursive, Now);
 
-    /// <summary>Reads after everything that was acknowledged before. Shares the rounds of the key-value reads instead of an entry of its own.</summary>
+    /// <summary>Reads linearizably, with a read barrier instead of an entry of its own.</summary>
     /// <param name="path">Full path with namespace.</param>
     /// <param name="recursive">Whole subtree.</param>
     public async ValueTask<V2Result> GetLinearizableAsync(string path, bool recursive)
@@ -70,7 +62,7 @@ internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clu
         return error == EtcdError.None ? Get(path, recursive) : NotApplied(error);
     }
 
-    /// <summary>What came of a change.</summary>
+    /// <summary>Returns the event of a write, or error 300 with the reason why it was not applied.</summary>
     public static V2Result ResultOf(in ApplyResult result) =>
         result.Error != EtcdError.None ? NotApplied(result.Error)
         : result.Response is V2Result { HasAnswer: true } applied ? applied
@@ -79,11 +71,11 @@ internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clu
     private static V2Result NotApplied(EtcdError error) => V2Result.Of(V2ErrorCode.RaftInternal, error.Message(), 0);
 
     /// <summary>Proposes the write of a client in its turn, and waits until this member has applied it.</summary>
-    internal async ValueTask<V2Result> ProposeAsync(V2Request request, RequestOrigin origin) =>
+    public async ValueTask<V2Result> ProposeAsync(V2Request request, RequestOrigin origin) =>
         ResultOf(await StartAsync(request, origin));
 
-    /// <inheritdoc cref="ProposeAsync(V2Request, RequestOrigin)"/>
-    internal ValueTask<ApplyResult> StartAsync(V2Request request, in RequestOrigin origin)
+    /// <summary>Does the same with one await less. Pass its result to <see cref="ResultOf"/>.</summary>
+    public ValueTask<ApplyResult> StartAsync(V2Request request, in RequestOrigin origin)
     {
         ValueTask known = releases.WhenAskedAsync();
         return known.IsCompletedSuccessfully ? AdmitAsync(request, origin) : StartLaterAsync(request, origin, known);

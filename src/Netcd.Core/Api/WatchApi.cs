@@ -58,14 +58,8 @@ internal sealed class WatchApi
     }
 
     /// <summary>Starts a watcher, or reports on the stream why it was rejected.</summary>
-    /// <param name="credentials">The caller's credentials.</param>
-    /// <param name="stream">The client's stream.</param>
-    /// <param name="request">The range to watch and the start revision.</param>
-    public async ValueTask CreateAsync(Credentials credentials, WatchStream stream, WatchCreateRequest request) =>
-        await TryCreateAsync(credentials, stream, request);
-
-    /// <summary>Does the same, and returns the error if the caller is unknown or lacks the permission.</summary>
-    internal async ValueTask<EtcdError> TryCreateAsync(
+    /// <returns>The error if the caller is unknown or lacks the permission.</returns>
+    public async ValueTask<EtcdError> CreateAsync(
         Credentials credentials, WatchStream stream, WatchCreateRequest request)
     {
         await _auth.WaitForTokenAsync(credentials);

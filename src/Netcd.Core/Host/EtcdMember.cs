@@ -242,9 +242,6 @@ internal sealed partial class EtcdMember
     /// <summary>Canceled when the member stops.</summary>
     internal CancellationToken Stopping => Tasks.Stopping;
 
-    /// <summary>Opens a watch stream for one client.</summary>
-    public WatchStream OpenWatchStream() => Watches.Open();
-
     /// <summary>
     /// <c>--experimental-initial-corrupt-check</c>: compares the data this member starts from with that of the others. Before <see cref="Start"/>.
     /// </summary>

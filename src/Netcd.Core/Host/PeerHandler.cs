@@ -228,11 +228,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
         Repair is null ? Leases.RenewForPeerAsync(leaseId, cancellation) : new(PeerResult<long>.NoAnswer(Repairing));
 
     /// <inheritdoc/>
-    public async ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request) =>
-        (await GetEncodedLeaseAsync(request)).Select(static lease => lease.Decode());
-
-    /// <inheritdoc/>
-    public ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request) =>
+    public ValueTask<PeerResult<EncodedLease>> GetLeaseAsync(LeaseTimeToLiveRequest request) =>
         Repair is null ? Leases.LookUpForPeerAsync(request) : new(PeerResult<EncodedLease>.NoAnswer(Repairing));
 
     private PeerReceipt Check(in Message message) =>

@@ -42,7 +42,7 @@ internal sealed class KvService(
 
     private async ValueTask RangeStream(RpcCall call, RangeRequest request, RpcStreamWriter<RangeStreamResponse> output)
     {
-        await foreach (ApplyResult part in kv.DeferredRangeStreamAsync(callers.CredentialsOf(call), request))
+        await foreach (ApplyResult part in kv.RangeStreamAsync(callers.CredentialsOf(call), request))
         {
             if (part.Error != EtcdError.None)
             {

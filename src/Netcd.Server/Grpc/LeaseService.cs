@@ -1,4 +1,6 @@
 using Netcd.Core.Api;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.Replication.Requests;
 using Netcd.Core.State.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -42,7 +44,7 @@ internal sealed class LeaseService(
         ? lists.SendAsync(
             call,
             leases.Lessor.KeySize(request.ID),
-            () => leases.EncodeTimeToLiveAsync(
+            () => leases.TimeToLiveAsync(
                 callers.CredentialsOf(call), request, scheduling.OriginOf(call), call.Cancellation),
             LeaseTimeToLiveResponse.Parser,
             asksLeader: true)
@@ -50,9 +52,14 @@ internal sealed class LeaseService(
 
     private ValueTask<LeaseTimeToLiveResponse?> LookUp(RpcCall call, LeaseTimeToLiveRequest request) =>
         responses.CompleteAsync<LeaseTimeToLiveResponse>(
-            call,
-            leases.TimeToLiveAsync(callers.CredentialsOf(call), request, scheduling.OriginOf(call), call.Cancellation),
-            static (response, header) => response.Header = header);
+            call, DecodeTimeToLiveAsync(call, request), static (response, header) => response.Header = header);
+
+    private async ValueTask<ApplyResult> DecodeTimeToLiveAsync(RpcCall call, LeaseTimeToLiveRequest request)
+    {
+        ApplyResult result = await leases.TimeToLiveAsync(
+            callers.CredentialsOf(call), request, scheduling.OriginOf(call), call.Cancellation);
+        return result with { Response = ((EncodedLease?)result.Response)?.Decode() };
+    }
 
     private ValueTask<LeaseLeasesResponse?> List(RpcCall call, LeaseLeasesRequest request) =>
         lists.SendAsync(

@@ -64,7 +64,7 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
             {
                 case WatchRequest.RequestUnionOneofCase.CreateRequest:
                     WatchCreateRequest create = request.CreateRequest;
-                    EtcdError error = await watches.TryCreateAsync(callers.CredentialsOf(call), stream, create);
+                    EtcdError error = await watches.CreateAsync(callers.CredentialsOf(call), stream, create);
                     if (error != EtcdError.None)
                     {
                         Refusals?.Write(call, create.Key.Span, error.Message());

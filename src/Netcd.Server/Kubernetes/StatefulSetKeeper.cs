@@ -147,7 +147,7 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
             return;
         }
 
-        (EtcdError error, _) = await member.Members.RemoveAsync(surplus.Id);
+        (EtcdError error, _) = await member.Members.ProposeRemovalAsync(surplus.Id);
         if (error != EtcdError.None)
         {
             throw new IOException($"cannot remove the member of {name}-{surplus.Ordinal}: {error.Message()}");

@@ -59,7 +59,7 @@ internal sealed class HostedMember(EtcdOptions options, IDisk disk, ILog log, Me
         EtcdMember member = _server!.Member;
         string[] own = [.. _options.Urls.AdvertisePeer.Select(static url => url.Text)];
         return member.Membership.View.Find(member.MemberId) is { } known && !MemberUrls.SameSet(known.PeerUrls, own)
-            ? (await member.Members.UpdateAsync(member.MemberId, own)).Error
+            ? (await member.Members.ProposeUpdateAsync(member.MemberId, own)).Error
             : EtcdError.None;
     }
 

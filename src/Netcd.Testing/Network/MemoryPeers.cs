@@ -139,7 +139,7 @@ internal sealed class MemoryPeers(string url, MemoryNetwork network) : IInProces
         AskAsync<PeerHash>(url, member => new(member.HashKv(revision)), timeout, cancellation);
 
     /// <inheritdoc/>
-    public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
+    public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, member => member.PromoteAsync(id), timeout, cancellation);
 
     /// <inheritdoc/>
@@ -151,7 +151,7 @@ internal sealed class MemoryPeers(string url, MemoryNetwork network) : IInProces
         AskAsync(url, member => member.RenewLeaseAsync(leaseId, cancellation), timeout, cancellation);
 
     /// <inheritdoc/>
-    public Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+    public Task<PeerResult<EncodedLease>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, member => member.GetLeaseAsync(request), timeout, cancellation);
 
     public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
@@ -160,14 +160,6 @@ internal sealed class MemoryPeers(string url, MemoryNetwork network) : IInProces
     public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));
-
-    public Task<PeerResult<ImmutableArray<Member>>> PromoteWithTokenAsync(
-        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
-        PromoteAsync(url, id, timeout, cancellation);
-
-    public async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
-        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
 
     private MemoryPeers? Find(ulong id) => _peers.TryGetValue(id, out string? to) || _remotes.TryGetValue(id, out to) ? network.Find(this, to) : null;
 

@@ -97,7 +97,7 @@ public sealed class AgreementTests
         foreach (TestMember other in cluster.Members.Where(member => member != cluster.Leader).ToArray())
         {
             Assert.Equal(EtcdError.None, cluster.Do(
-                async () => (await cluster.Leader!.Member!.Members.RemoveAsync(other.Id)).Error));
+                async () => (await cluster.Leader!.Member!.Members.ProposeRemovalAsync(other.Id)).Error));
             other.Kill();
             cluster.RunFor(Rounds);
         }

@@ -45,8 +45,8 @@ public sealed class AppliedRulesTests
         Assert.Equal(EtcdError.PermissionDenied, OfOthers(InternalRequestKind.DeleteRange, delete, bob));
 
         Alarm(AlarmType.Nospace, isActive: true);
-        Assert.Equal(EtcdError.PermissionDenied, _cluster.Do(async () => (await Member.Kv.DeleteRangeAsync(delete, bob)).Error));
-        Assert.Equal(EtcdError.PermissionDenied, _cluster.Do(async () => (await Member.Auth.ProposeAsync(InternalRequestKind.AuthUserGrantRole, new AuthUserGrantRoleRequest { User = "bob", Role = "root" }, bob)).Error));
+        Assert.Equal(EtcdError.PermissionDenied, _cluster.Do(async () => (await Member.Kv.DeleteRangeAsync(delete, new Credentials(null, "bob"))).Error));
+        Assert.Equal(EtcdError.PermissionDenied, _cluster.Do(async () => (await Member.Auth.ChangeAsync(InternalRequestKind.AuthUserGrantRole, new AuthUserGrantRoleRequest { User = "bob", Role = "root" }, "bob")).Error));
         Assert.Equal("v", Only.Local("k"));
         Assert.Equal(EtcdError.None, OfOthers(InternalRequestKind.DeleteRange, delete, bob));
         Assert.Null(Only.Local("k"));
@@ -140,16 +140,8 @@ public sealed class AppliedRulesTests
 
     private static TxnRequest Nested(RequestOp operation) => new() { Success = { new RequestOp { RequestTxn = new TxnRequest { Success = { operation } } } } };
 
-    private ApplyResult Txn(TxnRequest request, AuthCaller caller = default) => _cluster.Do(async () => await Propose(request.ToByteArray(), caller));
-
-    private ValueTask<ApplyResult> Propose(byte[] request, AuthCaller caller)
-    {
-        Assert.True(TxnRequestView.TryParse(request, out TxnRequestView view));
-        using (view)
-        {
-            return Member.Kv.TxnAsync(view, caller);
-        }
-    }
+    private ApplyResult Txn(TxnRequest request, AuthCaller caller = default) =>
+        _cluster.Do(async () => await Member.Kv.TxnAsync(new(null, caller.Name), new(request.ToByteArray())));
 
     private EtcdError OfOthers(InternalRequestKind kind, IMessage request, AuthCaller caller = default) => OfOthers(kind, request.ToByteArray(), caller);
 

@@ -135,7 +135,7 @@ public sealed class AutoJoinTests
     }
 
     private static void Remove(TestCluster cluster, ulong id) => Assert.Equal(
-        EtcdError.None, cluster.Do(async () => await cluster.Members[0].Member!.Members.RemoveAsync(id)).Error);
+        EtcdError.None, cluster.Do(async () => await cluster.Members[0].Member!.Members.ProposeRemovalAsync(id)).Error);
 
     private static void Restart(TestMember member)
     {

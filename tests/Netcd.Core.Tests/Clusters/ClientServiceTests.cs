@@ -59,20 +59,21 @@ public sealed class ClientServiceTests
         AuthApi auth = member.Auth;
         var grant = new AuthUserGrantRoleRequest { User = "root", Role = "root" };
         var enable = new AuthEnableRequest();
-        cluster.Do(async () => await auth.AddUserAsync(new() { Name = "root", Password = "secret" }, auth.Self));
-        cluster.Do(async () => await auth.ProposeAsync(InternalRequestKind.AuthUserGrantRole, grant, auth.Self));
-        cluster.Do(async () => await auth.ProposeAsync(InternalRequestKind.AuthEnable, enable, auth.Self));
+        cluster.Do(async () => await auth.ChangeAsync(
+            InternalRequestKind.AuthUserAdd, new AuthUserAddRequest { Name = "root", Password = "secret" }));
+        cluster.Do(async () => await auth.ChangeAsync(InternalRequestKind.AuthUserGrantRole, grant));
+        cluster.Do(async () => await auth.ChangeAsync(InternalRequestKind.AuthEnable, enable));
         var login = new AuthenticateRequest { Name = "root", Password = "secret" };
 
         EtcdError interrupted = cluster.Do(async () =>
         {
-            ValueTask<ApplyResult> running = auth.LogInAsync(login);
+            ValueTask<ApplyResult> running = auth.LogInAsync(login, default);
             member.State.LoseDirectory();
             return (await running).Error;
         });
 
         Assert.Equal(EtcdError.Stopped, interrupted);
-        Assert.Equal(EtcdError.None, cluster.Do(async () => await auth.LogInAsync(login)).Error);
+        Assert.Equal(EtcdError.None, cluster.Do(async () => await auth.LogInAsync(login, default)).Error);
     }
 
     [Fact]

@@ -140,7 +140,7 @@ public sealed class EarlyCompactionTests
     public void Compaction_waits_a_minute_for_a_backup_at_a_follower(bool resumes)
     {
         Start(static o => o with { QuotaBackendBytes = 4 * Quota });
-        WatchStream backup = Follower.Member!.OpenWatchStream();
+        WatchStream backup = Follower.Member!.Watches.Open();
         backup.Create(new() { Key = Bytes("\0"), RangeEnd = Bytes("\0"), WatchId = BackupWatch.Id }, EtcdError.None);
         Assert.True(Write(1100, bytes: 1, pauseMs: 0));
 
@@ -197,7 +197,7 @@ public sealed class EarlyCompactionTests
     public void An_explicit_size_waits_for_a_backup()
     {
         Start(static o => o with { QuotaBackendBytes = 8 * Quota, AutoCompactionBytes = Quota / 4 });
-        WatchStream backup = Follower.Member!.OpenWatchStream();
+        WatchStream backup = Follower.Member!.Watches.Open();
         backup.Create(new() { Key = Bytes("\0"), RangeEnd = Bytes("\0"), WatchId = BackupWatch.Id }, EtcdError.None);
         Assert.True(Write(1100, bytes: 1, pauseMs: 0) && Write(100, bytes: 50_000));
 

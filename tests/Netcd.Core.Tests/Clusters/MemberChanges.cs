@@ -6,11 +6,11 @@ namespace Netcd.Core.Tests.Clusters;
 internal static class MemberChanges
 {
     public static EtcdError Add(TestCluster cluster, int through, string url, bool isLearner) =>
-        cluster.Do(async () => (await cluster.Members[through].Member!.Members.AddAsync([url], isLearner, out _)).Error);
+        cluster.Do(async () => (await cluster.Members[through].Member!.Members.ProposeAdditionAsync([url], isLearner, out _)).Error);
 
     public static EtcdError Remove(TestCluster cluster, ulong id) =>
-        cluster.Do(async () => (await cluster.Leader!.Member!.Members.RemoveAsync(id)).Error);
+        cluster.Do(async () => (await cluster.Leader!.Member!.Members.ProposeRemovalAsync(id)).Error);
 
     public static EtcdError Promote(TestCluster cluster, TestMember through, ulong id) =>
-        cluster.Do(async () => (await through.Member!.Members.PromoteAsync(id, default)).Error);
+        cluster.Do(async () => (await through.Member!.Members.PromoteAsync(default, new() { ID = id }, default)).Error);
 }

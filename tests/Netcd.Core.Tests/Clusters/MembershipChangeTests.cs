@@ -5,6 +5,7 @@ using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using static Netcd.Core.Tests.Clusters.MemberChanges;
+using static Netcd.Protocol.Rpc.DowngradeRequest.Types;
 
 namespace Netcd.Core.Tests.Clusters;
 
@@ -269,7 +270,7 @@ public sealed class MembershipChangeTests
     public void Peer_urls_that_no_member_could_use_are_refused(string url)
     {
         TestCluster cluster = new TestCluster(24, 1).Start();
-        Assert.Equal(EtcdError.MemberBadUrls, cluster.Do(async () => (await cluster.Leader!.Member!.Members.UpdateAsync(cluster.Leader!.Id, [url])).Error));
+        Assert.Equal(EtcdError.MemberBadUrls, cluster.Do(async () => (await cluster.Leader!.Member!.Members.ProposeUpdateAsync(cluster.Leader!.Id, [url])).Error));
         Assert.Equal(EtcdError.MemberBadUrls, Add(cluster, 0, url, isLearner: false));
         Assert.Equal("http://n0:2380", Assert.Single(cluster.Leader!.Member!.Membership.View.Members).PeerUrls[0]);
     }
@@ -280,7 +281,7 @@ public sealed class MembershipChangeTests
         TestCluster cluster = new TestCluster(17, 3).Start();
         TestMember moved = cluster.Members.First(m => m != cluster.Leader);
         ulong id = moved.Id;
-        Assert.Equal(EtcdError.None, cluster.Do(async () => (await cluster.Leader!.Member!.Members.UpdateAsync(id, ["http://moved:2380"])).Error));
+        Assert.Equal(EtcdError.None, cluster.Do(async () => (await cluster.Leader!.Member!.Members.ProposeUpdateAsync(id, ["http://moved:2380"])).Error));
         moved.Stop();
         moved.Options = moved.Options with { PeerUrls = ["http://moved:2380"] };
         moved.Start();
@@ -340,11 +341,11 @@ public sealed class MembershipChangeTests
         TestCluster cluster = new TestCluster(20, 3, static o => o with { Release = EtcdRelease.V36 }).Start();
         cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.ClusterVersion == EtcdVersion.Parse("3.6.0")));
         EtcdMember member = cluster.Members[0].Member!;
-        Assert.Equal(EtcdError.InvalidDowngradeTargetVersion, cluster.Do(() => member.Maintenance.EnableAsync("3.3").InStep()));
-        Assert.Equal(EtcdError.NoInflightDowngrade, cluster.Do(() => member.Maintenance.CancelAsync().InStep()));
-        Assert.Equal(EtcdError.None, cluster.Do(() => member.Maintenance.EnableAsync("3.5").InStep()));
-        Assert.Equal(EtcdError.DowngradeInProgress, cluster.Do(() => member.Maintenance.ValidateAsync("3.5.0").InStep()));
+        Assert.Equal(EtcdError.InvalidDowngradeTargetVersion, cluster.Do(() => member.Maintenance.DowngradeAsync(DowngradeAction.Enable, "3.3").InStep()));
+        Assert.Equal(EtcdError.NoInflightDowngrade, cluster.Do(() => member.Maintenance.EndDowngradeAsync().InStep()));
+        Assert.Equal(EtcdError.None, cluster.Do(() => member.Maintenance.DowngradeAsync(DowngradeAction.Enable, "3.5").InStep()));
+        Assert.Equal(EtcdError.DowngradeInProgress, cluster.Do(() => member.Maintenance.DowngradeAsync(DowngradeAction.Validate, "3.5.0").InStep()));
         cluster.Run(() => cluster.Members.All(m => m.Member!.Membership.View.Downgrade is { Enabled: true, TargetVersion: "3.5.0" }));
-        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Members[1].Member!.Maintenance.CancelAsync().InStep()));
+        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Members[1].Member!.Maintenance.EndDowngradeAsync().InStep()));
     }
 }

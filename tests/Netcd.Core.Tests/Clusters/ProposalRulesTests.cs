@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Netcd.Core.Replication.Proposals;
-using Netcd.Core.State.Auth;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 
@@ -32,6 +31,6 @@ public sealed class ProposalRulesTests
     {
         var put = new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8(key) } };
         var txn = new TxnRequest { Success = { new RequestOp { RequestTxn = new TxnRequest { Success = { put } } } } };
-        return (await member.Member!.Kv.TxnAsync(default(Credentials), new(txn.ToByteArray()))).Error;
+        return (await member.Member!.Kv.TxnAsync(default, new(txn.ToByteArray()))).Error;
     }
 }

@@ -50,7 +50,7 @@ public sealed class QuietCostTests
     {
         const int Watchers = 100;
         long withoutWatchers = BytesPerCall(PutAsync);
-        using WatchStream stream = Member.OpenWatchStream();
+        using WatchStream stream = Member.Watches.Open();
         for (int i = 0; i < Watchers; i++)
         {
             stream.Create(WatchFixture.Request("k"), EtcdError.None);

@@ -124,7 +124,7 @@ public sealed class RemovedMemberTests
         cluster.RunFor(PeerConnections.HealthyAfter);
         cluster.Agree();
         ulong committed = gone.Member!.Raft.CommitIndex;
-        _ = gone.Member.Members.RemoveAsync(gone.Id).InStep();
+        _ = gone.Member.Members.ProposeRemovalAsync(gone.Id).InStep();
         cluster.Run(() => gone.Member.Raft.CommitIndex > committed);
         if (crashes)
         {

@@ -323,7 +323,7 @@ public sealed class RepairTests
         Flip(_follower, "k10");
         _follower.Start();
         Pass(10);
-        using WatchStream stream = _follower.Member!.OpenWatchStream();
+        using WatchStream stream = _follower.Member!.Watches.Open();
         var request = new WatchCreateRequest
         {
             Key = ByteString.CopyFromUtf8("k10"),

@@ -15,7 +15,7 @@ public sealed class SingleMemberReadIndexTests
         Assert.True(ReadsAtOnce(cluster, only));
 
         cluster.RunFor(PeerConnections.HealthyAfter);
-        Assert.Equal(EtcdError.None, cluster.Do(async () => (await only.Member!.Members.AddAsync(["http://n1:2380"], isLearner: true, out _)).Error));
+        Assert.Equal(EtcdError.None, cluster.Do(async () => (await only.Member!.Members.ProposeAdditionAsync(["http://n1:2380"], isLearner: true, out _)).Error));
         Assert.False(ReadsAtOnce(cluster, only));
         Assert.Equal("1", cluster.Do(() => only.GetAsync("k")));
 
@@ -27,7 +27,7 @@ public sealed class SingleMemberReadIndexTests
         Assert.False(ReadsAtOnce(cluster, only));
 
         ulong id = only.Member!.Membership.View.Learners()[0];
-        Assert.Equal(EtcdError.None, cluster.Do(async () => (await only.Member.Members.RemoveAsync(id)).Error));
+        Assert.Equal(EtcdError.None, cluster.Do(async () => (await only.Member.Members.ProposeRemovalAsync(id)).Error));
         cluster.RunFor(TimeSpan.FromSeconds(1));
         Assert.True(ReadsAtOnce(cluster, only));
         Assert.Equal("2", only.Local("k"));

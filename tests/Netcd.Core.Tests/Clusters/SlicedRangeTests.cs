@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Netcd.Core.Host;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.Runtime.Scheduling;
-using Netcd.Core.State.Auth;
 using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -23,7 +22,7 @@ public sealed class SlicedRangeTests
         foreach (int[] chunk in Enumerable.Range(0, Keys).Chunk(100))
         {
             var txn = new TxnRequest { Success = { chunk.Select(i => PutOf(i * 7919 % Keys, i % 777)) } };
-            _cluster.Do(() => Member.Kv.TxnAsync(default(Credentials), new(txn.ToByteArray())).InStep());
+            _cluster.Do(() => Member.Kv.TxnAsync(default, new(txn.ToByteArray())).InStep());
         }
     }
 

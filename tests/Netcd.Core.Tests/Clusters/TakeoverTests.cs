@@ -238,7 +238,7 @@ public sealed class TakeoverTests
             {
                 Assert.InRange(member.Member!.Store.CurrentRevision - seen, 999_999_990, 1_000_000_010);
                 Assert.Equal("first", member.Local("k"));
-                using WatchStream watch = member.Member.OpenWatchStream();
+                using WatchStream watch = member.Member.Watches.Open();
                 watch.Create(Request("k", start: seen + 1), EtcdError.None);
                 _cluster.RunFor(TimeSpan.FromMilliseconds(200));
                 Assert.Contains(ReadQueued(watch), static response => response.CompactRevision > 0);

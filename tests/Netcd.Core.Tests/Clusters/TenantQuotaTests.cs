@@ -20,7 +20,7 @@ public sealed class TenantQuotaTests
 
     private TestMember Follower => _cluster.Members.First(member => member != _cluster.Leader);
 
-    private AuthCaller Bob => new("bob", Leader.Auth.View.Revision);
+    private static Credentials Bob => new(Token: null, "bob");
 
     [Fact]
     public void A_lagging_follower_accepts_the_update_of_a_key_that_was_just_created()
@@ -123,7 +123,7 @@ public sealed class TenantQuotaTests
         Assert.EndsWith("quotes||user \"eve\" does not exist", Warnings());
     }
 
-    private EtcdError Put(EtcdMember member, string key, ReadOnlySpan<byte> value, AuthCaller caller = default)
+    private EtcdError Put(EtcdMember member, string key, ReadOnlySpan<byte> value, Credentials caller = default)
     {
         var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(value) };
         return _cluster.Do(async () => await member.Kv.PutAsync(put.ToByteArray(), caller)).Error;
@@ -155,7 +155,7 @@ public sealed class TenantQuotaTests
     private void Change(InternalRequestKind kind, IMessage request)
     {
         AuthApi auth = Leader.Auth;
-        Assert.Equal(EtcdError.None, _cluster.Do(async () => await auth.ProposeAsync(kind, request, auth.Self)).Error);
+        Assert.Equal(EtcdError.None, _cluster.Do(async () => await auth.ChangeAsync(kind, request)).Error);
     }
 
     private void SetRules(string text)

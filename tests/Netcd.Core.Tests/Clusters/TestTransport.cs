@@ -111,7 +111,7 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
                 ? FingerprintAnswer.Unsupported
                 : handler.FingerprintFor(question))));
 
-    public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string to, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
+    public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string to, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => handler.PromoteAsync(id));
 
     public Task<PeerResult<ImmutableArray<Member>>> RejoinAsync(string to, Member lost, TimeSpan timeout, CancellationToken cancellation) =>
@@ -120,19 +120,11 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public Task<PeerResult<long>> RenewLeaseAsync(string to, long leaseId, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => handler.RenewLeaseAsync(leaseId, cancellation));
 
-    public Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string to, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+    public Task<PeerResult<EncodedLease>> GetLeaseAsync(string to, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => handler.GetLeaseAsync(request));
 
     public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
         Task.FromResult(PeerResult<bool>.Of(false));
-
-    public Task<PeerResult<ImmutableArray<Member>>> PromoteWithTokenAsync(
-        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
-        PromoteAsync(url, id, timeout, cancellation);
-
-    public async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
-        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
 
     private async Task<PeerResult<T>> AskAsync<T>(string to, Func<IPeerHandler, ValueTask<PeerResult<T>>> ask)
     {

@@ -74,7 +74,7 @@ internal sealed class LessorFixture : ILeaseProposer, IDisposable
 
     public void Advance(double seconds) => Time.Advance(TimeSpan.FromSeconds(seconds));
 
-    public ValueTask<bool> RevokeAsync(long leaseId)
+    public ValueTask<bool> RevokeExpiredAsync(long leaseId)
     {
         Proposed.Add(leaseId);
         if (Held is { } held)

@@ -8,7 +8,7 @@ internal sealed class NoProposals : ILeaseProposer
 {
     public static readonly NoProposals Instance = new();
 
-    public ValueTask<bool> RevokeAsync(long leaseId) => new(false);
+    public ValueTask<bool> RevokeExpiredAsync(long leaseId) => new(false);
 
     public ValueTask<bool> CheckpointAsync(LeaseCheckpointRequest request) => new(false);
 }

@@ -1,6 +1,7 @@
 using Netcd.Core.Membership;
 using Netcd.Core.Tests.Clusters;
 using Netcd.Protocol.Errors;
+using static Netcd.Protocol.Rpc.DowngradeRequest.Types;
 
 namespace Netcd.Core.Tests.Releases;
 
@@ -37,7 +38,7 @@ public sealed class DowngradeTests
         Reach(cluster, "3.7.0", "3.7.0");
         Assert.Equal(EtcdError.None, Enable(cluster, "3.6"));
         Reach(cluster, "3.6.0", "3.6.0");
-        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Leader!.Member!.Maintenance.CancelAsync().AsTask()));
+        Assert.Equal(EtcdError.None, cluster.Do(() => cluster.Leader!.Member!.Maintenance.EndDowngradeAsync().AsTask()));
         Reach(cluster, "3.7.0", "3.7.0");
     }
 
@@ -78,7 +79,7 @@ public sealed class DowngradeTests
         Assert.Contains("Restart it without --emulated-version if that flag is set; to move to 3.5, run `etcdctl downgrade enable 3.5`", member.StartError!.Message, StringComparison.Ordinal);
     }
 
-    private static EtcdError Enable(TestCluster cluster, string target) => cluster.Do(() => cluster.Leader!.Member!.Maintenance.EnableAsync(target).AsTask());
+    private static EtcdError Enable(TestCluster cluster, string target) => cluster.Do(() => cluster.Leader!.Member!.Maintenance.DowngradeAsync(DowngradeAction.Enable, target).AsTask());
 
     private static void Restart(TestCluster cluster, TestMember member)
     {

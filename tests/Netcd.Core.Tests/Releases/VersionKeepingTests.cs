@@ -4,6 +4,7 @@ using Netcd.Core.Tests.Clusters;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Membership;
+using static Netcd.Protocol.Rpc.DowngradeRequest.Types;
 
 namespace Netcd.Core.Tests.Releases;
 
@@ -70,7 +71,7 @@ public sealed class VersionKeepingTests
         cluster.Run(() => only.Member!.Storage.Current == EtcdRelease.V36.Line);
 
         cluster.Restart(only, only.Options with { Release = null, IgnoresV2Keys = false });
-        Assert.Equal(EtcdError.None, cluster.Do(async () => await only.Member!.Maintenance.EnableAsync("3.5")));
+        Assert.Equal(EtcdError.None, cluster.Do(async () => await only.Member!.Maintenance.DowngradeAsync(DowngradeAction.Enable, "3.5")));
         cluster.Run(() => only.Member!.Storage.Current == EtcdRelease.V35.Line);
         cluster.Restart(only, only.Options with { ServesV2 = true });
         Assert.False(only.Member!.V2.Get("/1/k", recursive: false).Failed);
@@ -83,12 +84,12 @@ public sealed class VersionKeepingTests
         TestMember only = cluster.Members[0];
         Assert.Equal(
             EtcdError.InvalidDowngradeTargetVersion,
-            cluster.Do(async () => await only.Member!.Maintenance.EnableAsync("3.4")));
+            cluster.Do(async () => await only.Member!.Maintenance.DowngradeAsync(DowngradeAction.Enable, "3.4")));
 
         cluster.ProposeUnchecked(
             InternalRequestKind.DowngradeInfoSet, new DowngradeInfoSetRequest { Enabled = true, Ver = "3.4.0" });
         cluster.Restart(only);
-        Assert.Equal(EtcdError.None, cluster.Do(async () => await only.Member!.Maintenance.CancelAsync()));
+        Assert.Equal(EtcdError.None, cluster.Do(async () => await only.Member!.Maintenance.EndDowngradeAsync()));
     }
 
     private static TestMember StartTwo(TestCluster cluster)

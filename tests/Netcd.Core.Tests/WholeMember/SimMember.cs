@@ -7,7 +7,6 @@ using Netcd.Core.Replication.Requests;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.Tests.Bootstrap;
 using Netcd.Core.Tests.World;
-using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.World;
@@ -119,16 +118,7 @@ internal sealed class SimMember
             txn.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(value) } });
         }
 
-        return await Propose(txn.ToByteArray());
-
-        ValueTask<ApplyResult> Propose(byte[] encoded)
-        {
-            Assert.True(TxnRequestView.TryParse(encoded, out TxnRequestView view));
-            using (view)
-            {
-                return Member.Kv.TxnAsync(view);
-            }
-        }
+        return await Member.Kv.TxnAsync(default, new(txn.ToByteArray()));
     }
 
     /// <summary>The value of a key as of now, null when there is none.</summary>

@@ -147,7 +147,7 @@ internal sealed class ScriptedFollower : IPeerHandler, IAsyncDisposable
 
     public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) => new(PeerResult<long>.Failed(EtcdError.LeaseNotFound));
 
-    public ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request) => new(PeerResult<LeaseTimeToLiveResponse>.Failed(EtcdError.LeaseNotFound));
+    public ValueTask<PeerResult<EncodedLease>> GetLeaseAsync(LeaseTimeToLiveRequest request) => new(PeerResult<EncodedLease>.Failed(EtcdError.LeaseNotFound));
 
     public async ValueTask DisposeAsync()
     {
@@ -179,9 +179,6 @@ internal sealed class ScriptedFollower : IPeerHandler, IAsyncDisposable
     }
 
     public FingerprintAnswer FingerprintFor(FingerprintQuestion question) => FingerprintAnswer.Unsupported;
-
-    public async ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request) =>
-        (await GetLeaseAsync(request)).Select(EncodedLease.Of);
 
     private Message Acknowledge(in Message message, in Message answer)
     {

@@ -1,5 +1,7 @@
 using System.Net;
 using Netcd.Client;
+using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Server.Hosting;
@@ -45,7 +47,8 @@ public sealed class RootPasswordTests : IDisposable
         await using (EtcdServer open = await OpenAsync(null))
         {
             await open.StartAsync(default);
-            await open.Member.Auth.AddUserAsync(new AuthUserAddRequest { Name = "root", Password = "old" }, default);
+            var user = new AuthUserAddRequest { Name = "root", Password = "old" };
+            await open.Member.Auth.ChangeAsync(default, InternalRequestKind.AuthUserAdd, user, default);
         }
 
         foreach (string password in (string[])["first", "second"])
@@ -53,7 +56,7 @@ public sealed class RootPasswordTests : IDisposable
             await using EtcdServer server = await OpenAsync(password);
             await server.StartAsync(default);
             var login = new AuthenticateRequest { Name = "root", Password = "first" };
-            Assert.NotEmpty((await server.Member.Auth.AuthenticateAsync(login)).Token);
+            Assert.Equal(EtcdError.None, (await server.Member.Auth.LogInAsync(login, default)).Error);
         }
     }
 

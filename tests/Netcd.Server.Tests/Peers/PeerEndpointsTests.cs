@@ -186,20 +186,20 @@ public class PeerEndpointsTests
         node.Member.Downgrade = PeerResult<bool>.Failed(EtcdError.Timeout);
         Assert.False((await node.Calls.IsDowngradeEnabledAsync(node.Url, limit, default)).IsAnswered);
 
-        Assert.Equal(EtcdError.MemberNotFound, (await node.Calls.PromoteAsync(node.Url, 12, limit, default)).Error);
+        Assert.Equal(EtcdError.MemberNotFound, (await node.Calls.PromoteAsync(node.Url, 12, null, limit, default)).Error);
         node.Member.Promotion = PeerResult<ImmutableArray<Member>>.Failed(EtcdError.MemberNotLearner);
-        Assert.Equal(EtcdError.MemberNotLearner, (await node.Calls.PromoteAsync(node.Url, 12, limit, default)).Error);
+        Assert.Equal(EtcdError.MemberNotLearner, (await node.Calls.PromoteAsync(node.Url, 12, null, limit, default)).Error);
         node.Member.Promotion = PeerResult<ImmutableArray<Member>>.Failed(EtcdError.LearnerNotReady);
-        Assert.Equal(EtcdError.LearnerNotReady, (await node.Calls.PromoteAsync(node.Url, 12, limit, default)).Error);
+        Assert.Equal(EtcdError.LearnerNotReady, (await node.Calls.PromoteAsync(node.Url, 12, null, limit, default)).Error);
         node.Member.Promotion = PeerResult<ImmutableArray<Member>>.Of(node.Member.Membership.Members);
-        Assert.Equal(2, (await node.Calls.PromoteAsync(node.Url, 12, limit, default)).Value.Length);
+        Assert.Equal(2, (await node.Calls.PromoteAsync(node.Url, 12, null, limit, default)).Value.Length);
 
         Assert.Equal(600, (await node.Calls.RenewLeaseAsync(node.Url, 1234567, limit, default)).Value);
         node.Member.Renewal = PeerResult<long>.Failed(EtcdError.LeaseNotFound);
         Assert.Equal(EtcdError.LeaseNotFound, (await node.Calls.RenewLeaseAsync(node.Url, 1234567, limit, default)).Error);
         Assert.Equal(EtcdError.LeaseNotFound, (await node.Calls.GetLeaseAsync(node.Url, new LeaseTimeToLiveRequest { ID = 5 }, limit, default)).Error);
         node.Member.Lease = PeerResult<LeaseTimeToLiveResponse>.Of(new LeaseTimeToLiveResponse { ID = 5, TTL = 9, GrantedTTL = 10 });
-        Assert.Equal(9, (await node.Calls.GetLeaseAsync(node.Url, new LeaseTimeToLiveRequest { ID = 5 }, limit, default)).Value!.TTL);
+        Assert.Equal(9, (await node.Calls.GetLeaseAsync(node.Url, new LeaseTimeToLiveRequest { ID = 5 }, limit, default)).Value!.Decode().TTL);
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Netcd.Core.Api;
 using Netcd.Core.Host;
+using Netcd.Core.Replication.Peers;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.State.Auth;
@@ -17,18 +18,51 @@ namespace Netcd.Simulation.Clients;
 /// </summary>
 internal static class Api
 {
+    /// <summary>The credentials of an operator.</summary>
+    public static readonly Credentials Root = Credentials(AuthCaller.Root);
+
     public static ValueTask<Answer> CallAsync(
-        EtcdMember member, string user, OperationKind kind, IMessage request, SimCall? call = null) => kind switch
+        EtcdMember member, string user, OperationKind kind, IMessage request, SimCall? call = null)
     {
-        OperationKind.Range or OperationKind.Put or OperationKind.Delete or OperationKind.Txn =>
-            ReceiveAsync(member, Credentials(user), request, call ?? new SimCall("")),
-        OperationKind.Compact => CompactAsync(member, user, (CompactionRequest)request),
-        OperationKind.Grant => GrantAsync(member, user, ((LeaseGrantRequest)request).Clone()),
-        OperationKind.Revoke => RevokeAsync(member, user, (LeaseRevokeRequest)request),
-        OperationKind.KeepAlive => KeepAliveAsync(member, ((LeaseKeepAliveRequest)request).ID),
-        OperationKind.TimeToLive => TimeToLiveAsync(member, user, (LeaseTimeToLiveRequest)request),
-        _ => DefragmentAsync(member),
+        Credentials credentials = Credentials(user);
+        call ??= new SimCall("");
+        return kind switch
+        {
+            OperationKind.Range or OperationKind.Put or OperationKind.Delete or OperationKind.Txn =>
+                ReceiveAsync(member, credentials, request, call),
+            OperationKind.Compact => KvAsync(member.Kv, credentials, request, call.Origin),
+            OperationKind.Grant =>
+                ReceiveAsync(member.Leases.GrantAsync(credentials, ((LeaseGrantRequest)request).Clone(), call.Origin)),
+            OperationKind.Revoke =>
+                ReceiveAsync(member.Leases.RevokeAsync(credentials, (LeaseRevokeRequest)request, call.Origin)),
+            OperationKind.KeepAlive => KeepAliveAsync(member, credentials, ((LeaseKeepAliveRequest)request).ID, call),
+            OperationKind.TimeToLive => ReceiveAsync(member.Leases.TimeToLiveAsync(
+                credentials, (LeaseTimeToLiveRequest)request, call.Origin, CancellationToken.None)),
+            _ => DefragmentAsync(member, credentials),
+        };
+    }
+
+    public static ValueTask<Answer> AuthAsync(
+        EtcdMember member, string user, InternalRequestKind kind, IMessage request) =>
+        ReceiveAsync(member.Auth.ChangeAsync(Credentials(user), kind, request, new SimCall("").Origin));
+
+    /// <summary>Makes a request as an operator, and returns only its error.</summary>
+    public static async Task<EtcdError> OperateAsync(EtcdMember member, IMessage request) => request switch
+    {
+        MemberAddRequest add => (await member.Members.AddAsync(Root, add)).Error,
+        MemberRemoveRequest remove => (await member.Members.RemoveAsync(Root, remove)).Error,
+        MemberUpdateRequest update => (await member.Members.UpdateAsync(Root, update)).Error,
+        MemberPromoteRequest promote => (await member.Members.PromoteAsync(Root, promote, default)).Error,
+        DowngradeRequest downgrade => (await member.Maintenance.DowngradeAsync(Root, downgrade)).Error,
+        _ => (await KvAsync(member.Kv, Root, request, new SimCall("").Origin)).Error,
     };
+
+    private static async ValueTask<Answer> ReceiveAsync(ValueTask<ApplyResult> call)
+    {
+        ApplyResult result = await call;
+        IMessage? response = result.Response is EncodedLease lease ? lease.Decode() : result.Response as IMessage;
+        return new Answer(result.Error, result.Revision, response);
+    }
 
     private static ValueTask<Answer> ReceiveAsync(
         EtcdMember member, Credentials user, IMessage request, SimCall call) =>
@@ -44,43 +78,22 @@ internal static class Api
             RangeRequest => From(await kv.RangeAsync(user, bytes, null, origin), RangeResponse.Parser),
             PutRequest => From(await kv.PutAsync(user, bytes, origin), PutResponse.Parser),
             DeleteRangeRequest => From(await kv.DeleteRangeAsync(user, bytes, origin), DeleteRangeResponse.Parser),
+            CompactionRequest => From(await kv.CompactAsync(user, bytes), CompactionResponse.Parser),
             _ => From(await kv.TxnAsync(user, bytes, null, origin), TxnResponse.Parser),
         };
     }
 
-    private static async ValueTask<Answer> CompactAsync(EtcdMember member, string user, CompactionRequest request) =>
-        From(await member.Kv.CompactAsync(request.ToByteArray(), Caller(member, user)), CompactionResponse.Parser);
-
-    private static async ValueTask<Answer> GrantAsync(EtcdMember member, string user, LeaseGrantRequest request)
+    private static async ValueTask<Answer> KeepAliveAsync(EtcdMember member, Credentials user, long lease, SimCall call)
     {
-        ApplyResult result = await member.Leases.GrantAsync(request, Caller(member, user));
-        return new Answer(result.Error, result.Revision, (IMessage?)result.Response);
-    }
-
-    private static async ValueTask<Answer> RevokeAsync(EtcdMember member, string user, LeaseRevokeRequest request)
-    {
-        ApplyResult result = await member.Leases.RevokeAsync(request, Caller(member, user));
-        return new Answer(result.Error, result.Revision);
-    }
-
-    private static async ValueTask<Answer> KeepAliveAsync(EtcdMember member, long lease)
-    {
-        (EtcdError error, long ttl) = await member.Leases.KeepAliveAsync(lease, CancellationToken.None);
+        (EtcdError error, long ttl) = await member.Leases.KeepAliveAsync(user, lease, call.Origin, CancellationToken.None);
         return new Answer(error, 0, new LeaseKeepAliveResponse { ID = lease, TTL = ttl });
     }
 
-    private static async ValueTask<Answer> TimeToLiveAsync(EtcdMember member, string user, LeaseTimeToLiveRequest query)
-    {
-        ApplyResult result = await member.Leases.TimeToLiveAsync(Credentials(user), query, CancellationToken.None);
-        return new Answer(result.Error, result.Revision, (IMessage?)result.Response);
-    }
-
-    private static async ValueTask<Answer> DefragmentAsync(EtcdMember member)
+    private static async ValueTask<Answer> DefragmentAsync(EtcdMember member, Credentials user)
     {
         try
         {
-            await member.Backend.DefragmentAsync();
-            return default;
+            return new Answer(await member.Maintenance.DefragmentAsync(user), 0);
         }
         catch (Exception e) when (e is OperationCanceledException or Storage.InvalidDatabaseException)
         {
@@ -89,20 +102,8 @@ internal static class Api
         }
     }
 
-    public static async ValueTask<Answer> AuthAsync(EtcdMember member, string user, InternalRequestKind kind, IMessage request)
-    {
-        ApplyResult result = await member.Auth.ProposeAsync(kind, request, Caller(member, user));
-        return new Answer(result.Error, result.Revision);
-    }
-
     /// <summary>As a client certificate would name it: no password is hashed, no token has to arrive.</summary>
     private static Credentials Credentials(string user) => new(Token: null, CommonName: user);
-
-    private static AuthCaller Caller(EtcdMember member, string user)
-    {
-        member.Auth.Identify(Credentials(user), out AuthCaller caller);
-        return caller;
-    }
 
     private static Answer From(ApplyResult result, MessageParser parser)
     {

@@ -1,6 +1,6 @@
+using Netcd.Core.Api;
 using Netcd.Core.State.Watch;
 using Netcd.Protocol.Codec;
-using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Cluster;
 
@@ -75,12 +75,25 @@ internal sealed class WatchSession : IWatchSession
 
     private async Task PumpAsync(IReadOnlyList<WatchCreateRequest> requests)
     {
-        using WatchStream stream = _machine.Member!.OpenWatchStream();
+        WatchApi watches = _machine.Member!.Watches;
+        WatchStream stream = watches.Open();
+        try
+        {
+            await PumpAsync(watches, stream, requests);
+        }
+        finally
+        {
+            watches.Close(stream);
+        }
+    }
+
+    private async Task PumpAsync(WatchApi watches, WatchStream stream, IReadOnlyList<WatchCreateRequest> requests)
+    {
         World.SimWorld process = _machine.Process!;
         _stream = stream;
         foreach (WatchCreateRequest request in requests)
         {
-            stream.Create(request, EtcdError.None);
+            await watches.CreateAsync(Api.Root, stream, request);
         }
 
         using var buffer = new PooledBuffer(4096);

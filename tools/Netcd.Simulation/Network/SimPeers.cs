@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Core.Membership;
 using Netcd.Core.Replication.Peers;
-using Netcd.Core.State.Membership;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Simulation.Cluster;
@@ -164,7 +163,7 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
             timeout,
             cancellation);
 
-    public Task<PeerResult<ImmutableArray<Core.State.Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
+    public Task<PeerResult<ImmutableArray<Core.State.Membership.Member>>> PromoteAsync(string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, h => h.PromoteAsync(id), timeout, cancellation);
 
     public Task<PeerResult<ImmutableArray<Core.State.Membership.Member>>> RejoinAsync(string url, Core.State.Membership.Member lost, TimeSpan timeout, CancellationToken cancellation) =>
@@ -173,7 +172,7 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, h => h.RenewLeaseAsync(leaseId, CancellationToken.None), timeout, cancellation);
 
-    public Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+    public Task<PeerResult<EncodedLease>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, h => h.GetLeaseAsync(request.Clone()), timeout, cancellation);
 
     /// <summary>Bytes of a peer have arrived.</summary>
@@ -209,14 +208,6 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
 
     public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
         Task.FromResult(PeerResult<bool>.Of(false));
-
-    public Task<PeerResult<ImmutableArray<Core.State.Membership.Member>>> PromoteWithTokenAsync(
-        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
-        PromoteAsync(url, id, timeout, cancellation);
-
-    public async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
-        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
 
     /// <summary>Asks for a stream until the other end takes it or says that this member was removed.</summary>
     private void Dial(ulong id)

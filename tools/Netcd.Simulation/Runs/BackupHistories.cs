@@ -8,6 +8,7 @@ using Netcd.Core.Host;
 using Netcd.Core.Host.Offline;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Verification;
 using Netcd.Storage.Disk.Memory;
@@ -89,7 +90,7 @@ internal sealed class BackupHistories
         if (_members.Count == 1)
         {
             SimMachine machine = _cluster.LayOut();
-            Call(_members, async leader => (await leader.Members.AddAsync([machine.PeerUrl], false, out _)).Error);
+            Call(_members, leader => Api.OperateAsync(leader, new MemberAddRequest { PeerURLs = { machine.PeerUrl } }));
             _members.Add(machine);
             Start(_members);
         }
@@ -102,7 +103,7 @@ internal sealed class BackupHistories
             AddRecorder();
             Write(_members);
             SimMachine old = _members[0];
-            Call([_members[1]], async member => (await member.Members.RemoveAsync(old.MemberId!.Value)).Error);
+            Call([_members[1]], member => Api.OperateAsync(member, new MemberRemoveRequest { ID = old.MemberId!.Value }));
             Retire(old);
             Write(_members);
         }
@@ -135,8 +136,8 @@ internal sealed class BackupHistories
         if (_random.Next(2) == 0)
         {
             _check.IsProvable &= isOutage;
-            Call(_members, static async member => (await member.Kv.CompactAsync(
-                new CompactionRequest { Revision = member.Store.CurrentRevision }.ToByteArray())).Error);
+            Call(_members, static member =>
+                Api.OperateAsync(member, new CompactionRequest { Revision = member.Store.CurrentRevision }));
         }
 
         (_cluster.BackupDisk.Capacity, _isRecording, _hadWrongDate) = (long.MaxValue, true, true);
@@ -281,8 +282,8 @@ internal sealed class BackupHistories
     {
         for (int count = _random.Next(1, 12); count > 0; count--)
         {
-            byte[] put = new PutRequest { Key = ByteString.CopyFromUtf8(_check.NextKey()) }.ToByteArray();
-            Call(machines, async member => (await member.Kv.PutAsync(put)).Error);
+            var put = new PutRequest { Key = ByteString.CopyFromUtf8(_check.NextKey()) };
+            Call(machines, member => Api.OperateAsync(member, put));
         }
 
         _check.Pass(2, _isRecording && _cluster.BackupDisk.Capacity > 0);

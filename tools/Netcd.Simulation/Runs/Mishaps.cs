@@ -7,6 +7,7 @@ using Netcd.Core.Host;
 using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
+using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Verification;
@@ -99,7 +100,7 @@ internal sealed class Mishaps
     {
         foreach (SimMachine victim in Pick(_random.Next(1, _cluster.Count)))
         {
-            Call(async leader => (await leader.Members.RemoveAsync(victim.MemberId ?? 0)).Error);
+            Call(leader => Api.OperateAsync(leader, new MemberRemoveRequest { ID = victim.MemberId ?? 0 }));
             Pass(8);
         }
     }
@@ -129,8 +130,8 @@ internal sealed class Mishaps
         // After the compaction, only the backup has this value.
         Put("overwritten", _check.NextKey());
         Put("overwritten", "");
-        Call(static async leader => (await leader.Kv.CompactAsync(
-            new CompactionRequest { Revision = leader.Store.CurrentRevision }.ToByteArray())).Error);
+        Call(static leader =>
+            Api.OperateAsync(leader, new CompactionRequest { Revision = leader.Store.CurrentRevision }));
         Pass(3);
         _check.CheckCopies();
         foreach (int years in (int[])[_random.Next(-3, 4), 3, 3, 0])
@@ -207,9 +208,8 @@ internal sealed class Mishaps
         return count;
     }
 
-    private bool Put(string key, string value) => Call(async leader => (await leader.Kv.PutAsync(
-        new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(value) }.ToByteArray()))
-        .Error);
+    private bool Put(string key, string value) => Call(leader => Api.OperateAsync(
+        leader, new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(value) }));
 
     private bool Call(Func<EtcdMember, Task<EtcdError>> call)
     {

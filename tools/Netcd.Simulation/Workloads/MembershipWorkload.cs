@@ -1,8 +1,11 @@
 using Netcd.Core.Host;
+using Netcd.Core.Replication.Requests;
 using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;
+using Member = Netcd.Core.State.Membership.Member;
 
 namespace Netcd.Simulation.Workloads;
 
@@ -138,7 +141,7 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
                 await AddAsync(isLearner: ChangesSettings || (learner is null && Random.Next(2) == 0));
                 break;
             case 1 when learner is not null:
-                await AskAsync(async m => (await m.Members.PromoteAsync(learner.Id, CancellationToken.None)).Error);
+                await AskAsync(m => Api.OperateAsync(m, new MemberPromoteRequest { ID = learner.Id }));
                 break;
             case 2 when voters > bounds.Min:
                 await RemoveAsync(view.Members[Random.Next(view.Members.Length)].Id);
@@ -160,9 +163,14 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
     private async Task AddAsync(bool isLearner)
     {
         SimMachine machine = Cluster.LayOut();
-        Member? added = null;
-        EtcdError? error =
-            await AskAsync(async m => (await m.Members.AddAsync([machine.PeerUrl], isLearner, out added)).Error);
+        MemberAddResponse? added = null;
+        EtcdError? error = await AskAsync(async member =>
+        {
+            var request = new MemberAddRequest { PeerURLs = { machine.PeerUrl }, IsLearner = isLearner };
+            ApplyResult result = await member.Members.AddAsync(Api.Root, request);
+            added = (MemberAddResponse?)result.Response;
+            return result.Error;
+        });
         if (error is null or EtcdError.Timeout or EtcdError.TimeoutConnectionLost or EtcdError.TimeoutLeaderFailure or EtcdError.Stopped)
         {
             _doubtful = machine;
@@ -175,16 +183,16 @@ internal sealed class MembershipWorkload(SimStage stage, SimClient client, (int 
         }
         else if (ChangesSettings)
         {
-            _added.Add(added!.Id);
+            _added.Add(added!.Member.ID);
         }
 
         machine.Start();
     }
 
-    private Task<EtcdError?> RemoveAsync(ulong id) => AskAsync(async m => (await m.Members.RemoveAsync(id)).Error);
+    private Task<EtcdError?> RemoveAsync(ulong id) => AskAsync(m => Api.OperateAsync(m, new MemberRemoveRequest { ID = id }));
 
     /// <returns>Null when the outcome is unknown.</returns>
-    private async Task<EtcdError?> AskAsync(Func<EtcdMember, ValueTask<EtcdError>> ask)
+    private async Task<EtcdError?> AskAsync(Func<EtcdMember, Task<EtcdError>> ask)
     {
         (CallStatus status, Answer answer) = await client.AskAsync(client.PickMachine(), async m => new Answer(await ask(m)));
         if (Cluster.Trace.IsOn)

@@ -1,11 +1,11 @@
-using Netcd.Core.Host;
 using Netcd.Core.Membership;
-using Netcd.Core.Runtime.Versions;
 using Netcd.Core.State.Membership;
-using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Clients;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Verification;
+using static Netcd.Protocol.Rpc.DowngradeRequest.Types;
+using DowngradeInfo = Netcd.Core.Runtime.Versions.DowngradeInfo;
 
 namespace Netcd.Simulation.Workloads;
 
@@ -51,7 +51,7 @@ internal sealed class ReleaseWorkload(SimStage stage, SimClient client)
 
         if (leader.Membership.View.Downgrade.Enabled)
         {
-            await AskAsync(static member => member.Maintenance.CancelAsync());
+            await AskAsync(DowngradeAction.Cancel);
             return true;
         }
 
@@ -85,11 +85,11 @@ internal sealed class ReleaseWorkload(SimStage stage, SimClient client)
         }
         else if (_goal.Line < cluster && !downgrade.Enabled)
         {
-            await AskAsync(member => member.Maintenance.EnableAsync(ClusterVersionRules.DowngradeTarget(cluster).MajorMinor));
+            await AskAsync(DowngradeAction.Enable, ClusterVersionRules.DowngradeTarget(cluster).MajorMinor);
         }
         else if (_goal.Line > cluster && downgrade.Enabled)
         {
-            await AskAsync(static member => member.Maintenance.CancelAsync());
+            await AskAsync(DowngradeAction.Cancel);
         }
         else if (machine.Member is { } member)
         {
@@ -118,7 +118,7 @@ internal sealed class ReleaseWorkload(SimStage stage, SimClient client)
                 _goal = EtcdRelease.All[Random.Next(EtcdRelease.All.Count)];
                 break;
             case 1:
-                await AskAsync(static member => member.Maintenance.CancelAsync());
+                await AskAsync(DowngradeAction.Cancel);
                 break;
             case 2 when cluster > EtcdRelease.V35.Line:
                 Restart(machine, EtcdRelease.All.Last(r => r.Line < cluster));
@@ -165,9 +165,10 @@ internal sealed class ReleaseWorkload(SimStage stage, SimClient client)
         }
     }
 
-    private async Task AskAsync(Func<EtcdMember, ValueTask<EtcdError>> ask)
+    private async Task AskAsync(DowngradeAction action, string version = "")
     {
-        (CallStatus status, Answer answer) = await client.AskAsync(client.PickMachine(), async member => new Answer(await ask(member)));
+        var request = new DowngradeRequest { Action = action, Version = version };
+        (CallStatus status, Answer answer) = await client.AskAsync(client.PickMachine(), async member => new Answer(await Api.OperateAsync(member, request)));
         Cluster.Trace.Line(client.Name, $"downgrade: {status} {answer.Error}");
     }
 }

@@ -52,7 +52,7 @@ internal sealed class StressMember : IDisposable
     public void Put(string key)
     {
         var request = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8("value") };
-        long revision = Finish(Member.Kv.PutAsync(request.ToByteArray()));
+        long revision = Finish(Member.Kv.PutAsync(default, new(request.ToByteArray()), origin: default));
         _round.Check(RevisionOf(key) == revision, "an acknowledged write is not visible");
     }
 
@@ -64,7 +64,8 @@ internal sealed class StressMember : IDisposable
 
     /// <summary>Compacts the history, and waits until it is removed from the database.</summary>
     public void Compact(long revision) =>
-        Finish(Member.Kv.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }.ToByteArray()));
+        Finish(Member.Kv.CompactAsync(
+            default, new(new CompactionRequest { Revision = revision, Physical = true }.ToByteArray())));
 
     public void Dispose()
     {

@@ -66,7 +66,7 @@ internal static class WatchScenario
 
         public CheckedWatch(Round round, StressMember member, long start)
         {
-            (_round, _stream, _next) = (round, member.Member.OpenWatchStream(), start);
+            (_round, _stream, _next) = (round, member.Member.Watches.Open(), start);
             ByteString all = ByteString.CopyFrom(0);
             _stream.Create(
                 new WatchCreateRequest { Key = all, RangeEnd = all, StartRevision = start, PrevKv = true },

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Google.Protobuf;
-using Netcd.Core.Api;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.Scheduling;
@@ -51,7 +50,7 @@ internal sealed class CoordinationClient(
     /// <summary>Runs a linearizable read.</summary>
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request)
     {
-        ApplyResult result = await kv.RangeAsync(credentials, Encode(request));
+        ApplyResult result = await kv.RangeAsync(credentials, Encode(request), started: null, origin: default);
         if (result.Response is RangeRest)
         {
             await DiskWait.LeaveServingThread();

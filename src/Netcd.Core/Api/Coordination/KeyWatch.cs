@@ -1,4 +1,3 @@
-using Netcd.Core.Api;
 using Netcd.Core.State.Watch;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;

@@ -47,7 +47,7 @@ internal sealed class RejoinHandler(ClusterApi cluster, RaftLoop raft, MemberOpt
                 "replacing a member that restarted without its data",
                 [("member-id", MemberIds.ToText(old.Id)), ("name", old.Name)]);
             _pending.Add(old.PeerUrls);
-            (error, _) = await cluster.RemoveAsync(old.Id);
+            (error, _) = await cluster.ProposeRemovalAsync(old.Id);
         }
 
         if (error == EtcdError.None && At(lost.PeerUrls) is null)
@@ -58,7 +58,7 @@ internal sealed class RejoinHandler(ClusterApi cluster, RaftLoop raft, MemberOpt
                 return Result.NoAnswer("no member has these peer URLs; add one with `etcdctl member add`");
             }
 
-            (error, _) = await cluster.AddAsync(lost.PeerUrls, isLearner: true, out _);
+            (error, _) = await cluster.ProposeAdditionAsync(lost.PeerUrls, isLearner: true, out _);
         }
 
         if (error == EtcdError.None)

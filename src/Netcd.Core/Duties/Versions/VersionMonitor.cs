@@ -83,7 +83,7 @@ internal sealed class VersionMonitor(
         if (ClusterVersionRules.IsDowngradeFinished(EtcdVersion.Parse(downgrade.TargetVersion), versions))
         {
             _log.Info("the cluster has been downgraded", [("cluster-version", downgrade.TargetVersion)]);
-            await downgrades.CancelAsync();
+            await downgrades.EndDowngradeAsync();
         }
     }
 

@@ -68,7 +68,7 @@ internal class AbsentPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<PeerHash>> GetHashKvAsync(string url, ulong clusterId, long revision, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<PeerHash>();
 
     /// <inheritdoc/>
-    public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<ImmutableArray<Member>>();
+    public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<ImmutableArray<Member>>();
 
     /// <inheritdoc/>
     public Task<PeerResult<ImmutableArray<Member>>> RejoinAsync(string url, Member lost, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<ImmutableArray<Member>>();
@@ -77,7 +77,7 @@ internal class AbsentPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<long>();
 
     /// <inheritdoc/>
-    public Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<LeaseTimeToLiveResponse>();
+    public Task<PeerResult<EncodedLease>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<EncodedLease>();
 
     public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
         Task.FromResult(PeerResult<bool>.Of(false));
@@ -85,14 +85,6 @@ internal class AbsentPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));
-
-    public Task<PeerResult<ImmutableArray<Member>>> PromoteWithTokenAsync(
-        string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
-        PromoteAsync(url, id, timeout, cancellation);
-
-    public async Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
-        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        (await GetLeaseAsync(url, request, timeout, cancellation)).Select(EncodedLease.Of);
 
     private static Task<PeerResult<T>> NoAnswer<T>() =>
         Task.FromResult(PeerResult<T>.NoAnswer("peers are not contacted during offline operations"));

@@ -34,11 +34,9 @@ internal interface IPeerCalls
     Task<PeerResult<PeerHash>> GetHashKvAsync(string url, ulong clusterId, long revision, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>POST /members/promote/ID, of the leader. Errors: member not found, not a learner, learner not ready.</summary>
+    /// <remarks>A leader that runs etcd checks the client's token again.</remarks>
     /// <returns>The members after the promotion.</returns>
-    Task<PeerResult<ImmutableArray<State.Membership.Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation);
-
-    /// <summary>Asks for a promotion with the client's token, which a leader that runs etcd checks again.</summary>
-    Task<PeerResult<ImmutableArray<State.Membership.Member>>> PromoteWithTokenAsync(
+    Task<PeerResult<ImmutableArray<State.Membership.Member>>> PromoteAsync(
         string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>POST /members/rejoin/ID: asks netcd to replace a member that has lost its data by a learner at the same peer URLs.</summary>
@@ -50,10 +48,7 @@ internal interface IPeerCalls
     Task<PeerResult<long>> RenewLeaseAsync(string url, long leaseId, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>POST /leases/internal, of the leader: what is left of a lease. Errors as for <see cref="RenewLeaseAsync"/>.</summary>
-    /// <returns>The answer without header.</returns>
-    Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation);
-
-    /// <summary>Does the same as <see cref="GetLeaseAsync"/>, but leaves the response encoded.</summary>
-    Task<PeerResult<EncodedLease>> GetEncodedLeaseAsync(
+    /// <returns>The encoded response without its header.</returns>
+    Task<PeerResult<EncodedLease>> GetLeaseAsync(
         string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation);
 }

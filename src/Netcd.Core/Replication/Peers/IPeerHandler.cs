@@ -87,8 +87,5 @@ internal interface IPeerHandler
     ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation);
 
     /// <summary>Answers <see cref="IPeerCalls.GetLeaseAsync"/>.</summary>
-    ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request);
-
-    /// <summary>Answers <see cref="IPeerCalls.GetEncodedLeaseAsync"/>.</summary>
-    ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request);
+    ValueTask<PeerResult<EncodedLease>> GetLeaseAsync(LeaseTimeToLiveRequest request);
 }

@@ -9,7 +9,7 @@ namespace Netcd.Core.State.Leases;
 internal interface ILeaseProposer
 {
     /// <summary>Proposes a revocation. The result is true if it was applied, and false if it failed.</summary>
-    ValueTask<bool> RevokeAsync(long leaseId);
+    ValueTask<bool> RevokeExpiredAsync(long leaseId);
 
     /// <summary>
     /// Proposes a checkpoint of remaining TTLs. The result is true if it was applied, and false if it failed.

@@ -169,7 +169,7 @@ internal sealed class LeaseClock : IDisposable
         try
         {
             int keys = _lessor.TryGet(id, out LeaseTimeToLive lease) ? _lessor.KeySize(id).Count : 0;
-            if (_lessor.IsPrimary && await _proposer.RevokeAsync(id))
+            if (_lessor.IsPrimary && await _proposer.RevokeExpiredAsync(id))
             {
                 _expired.Add();
                 if (keys > 0)

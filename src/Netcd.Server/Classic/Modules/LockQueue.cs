@@ -39,7 +39,7 @@ internal sealed class LockQueue(V2Api requests, string name)
         }
         else
         {
-            V2Result created = await requests.ProposeAsync(new V2Request { Method = V2Request.Post, Path = _path, Value = value.Length > 0 ? value : NoValue, Expiration = ExpirationOf(ttl) });
+            V2Result created = await requests.ProposeAsync(new V2Request { Method = V2Request.Post, Path = _path, Value = value.Length > 0 ? value : NoValue, Expiration = ExpirationOf(ttl) }, origin: default);
             if (created.Failed)
             {
                 return null;
@@ -59,7 +59,7 @@ internal sealed class LockQueue(V2Api requests, string name)
         {
             // A retry with the same value renews the entry when it wins, and must then keep it.
             await requests.ProposeAsync(
-                new V2Request { Method = V2Request.Delete, Path = PathOf(index), PrevIndex = written });
+                new V2Request { Method = V2Request.Delete, Path = PathOf(index), PrevIndex = written }, origin: default);
         }
 
         return null;
@@ -70,11 +70,11 @@ internal sealed class LockQueue(V2Api requests, string name)
 
     /// <summary>Gives an entry a new TTL.</summary>
     public ValueTask<V2Result> RenewAsync(ulong index, TimeSpan ttl) =>
-        requests.ProposeAsync(new V2Request { Method = V2Request.Put, Path = PathOf(index), PrevExist = true, Refresh = true, Expiration = ExpirationOf(ttl) });
+        requests.ProposeAsync(new V2Request { Method = V2Request.Put, Path = PathOf(index), PrevExist = true, Refresh = true, Expiration = ExpirationOf(ttl) }, origin: default);
 
     /// <summary>Removes an entry.</summary>
     public ValueTask<V2Result> ReleaseAsync(ulong index) =>
-        requests.ProposeAsync(new V2Request { Method = V2Request.Delete, Path = PathOf(index) });
+        requests.ProposeAsync(new V2Request { Method = V2Request.Delete, Path = PathOf(index) }, origin: default);
 
     /// <summary>The entry with a value, or null.</summary>
     public LockEntry? Find(string value)

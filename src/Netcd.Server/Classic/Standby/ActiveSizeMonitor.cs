@@ -37,7 +37,7 @@ internal sealed class ActiveSizeMonitor(ClusterApi cluster, V2Api v2, SizeConfig
         {
             if (wanted is not null)
             {
-                await v2.ProposeAsync(new V2Request { Method = V2Request.Put, Path = SizeConfig.Key, Value = wanted.ToJson(), PrevExist = false });
+                await v2.ProposeAsync(new V2Request { Method = V2Request.Put, Path = SizeConfig.Key, Value = wanted.ToJson(), PrevExist = false }, origin: default);
             }
 
             return;
@@ -68,7 +68,7 @@ internal sealed class ActiveSizeMonitor(ClusterApi cluster, V2Api v2, SizeConfig
 
     private async Task RemoveAsync(Member other, string reason)
     {
-        (EtcdError error, _) = await cluster.RemoveAsync(other.Id);
+        (EtcdError error, _) = await cluster.ProposeRemovalAsync(other.Id);
         log.Warn(error == EtcdError.None ? "removed a member" : "failed to remove a member", [("name", other.Name), ("peer-urls", other.PeerUrls), ("reason", reason), ("error", error == EtcdError.None ? "" : error.Message())]);
     }
 }

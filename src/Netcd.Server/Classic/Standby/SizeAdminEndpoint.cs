@@ -6,6 +6,7 @@ using Netcd.Rpc.Http;
 using Netcd.Server.Http;
 using Netcd.Server.Peers.Endpoints;
 using Netcd.Server.Standby;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Server.Classic.Standby;
 
@@ -70,7 +71,9 @@ internal sealed class SizeAdminEndpoint(ClusterApi cluster, V2Api v2) : IHttpHan
             return;
         }
 
-        V2Result set = await v2.ProposeAsync(new V2Request { Method = V2Request.Put, Path = SizeConfig.Key, Value = wanted.ToJson() });
+        V2Result set = await v2.ProposeAsync(
+            new V2Request { Method = V2Request.Put, Path = SizeConfig.Key, Value = wanted.ToJson() },
+            HttpCalls.OriginOf(exchange));
         await (set.Failed ? PlainResponses.Error(exchange, 500, set.Error.Cause) : Line(exchange, wanted.ToJson()));
     }
 
@@ -82,7 +85,7 @@ internal sealed class SizeAdminEndpoint(ClusterApi cluster, V2Api v2) : IHttpHan
             return;
         }
 
-        (EtcdError error, _) = await cluster.RemoveAsync(found.Id);
+        (EtcdError error, _) = await cluster.ProposeRemovalAsync(found.Id);
         await (error == EtcdError.None ? exchange.WriteAsync(200, PlainResponses.Text, "") : PlainResponses.Error(exchange, 500, error.Message()));
     }
 

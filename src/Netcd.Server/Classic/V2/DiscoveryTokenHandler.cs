@@ -4,6 +4,7 @@ using Netcd.Core.Api;
 using Netcd.Core.State.V2;
 using Netcd.Rpc.Http;
 using Netcd.Server.Http;
+using Netcd.Server.Uploads;
 
 namespace Netcd.Server.Classic.V2;
 
@@ -42,7 +43,9 @@ internal sealed class DiscoveryTokenHandler(V2Api v2, V2Access access) : IPathHa
             return;
         }
 
-        V2Result set = await v2.ProposeAsync(new V2Request { Method = V2Request.Put, Path = $"{V2Path.KeysPrefix}{key}/_config/size", Value = size });
+        V2Result set = await v2.ProposeAsync(
+            new V2Request { Method = V2Request.Put, Path = $"{V2Path.KeysPrefix}{key}/_config/size", Value = size },
+            HttpCalls.OriginOf(exchange));
         await (set.Failed
             ? V2Responses.Error(exchange, set.Error.WithoutPrefix(V2Path.KeysPrefix))
             : V2Responses.Text(exchange, $"{(exchange.IsTls ? "https" : "http")}://{exchange.RequestHeaders.Host}{KeysHandler.Prefix}{key}"));

@@ -45,7 +45,7 @@ internal sealed class MembersHandler(ClusterApi cluster, V2Access access) : IPat
             return;
         }
 
-        (EtcdError error, _) = await cluster.AddAsync(urls, isLearner: false, out Member? added);
+        (EtcdError error, _) = await cluster.ProposeAdditionAsync(urls, isLearner: false, out Member? added);
         if (error != EtcdError.None || added is null)
         {
             await Fail(exchange, error, 0);
@@ -74,11 +74,11 @@ internal sealed class MembersHandler(ClusterApi cluster, V2Access access) : IPat
         EtcdError error;
         if (exchange.Method == "DELETE")
         {
-            (error, _) = await cluster.RemoveAsync(id);
+            (error, _) = await cluster.ProposeRemovalAsync(id);
         }
         else if (await ReadUrlsAsync(exchange) is { } urls)
         {
-            (error, _) = await cluster.UpdateAsync(id, urls);
+            (error, _) = await cluster.ProposeUpdateAsync(id, urls);
         }
         else
         {

@@ -23,7 +23,7 @@ internal sealed class SpeedTest(V2Api requests) : IPathHandler
     {
         for (int i = 0; i < WritesOfEach && !gone.IsCancellationRequested; i++)
         {
-            V2Result result = await requests.ProposeAsync(new V2Request { Method = V2Request.Put, Path = V2Path.KeysPrefix + "/foo", Value = "bar" });
+            V2Result result = await requests.ProposeAsync(new V2Request { Method = V2Request.Put, Path = V2Path.KeysPrefix + "/foo", Value = "bar" }, origin: default);
             if (result.Failed)
             {
                 return result.Error.Cause;

@@ -76,10 +76,7 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
     }
 
     /// <inheritdoc/>
-    public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(string url, ulong id, TimeSpan timeout, CancellationToken cancellation) =>
-        ((IPeerCalls)this).PromoteWithTokenAsync(url, id, token: null, timeout, cancellation);
-
-    Task<PeerResult<ImmutableArray<Member>>> IPeerCalls.PromoteWithTokenAsync(
+    public Task<PeerResult<ImmutableArray<Member>>> PromoteAsync(
         string url, ulong id, string? token, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, string.Create(CultureInfo.InvariantCulture, $"{PromotePrefix}{id}"), HttpMethod.Post, null, timeout, cancellation, static answer => answer.Status switch
         {
@@ -114,12 +111,7 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
         });
 
     /// <inheritdoc/>
-    public async Task<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(
-        string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        (await ((IPeerCalls)this).GetEncodedLeaseAsync(url, request, timeout, cancellation))
-        .Select(static lease => lease.Decode());
-
-    Task<PeerResult<EncodedLease>> IPeerCalls.GetEncodedLeaseAsync(
+    public Task<PeerResult<EncodedLease>> GetLeaseAsync(
         string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, "/leases/internal", HttpMethod.Post, Message(LeaseInternal.Write(request)), timeout, cancellation, answer =>
         {

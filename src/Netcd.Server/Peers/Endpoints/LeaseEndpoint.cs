@@ -83,7 +83,7 @@ internal sealed class LeaseEndpoint(HttpPeerTransport transport) : IHttpHandler
             return;
         }
 
-        PeerResult<EncodedLease> result = await transport.Handler!.GetEncodedLeaseAsync(request);
+        PeerResult<EncodedLease> result = await transport.Handler!.GetLeaseAsync(request);
         if (result.Succeeded)
         {
             await SendAsync(exchange, result.Value!);

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Netcd.Core.Api;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.State.Auth;
@@ -50,35 +51,37 @@ internal static class RootAccount
 
     private static async Task<EtcdError> TryEnableAsync(AuthApi auth, string password)
     {
-        AuthCaller anonymous = default;
         var user = new AuthUserAddRequest { Name = AuthCaller.Root, Password = password };
         if (auth.View.Find(AuthCaller.Root) is { HasNoPassword: true })
         {
             // A password has no effect on such a user. If the deletion fails, the next attempt repeats it.
             var delete = new AuthUserDeleteRequest { Name = AuthCaller.Root };
-            if ((await auth.ProposeAsync(InternalRequestKind.AuthUserDelete, delete, anonymous)).Error
+            if ((await ChangeAsync(InternalRequestKind.AuthUserDelete, delete)).Error
                 is not EtcdError.None and var error)
             {
                 return error;
             }
         }
 
-        ApplyResult result = await auth.AddUserAsync(user, anonymous);
+        ApplyResult result = await ChangeAsync(InternalRequestKind.AuthUserAdd, user);
         if (result.Error == EtcdError.UserExists)
         {
             // Any client could have created this user while authentication was off.
             var change = new AuthUserChangePasswordRequest { Name = AuthCaller.Root, Password = password };
-            result = await auth.ChangePasswordAsync(change, anonymous);
+            result = await ChangeAsync(InternalRequestKind.AuthUserChangePassword, change);
         }
 
         if (result.Error == EtcdError.None)
         {
             var grant = new AuthUserGrantRoleRequest { User = AuthCaller.Root, Role = AuthCaller.Root };
-            result = await auth.ProposeAsync(InternalRequestKind.AuthUserGrantRole, grant, anonymous);
+            result = await ChangeAsync(InternalRequestKind.AuthUserGrantRole, grant);
         }
 
         return result.Error != EtcdError.None
             ? result.Error
-            : (await auth.ProposeAsync(InternalRequestKind.AuthEnable, new AuthEnableRequest(), anonymous)).Error;
+            : (await ChangeAsync(InternalRequestKind.AuthEnable, new AuthEnableRequest())).Error;
+
+        ValueTask<ApplyResult> ChangeAsync(InternalRequestKind kind, IMessage request) =>
+            auth.ChangeAsync(credentials: default, kind, request, origin: default);
     }
 }

@@ -108,7 +108,8 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
 
     public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) => new(Renewal);
 
-    public ValueTask<PeerResult<LeaseTimeToLiveResponse>> GetLeaseAsync(LeaseTimeToLiveRequest request) => new(Lease);
+    public ValueTask<PeerResult<EncodedLease>> GetLeaseAsync(LeaseTimeToLiveRequest request) =>
+        new(Lease.Select(EncodedLease.Of));
 
     public void OnV2DirectoryUpdates(ulong from, bool isSupported)
     {
@@ -123,7 +124,4 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
     }
 
     public FingerprintAnswer FingerprintFor(FingerprintQuestion question) => FingerprintAnswer.Unsupported;
-
-    public async ValueTask<PeerResult<EncodedLease>> GetEncodedLeaseAsync(LeaseTimeToLiveRequest request) =>
-        (await GetLeaseAsync(request)).Select(EncodedLease.Of);
 }

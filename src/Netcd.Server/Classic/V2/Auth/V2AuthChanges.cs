@@ -150,7 +150,7 @@ internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)
             return failure;
         }
 
-        return await requests.ProposeAsync(new V2Request { Method = V2Request.Put, Path = path, Value = json, PrevExist = exists });
+        return await requests.ProposeAsync(new V2Request { Method = V2Request.Put, Path = path, Value = json, PrevExist = exists }, origin: default);
     }
 
     private async ValueTask<V2Result> DeleteAsync(string path)
@@ -160,7 +160,7 @@ internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)
             return failure;
         }
 
-        return await requests.ProposeAsync(new V2Request { Method = V2Request.Delete, Path = path });
+        return await requests.ProposeAsync(new V2Request { Method = V2Request.Delete, Path = path }, origin: default);
     }
 
     // In etcd's order: every one of these writes takes an index that clients can see.
@@ -170,7 +170,7 @@ internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)
         foreach (string path in (string[])[V2AuthRecords.Prefix, V2AuthRecords.Prefix + "/users/", V2AuthRecords.Prefix + "/roles/", V2AuthRecords.Prefix + "/enabled"])
         {
             bool isFile = path.EndsWith("/enabled", StringComparison.Ordinal);
-            made = await requests.ProposeAsync(new V2Request { Method = V2Request.Put, Path = path, Directory = !isFile, Value = isFile ? "false" : "", PrevExist = false });
+            made = await requests.ProposeAsync(new V2Request { Method = V2Request.Put, Path = path, Directory = !isFile, Value = isFile ? "false" : "", PrevExist = false }, origin: default);
             if (made.Failed && made.Error.Code != V2ErrorCode.NodeExists)
             {
                 return made;
