@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
-      # The analyzers also check that the released public API is unchanged.
+      # The analyzers also check that the lists of the public API match the code.
       - run: dotnet build -p:RunAnalyzers=true
       - run: dotnet test --no-build
 

@@ -35,7 +35,7 @@ public class WatchBenchmarks : IWatchHeaderSource
     public void Open()
     {
         _pair = new KeyValue { Key = ByteString.CopyFrom(Key), CreateRevision = 7, ModRevision = 123456, Version = 9, Value = ByteString.CopyFrom(new byte[256]) }.ToByteArray();
-        _hub = new WatchHub(new StillWorld(), new NoHistory(), this, new WatchOptions(), new MetricRegistry(), NullLog.Instance, static e => throw e);
+        _hub = new WatchHub(new StillWorld(), new NoHistory(), this, new WatchOptions { CancelsOnDamage = static () => false }, new MetricRegistry(), NullLog.Instance, static e => throw e);
         _streams = [.. Enumerable.Range(0, (Watchers + WatchersPerStream - 1) / WatchersPerStream).Select(_ => _hub.OpenStream())];
         for (int w = 0; w < Watchers; w++)
         {

@@ -1,11 +1,28 @@
-using System.Text.RegularExpressions;
 using Mono.Cecil;
 
 namespace Netcd.Tidy.Tests;
 
 /// <summary>Arrows between namespaces point one way: who knows a part knows what lies below it, never above.</summary>
-public sealed partial class LayerTests
+public sealed class LayerTests
 {
+    private const string Core = "Netcd.Core";
+    private const string Server = "Netcd.Server";
+
+    /// <summary>The directories of each layer, beginning with the lowest layer.</summary>
+    private static readonly Dictionary<string, string[]> Layers = new()
+    {
+        [Core] = ["Runtime", "State", "Replication", "Bootstrap", "Api", "Duties", "Host"],
+        [Server] =
+        [
+            "World Options",
+            "Audit Calls Discovery Events Http Jwt Lifecycle Limits Listeners Logging Metrics Statistics Tls Tracing "
+                + "Uploads",
+            "Peers",
+            "Grpc Refusals Gateway Classic Health Sharing WebConsole",
+            "Startup Preflight Kubernetes",
+        ],
+    };
+
     /// <summary>
     /// The entrances of the client library and of hosting. Programs are written against their names, and against the names of the small types beside
     /// them that everything below uses too, so their namespaces cannot be told apart any more. What applications need of the client is in one namespace.
@@ -18,12 +35,12 @@ public sealed partial class LayerTests
 
     /// <summary>
     /// In these libraries, directories only group files. Raft is one state machine in one namespace, and the client's
-    /// released entry points share their directory with the small types that all of its parts use.
+    /// entry points share their directory with the small types that all of its parts use.
     /// </summary>
     private static readonly string[] SingleUnitProjects = ["Netcd.Raft", "Netcd.Client"];
 
     private static IEnumerable<TypeDefinition> Checked =>
-        Product.Types.Where(static type => !Entrances.Contains(type.FullName) && !IsFormerName(type));
+        Product.Types.Where(static type => !Entrances.Contains(type.FullName));
 
     [Fact]
     public void Namespaces_do_not_use_each_other_in_circles()
@@ -38,33 +55,54 @@ public sealed partial class LayerTests
     [Fact]
     public void Directories_have_no_dependency_cycles()
     {
-        var directories = new Dictionary<string, string>();
-        foreach (string path in Product.Sources("src"))
-        {
-            string[] parts = Path.GetRelativePath(Path.Join(Product.Root, "src"), path).Split('/', '\\');
-            string text = SingleUnitProjects.Contains(parts[0]) ? "" : File.ReadAllText(path);
-            string space = NamespaceDeclaration().Match(text).Groups[1].Value;
-            foreach (Match type in TypeDeclaration().Matches(text))
-            {
-                directories[$"{space}.{type.Groups[1]}"] = string.Join('/', parts[..^1].Take(2));
-            }
-        }
-
-        string? DirectoryOf(TypeReference type) => directories.GetValueOrDefault(type.FullName.Split('`')[0]);
-        string[] cycles = DependencyGraph.Cycles(Product.Types.Where(static type => !IsFormerName(type)), DirectoryOf);
+        static string? DirectoryOf(TypeReference type) =>
+            SourceType.Of(type) is { } source && !SingleUnitProjects.Contains(source.Project)
+                ? string.Join('/', [source.Project, .. source.Directories.Take(source.Project == Core ? 2 : 1)])
+                : null;
+        string[] cycles = DependencyGraph.Cycles(Product.Types, DirectoryOf);
 
         Assert.Contains(Product.Types, type => DirectoryOf(type) == "Netcd.Core/Runtime/Versions");
         Assert.True(cycles.Length == 0, "These directories depend on each other:\n" + string.Join('\n', cycles));
     }
 
-    [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
-    private static partial Regex NamespaceDeclaration();
+    [Theory]
+    [InlineData(Core)]
+    [InlineData(Server)]
+    public void Layers_use_only_the_layers_below_them(string project)
+    {
+        IEnumerable<string> upward =
+            from type in Product.Types
+            where SourceType.Of(type)?.Project == project
+            from used in Product.References(type).Select(Product.Outermost).Distinct()
+            where SourceType.Of(used)?.Project == project && LayerOf(used) > LayerOf(type)
+            select $"{type.FullName} uses {used.FullName}";
 
-    [GeneratedRegex(
-        @"^(?:public|internal) (?:\w+ )*?(?:class|struct|interface|enum|record(?: struct)?) (\w+)", RegexOptions.Multiline)]
-    private static partial Regex TypeDeclaration();
+        Assert.Equal("", string.Join('\n', upward));
 
-    /// <summary>An obsolete wrapper has to stay in the namespace that it was released in.</summary>
-    private static bool IsFormerName(TypeDefinition type) =>
-        type.CustomAttributes.Any(static a => a.AttributeType.Name == nameof(ObsoleteAttribute)) && !type.IsValueType;
+        int LayerOf(TypeReference type) =>
+            Array.FindIndex(Layers[project], layer => layer.Split(' ').Contains(SourceType.Of(type)!.Directories[0]));
+    }
+
+    [Theory]
+    [InlineData(Core)]
+    [InlineData(Server)]
+    public void Every_directory_belongs_to_a_layer(string project) => Assert.Equal(
+        Layers[project].SelectMany(static layer => layer.Split(' ')).Order(),
+        SourceType.All.Where(type => type.Project == project)
+            .Select(static type => type.Directories.FirstOrDefault("")).Distinct().Order());
+
+    /// <summary>A public type keeps the namespace that the manual shows, and all of Raft is in that of its API.</summary>
+    [Fact]
+    public void Namespace_of_an_internal_type_follows_its_directory()
+    {
+        IEnumerable<string> misplaced = SourceType.All
+            .Where(static type => !type.IsPublic && type.Project != "Netcd.Raft")
+            .Where(static type => type.Namespace != string.Join('.', [RootOf(type.Project), .. type.Directories]))
+            .Select(static type => type.FullName);
+
+        Assert.Equal("", string.Join(", ", misplaced));
+
+        static string RootOf(string project) =>
+            project == "Netcd.Rpc.Server" ? "Netcd.Rpc" : project.StartsWith('e') ? "Netcd.E" + project[1..] : project;
+    }
 }

@@ -2,6 +2,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Proposals;
 using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.State.Auth;
 using Netcd.Core.State.Auth.Passwords;
@@ -63,7 +64,10 @@ internal sealed class AuthApi
     }
 
     /// <inheritdoc cref="RequestScheduler.Logins"/>
-    internal ResourcePool? Logins { get; init; }
+    public required ResourcePool Logins { get; init; }
+
+    /// <summary>Says whether a login must skip the Raft log.</summary>
+    public required MemberFitness Fitness { private get; init; }
 
     /// <summary>Raised on the apply loop after users, roles or permissions have changed.</summary>
     public event Action? Changed
@@ -262,7 +266,7 @@ internal sealed class AuthApi
         };
     }
 
-    private bool LogsInLocally => _raft.Service.LogsInLocally;
+    private bool LogsInLocally => Fitness.Service.LogsInLocally;
 
     private bool StoresHashes => _membership.View.ClusterVersion is { } version && version >= FirstWithHashes;
 
@@ -303,8 +307,7 @@ internal sealed class AuthApi
     /// <returns><see cref="EtcdError.AuthFailed"/> for a mismatch. Any other error means it was not compared.</returns>
     internal async Task<EtcdError> VerifyAsync(string password, ReadOnlyMemory<byte> hash, RequestOrigin origin)
     {
-        using ResourcePool.Reservation? thread =
-            Logins is null ? null : await Logins.ReserveAsync(origin, origin.FlowOf(), 1);
+        using ResourcePool.Reservation thread = await Logins.ReserveAsync(origin, origin.FlowOf(), 1);
         return thread is { Error: not EtcdError.None } ? thread.Error
             : await _hashing.VerifyAsync(password, hash) switch
             {

@@ -5,7 +5,6 @@ using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.Replication.Proposals;
 using Netcd.Core.Replication.Requests;
-using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.State.Auth;
 using Netcd.Core.State.Membership;
 using Netcd.Protocol.Errors;
@@ -46,12 +45,6 @@ internal sealed class ClusterApi(
 
     /// <summary>Whether the leader was lost less than an election timeout ago and has no successor yet.</summary>
     public bool IsBetweenLeaders => raft.IsBetweenLeaders;
-
-    /// <summary>Tells whether this member's disk has stalled.</summary>
-    public DiskStallMonitor Disk => raft.Disk;
-
-    /// <inheritdoc cref="RaftLoop.Service"/>
-    internal ClientService Service => raft.Service;
 
     /// <inheritdoc cref="RaftLoop.Search"/>
     internal LeaderSearch Search => raft.Search;

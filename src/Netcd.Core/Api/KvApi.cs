@@ -29,7 +29,7 @@ internal sealed partial class KvApi
 
     private readonly AuthApi _auth;
     private readonly Proposer _proposer;
-    private readonly RequestScheduler? _scheduler;
+    private readonly RequestScheduler _scheduler;
     private readonly WriteAdmission _writes;
     private readonly RaftLoop _raft;
     private readonly ClusterMembership _membership;
@@ -39,7 +39,7 @@ internal sealed partial class KvApi
 
     internal KvApi(
         AuthApi auth, Proposer proposer, RaftLoop raft, ClusterMembership membership, MvccStore store, Lessor lessor,
-        int maxTxnOps, int maxRequestBytes, RequestScheduler? scheduler = null)
+        int maxTxnOps, int maxRequestBytes, RequestScheduler scheduler)
     {
         _scheduler = scheduler;
         Quotas = new QuotaCheck(store, auth, lessor, raft, membership, scheduler);
@@ -63,7 +63,7 @@ internal sealed partial class KvApi
     /// <summary>
     /// Limits the number of concurrent large ranges, to leave CPU time for other requests. Null means no limit.
     /// </summary>
-    internal SemaphoreSlim? Scans { get; init; }
+    public required SemaphoreSlim? Scans { get; init; }
 
     /// <summary>The error for a request that needs a damaged database page.</summary>
     internal EtcdError DamageError => DatabaseRules.DamageError(_membership);

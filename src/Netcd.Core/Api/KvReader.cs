@@ -23,7 +23,7 @@ namespace Netcd.Core.Api;
 /// </summary>
 internal sealed class KvReader(
     AuthApi auth, MvccStore store, Lessor lessor, ClusterMembership membership, RequestDurations durations,
-    RequestScheduler? scheduler)
+    RequestScheduler scheduler)
 {
     // Most single keys fit without growing the buffer. Their response then also needs an array of another size, which
     // matters because the shared pool gives a thread only one array of each size without taking a lock.
@@ -37,7 +37,7 @@ internal sealed class KvReader(
         new(Math.Clamp(DiskWait.Threads?.MaxSubstitutes / 2 ?? MaxDiskReads, 1, MaxDiskReads));
 
     /// <summary>A larger response is streamed to the client instead of being buffered whole.</summary>
-    public int LargeBody => scheduler?.InlineResponseBytes ?? (64 << 10);
+    public int LargeBody => scheduler.InlineResponseBytes;
 
     private ApplyResult Damaged => ApplyResult.Failed(DatabaseRules.DamageError(membership));
 
@@ -70,11 +70,11 @@ internal sealed class KvReader(
         {
             EtcdError error = await barrier;
             ResourcePool.Reservation? memory = null;
-            bool isSliced = error == EtcdError.None && cost.IsHeavy && scheduler is not null;
+            bool isSliced = error == EtcdError.None && cost.IsHeavy;
             Flow flow = isSliced ? origin.FlowOf(RequestCost.FirstKey(bytes.Span, isTxn)) : default;
             if (isSliced && cost.Memory > 0)
             {
-                memory = await scheduler!.Responses.ReserveAsync(origin, flow, cost.Memory, bytes.Span.Length);
+                memory = await scheduler.Responses.ReserveAsync(origin, flow, cost.Memory, bytes.Span.Length);
                 error = memory.Error;
             }
             else if (!isSliced)
@@ -88,7 +88,7 @@ internal sealed class KvReader(
             {
                 if (isSliced && error == EtcdError.None)
                 {
-                    error = await scheduler!.Work.WaitAsync(origin, flow, requestBytes: bytes.Span.Length);
+                    error = await scheduler.Work.WaitAsync(origin, flow, requestBytes: bytes.Span.Length);
                 }
 
                 ApplyResult result = !isSliced || error != EtcdError.None
@@ -235,7 +235,7 @@ internal sealed class KvReader(
         }
 
         using var scan = RangeScan.Start(store, range);
-        error = await scheduler!.Work.RunInSlicesAsync(origin, flow, scan.Continue);
+        error = await scheduler.Work.RunInSlicesAsync(origin, flow, scan.Continue);
         RangeRequestView.TryParse(bytes.Span, out RangeRequestView scanned);
         ApplyResult result = error == EtcdError.None ? Range(scanned, caller, scan) : ApplyResult.Failed(error);
         return result.Response is RangeRest rest ? await PrepareAsync(result, rest, origin, flow) : result;
@@ -248,7 +248,7 @@ internal sealed class KvReader(
         EtcdError error = Authorize(txn, credentials, out AuthCaller caller);
         using SlicedTxnRead? read = error == EtcdError.None ? new(store, txn, InlineBytesOf(origin)) : null;
         txn.Dispose();
-        error = read is null ? error : await scheduler!.Work.RunInSlicesAsync(origin, flow, read.Continue);
+        error = read is null ? error : await scheduler.Work.RunInSlicesAsync(origin, flow, read.Continue);
         return error == EtcdError.None ? ResultOf(read!.TakeResult(), caller) : ApplyResult.Failed(error);
     }
 
@@ -258,7 +258,7 @@ internal sealed class KvReader(
         ApplyResult result = default;
         try
         {
-            EtcdError error = await scheduler!.Work.RunInSlicesAsync(origin, flow, rest.ContinuePreparing);
+            EtcdError error = await scheduler.Work.RunInSlicesAsync(origin, flow, rest.ContinuePreparing);
             if (error != EtcdError.None)
             {
                 return ApplyResult.Failed(error);

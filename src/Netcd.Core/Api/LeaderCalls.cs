@@ -24,7 +24,7 @@ internal sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, T
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
     /// <inheritdoc cref="RequestScheduler.Forwards"/>
-    internal ResourcePool? Turns { get; init; }
+    public required ResourcePool Turns { get; init; }
 
     /// <summary>The leader, and the member that relays to it if the direct link is broken.</summary>
     private (ulong Leader, ulong Relay) Path => (raft.View.Leader, raft.LeaderRelay);
@@ -72,7 +72,7 @@ internal sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, T
         while (true)
         {
             using ResourcePool.Reservation? turn =
-                isIdempotent && Turns is not null && raft.View is { IsLeader: false, Leader: not RaftId.None }
+                isIdempotent && raft.View is { IsLeader: false, Leader: not RaftId.None }
                     ? await Turns.ReserveAsync(origin, origin.FlowOf(), 1)
                     : null;
             RaftView view = raft.View;

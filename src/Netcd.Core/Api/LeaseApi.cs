@@ -58,8 +58,8 @@ internal sealed class LeaseApi : ILeaseProposer
     /// </summary>
     public bool RenewsKnownAtOnce { get; init; }
 
-    /// <summary>Admits the grants of clients, or null to admit all.</summary>
-    internal WriteAdmission? Writes { get; init; }
+    /// <summary>Admits the grants of clients.</summary>
+    public required WriteAdmission Writes { get; init; }
 
     /// <summary>Whether a renewal is waiting at this leader, which also delays the others on its stream.</summary>
     internal bool HasWaitingRenewal => Volatile.Read(ref _waitingRenewals) > 0;
@@ -81,8 +81,7 @@ internal sealed class LeaseApi : ILeaseProposer
         }
 
         byte[] grant = FinalTtl.Encode(request, Lessor.Options.MinTtlSeconds);
-        return Writes?.GrantAsync(request.ID, grant, caller, origin)
-            ?? _proposer.ProposeAsync(InternalRequestKind.LeaseGrant, grant, caller);
+        return Writes.GrantAsync(request.ID, grant, caller, origin);
     }
 
     /// <summary>Revokes a lease and deletes its keys.</summary>

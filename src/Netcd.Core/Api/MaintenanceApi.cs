@@ -7,6 +7,7 @@ using Netcd.Core.Replication.Peers;
 using Netcd.Core.Replication.Proposals;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.State.Alarms;
 using Netcd.Core.State.Auth;
 using Netcd.Core.State.Backend;
@@ -28,6 +29,9 @@ internal sealed class MaintenanceApi(
 {
     private static readonly byte[] OneKey = new RangeRequest { Key = ByteString.CopyFrom(0), Limit = 1, KeysOnly = true }.ToByteArray();
 
+    /// <summary>Provides the errors that the status reports.</summary>
+    public required MemberFitness Fitness { private get; init; }
+
     /// <summary>The active alarms of all members.</summary>
     public ImmutableArray<AlarmRecord> Alarms => alarms.Get(AlarmType.None);
 
@@ -43,17 +47,6 @@ internal sealed class MaintenanceApi(
 
     /// <summary>The maximum size of the database in bytes, or a negative value if there is no limit.</summary>
     public long QuotaBytes => quota.LimitBytes;
-
-    /// <summary>A sentence that says that this member's data is damaged or lost, or null if neither is known.</summary>
-    public string? Damage =>
-        raft.State.Rules.Problem ?? (backend.Damage.IsFound ? "the database is damaged; see the member's log" : null);
-
-    /// <summary>A sentence that says that other members disagree with this member's keys, or null.</summary>
-    internal string? Divergence =>
-        raft.State.Rules.KeepsOwnData ? MemberRefusals.Divergent
-        : raft.IsDivergent(membership.LocalId)
-            ? "this member has different keys than other members; run `etcdctl doctor`"
-        : null;
 
     /// <summary>Raised with true when defragmentation begins, and with false when it ends.</summary>
     public event Action<bool>? Defragmenting;
@@ -110,12 +103,12 @@ internal sealed class MaintenanceApi(
             response.Errors.Add(EtcdError.NoLeader.Message());
         }
 
-        if (Damage is { } damage)
+        if (Fitness.Damage is { } damage)
         {
             response.Errors.Add(damage);
         }
 
-        if (Divergence is { } divergence)
+        if (Fitness.Divergence is { } divergence)
         {
             response.Errors.Add(divergence);
         }
@@ -191,7 +184,7 @@ internal sealed class MaintenanceApi(
     }
 
     /// <summary>Returns whether the cluster can have members of netcd 0.4.</summary>
-    internal Func<bool> HasLegacyRules { get; init; } = static () => false;
+    public required Func<bool> HasLegacyRules { get; init; }
 
     /// <summary>Computes the hash of the key-value history up to a revision.</summary>
     /// <returns>A result whose response is a <see cref="HashKVResponse"/>.</returns>
@@ -291,7 +284,7 @@ internal sealed class MaintenanceApi(
         }
         catch (Storage.InvalidDatabaseException)
         {
-            // The member is alive, and Damage reports the rest.
+            // The member is alive, and its fitness reports the rest.
             return EtcdError.None;
         }
     }

@@ -19,7 +19,7 @@ namespace Netcd.Core.Api;
 /// <summary>Checks writes against the quotas of their prefixes and users. Thread-safe.</summary>
 internal sealed class QuotaCheck(
     MvccStore store, AuthApi auth, Lessor lessor, RaftLoop raft, ClusterMembership membership,
-    RequestScheduler? scheduler) : IRevisionObserver
+    RequestScheduler scheduler) : IRevisionObserver
 {
     /// <summary>A put up to this size reserves nothing while there is room, which keeps it cheap.</summary>
     private const int SmallPutBytes = 4 << 10;
@@ -247,7 +247,7 @@ internal sealed class QuotaCheck(
             QuotaAccount queue = demand.Accounts.Keys.First();
             try
             {
-                bool isCrowded = queue.AddWaiting(memory) - memory > scheduler!.World.BytesOf(MemoryPlan.Queues);
+                bool isCrowded = queue.AddWaiting(memory) - memory > scheduler.World.BytesOf(MemoryPlan.Queues);
                 EtcdError error = isCrowded ? EtcdError.TooManyRequests : await raft.Reads.WaitAsync();
                 await DiskWait.LeaveServingThread();
 
@@ -302,7 +302,7 @@ internal sealed class QuotaCheck(
     {
         try
         {
-            EtcdError error = await account.RefreshAsync(scheduler!.Work);
+            EtcdError error = await account.RefreshAsync(scheduler.Work);
             return error != EtcdError.None ? ApplyResult.Failed(error)
                 : account.Reserve(growth, isDeletion) is { } limit ? Refused(account, limit)
                 : null;

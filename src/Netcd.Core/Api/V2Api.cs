@@ -45,8 +45,8 @@ internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clu
     /// <summary>The index of the last command, as v1 clients see it.</summary>
     public ulong V1Index => Store.V1.IndexAt(membership.View.Joined);
 
-    /// <summary>Gives the writes of clients their turns, or is null if they never wait.</summary>
-    internal WriteAdmission? Writes { get; init; }
+    /// <summary>Gives the writes of clients their turns.</summary>
+    public required WriteAdmission Writes { get; init; }
 
     /// <summary>Reads what this member knows now.</summary>
     /// <param name="path">Full path with namespace.</param>
@@ -91,8 +91,7 @@ internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clu
     {
         // A write waits as its entry, which needs half as much memory as its strings.
         (ulong Id, byte[] Entry) write = proposer.Encode(Marked(request));
-        long? since = null;
-        return Writes?.TurnOf(origin, write.Entry.Length, out since) is { } turn
+        return Writes.TurnOf(origin, write.Entry.Length, out long? since) is { } turn
             ? StartInTurnAsync(write, turn)
             : StartNow(write, new ProposalTerms(0, origin, since));
     }

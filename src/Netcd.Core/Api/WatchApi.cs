@@ -30,7 +30,7 @@ internal sealed class WatchApi
     }
 
     /// <summary>The owner of the background tasks.</summary>
-    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
+    public required MemberTasks Tasks { get; init; }
 
     /// <summary>
     /// Opens a stream for the watches of one client. The caller must end it with <see cref="Close"/>.

@@ -19,8 +19,8 @@ namespace Netcd.Core.Api;
 /// </remarks>
 /// <param name="proposer">Proposes the admitted writes.</param>
 /// <param name="quotas">The quotas of prefixes and users.</param>
-/// <param name="scheduler">The member's queues, or null to admit everything.</param>
-internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, RequestScheduler? scheduler)
+/// <param name="scheduler">The member's queues.</param>
+internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, RequestScheduler scheduler)
 {
     /// <summary>Listing a key keeps the apply loop about as busy as this many bytes of a put.</summary>
     private const int BytesPerListedKey = 16;
@@ -56,8 +56,8 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
     /// <remarks><paramref name="since"/> is its <see cref="ProposalTerms.Since"/> if it does not wait.</remarks>
     public Ticket? TurnOf(in RequestOrigin origin, int bytes, out long? since)
     {
-        since = scheduler?.Outage.TimeoutStartOf(origin, bytes);
-        if (scheduler is null || origin.IsLocal || scheduler.Writes.IsOpen)
+        since = scheduler.Outage.TimeoutStartOf(origin, bytes);
+        if (origin.IsLocal || scheduler.Writes.IsOpen)
         {
             return null;
         }
@@ -84,7 +84,7 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
         InternalRequestKind kind, ReadOnlySpan<byte> request, in AuthCaller caller, RequestCost cost,
         in RequestOrigin origin)
     {
-        if (scheduler is null || origin.IsLocal)
+        if (origin.IsLocal)
         {
             return proposer.ProposeAsync(kind, request, caller);
         }
@@ -106,13 +106,13 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
 
     private ClientWrite StartTimeout(in ClientWrite write)
     {
-        long? since = scheduler!.Outage.TimeoutStartOf(write.Terms.Origin, write.Request.Length);
+        long? since = scheduler.Outage.TimeoutStartOf(write.Terms.Origin, write.Request.Length);
         return write with { Terms = write.Terms with { Since = since ?? scheduler.World.Clock.GetTimestamp() } };
     }
 
     private async ValueTask<ApplyResult> ProposeInTurnAsync(ClientWrite write)
     {
-        EtcdError error = scheduler!.Writes.IsOpen ? EtcdError.None : await new Ticket(scheduler.Writes)
+        EtcdError error = scheduler.Writes.IsOpen ? EtcdError.None : await new Ticket(scheduler.Writes)
         {
             Origin = write.Terms.Origin,
             Flow = write.Flow,
@@ -137,7 +137,7 @@ internal sealed class WriteAdmission(Proposer proposer, QuotaCheck quotas, Reque
 
         write = StartTimeout(write);
         ResourcePool.Reservation? memory = cost.Memory > 0
-            ? await scheduler!.Responses.ReserveAsync(
+            ? await scheduler.Responses.ReserveAsync(
                 origin, write.Flow, cost.Memory, write.Request.Length, write.Terms.Since)
             : null;
         try

@@ -6,8 +6,8 @@ using Netcd.Core.State.Membership;
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>
-/// The validated settings that a member's core reads. A server derives most of them from the sections of
-/// <c>EtcdOptions</c>, so set them there.
+/// The validated settings that a member's core reads. A server derives them from <c>EtcdOptions</c>, so set them
+/// there.
 /// </summary>
 internal sealed record MemberOptions
 {

@@ -15,13 +15,15 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
 {
     private readonly SnapshotDirectory _snapshots = new(disk, options.SnapshotPath, clock, log);
 
-    /// <summary>Reads the database. A dry run reads more of it, or nothing while a member writes to it.</summary>
-    public Func<StoredDatabase> ReadDatabase { get; init; } =
-        () => StoredDatabase.Read(disk, options.DatabasePath, log, MemberFiles.ChecksumPath(options));
+    /// <summary>Inspects the files for a real start.</summary>
+    /// <inheritdoc cref="Run(Func{StoredDatabase})"/>
+    public StartFacts Run() =>
+        Run(() => StoredDatabase.Read(disk, options.DatabasePath, log, MemberFiles.ChecksumPath(options)));
 
+    /// <summary>Inspects the files. A dry run reads more of the database, or nothing while a member runs.</summary>
     /// <exception cref="BootstrapException">A side file or a snapshot is malformed.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public StartFacts Run()
+    public StartFacts Run(Func<StoredDatabase> readDatabase)
     {
         // Files that the next plan moves away are not read, so their damage does not matter.
         if (options.AutoJoin && new RemovalMark(disk, options, log).Read() is { } removal)
@@ -50,7 +52,7 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
             facts = facts.MayRepair && repair is { SkipsDatabase: true }
                 && !(repair.IsOfDivergence && options.OnlyReportsDivergence)
                 ? facts with { DatabaseDamage = new InvalidDatabaseException(repair.Cause) }
-                : facts with { Database = ReadDatabase() };
+                : facts with { Database = readDatabase() };
         }
         catch (InvalidDatabaseException e)
         {

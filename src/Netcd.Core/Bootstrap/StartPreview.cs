@@ -18,20 +18,17 @@ internal sealed class StartPreview
     private readonly ReadOnlyDisk _disk;
     private readonly MemberOptions _options;
 
-    /// <inheritdoc cref="StartInspection.Run"/>
+    /// <inheritdoc cref="StartInspection.Run()"/>
     public StartPreview(MemberOptions options, IDisk disk, TimeProvider clock)
     {
         (_options, _disk) = (options, new ReadOnlyDisk(disk));
         IsInUse = disk.List(options.WalPath).Any(name => disk.IsLocked($"{options.WalPath}/{name}"));
-        var inspection = new StartInspection(options, _disk, clock, NullLog.Instance)
-        {
-            ReadDatabase = IsInUse ? AssumeCurrentDatabase : ReadWholeDatabase,
-        };
+        var inspection = new StartInspection(options, _disk, clock, NullLog.Instance);
         int attempt = 0;
         do
         {
             // A record that a running member is writing looks like damage.
-            Facts = inspection.Run();
+            Facts = inspection.Run(IsInUse ? AssumeCurrentDatabase : ReadWholeDatabase);
             Plan = StartDecision.Decide(Facts);
         }
         while (IsInUse && Plan.Cause is not null && ++attempt < Attempts);

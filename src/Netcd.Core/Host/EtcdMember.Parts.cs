@@ -16,24 +16,25 @@ namespace Netcd.Core.Host;
 /// <content>Parts that need much of the rest.</content>
 internal sealed partial class EtcdMember
 {
-    private RaftLoop NewRaftLoop(RaftLoopOptions options, RaftMetrics raftMetrics, DivergentMembers divergent)
+    private RaftLoop NewRaftLoop(SharedParts shared)
     {
         (MemberOptions member, IWorld world, BootstrappedMember files, IPeerTransport peers, _, _, ILog log) = _environment;
-        return new RaftLoop(new RawNode(RaftSettings.Of(member, files, world, log)), files.Log, options, world, _pending, AppliedIndex, raftMetrics, log, Fault)
+        RaftLoopOptions options = shared.Timing;
+        var node = new RawNode(RaftSettings.Of(member, files, world, log));
+        SnapshotRequest? repair = State.HasDatabase ? null : new(Membership, Connections, options, world.Random, log);
+        return new RaftLoop(
+            node, files.Log, options, world, Fitness, repair, _pending, AppliedIndex, shared.RaftMetrics, log, Fault)
         {
-            State = State,
             Wal = _walLoop,
             Membership = Membership,
             Peers = peers,
             Connections = Connections,
+            Disk = shared.Disk,
+            Search = shared.Search,
             DatabaseCommitTime = () => Backend.CommitTime,
-            IsDatabaseDamaged = () => Backend.Damage.IsFound,
-            IsDivergent = id => divergent.Contains(id) && !(id == MemberId && member.OnlyReportsDivergence),
-            KnowsDispute = () => divergent.IsUndecided,
 
             // A write that leaves its queue needs time to be committed, or a long queue would complete no write at all.
             ExpireQueued = (limit, hasLeader) => Scheduler.Expire(limit - options.ElectionTimeout, hasLeader),
-            Repair = State.HasDatabase ? null : new(Membership, Connections, options, world.Random, log),
         };
     }
 
@@ -64,6 +65,7 @@ internal sealed partial class EtcdMember
             applier, confChanges, Backend, Store, _pending, AppliedIndex, Raft, shared.RaftMetrics, _environment.World,
             Fault)
         {
+            State = State,
             StartTerm = files.AppliedTerm,
             Outgoing = _outgoing,
             Installer = NewInstaller(snapshots),
@@ -109,5 +111,8 @@ internal sealed partial class EtcdMember
     };
 
     private CorruptionChecker NewCorruptionChecker(TimeSpan timeLimit) =>
-        new(Store, Membership, Raft, Proposer, _environment.Calls, _environment.World, timeLimit, _environment.Log);
+        new(Store, Membership, Raft, Proposer, _environment.Calls, _environment.World, timeLimit, _environment.Log)
+        {
+            Fitness = Fitness,
+        };
 }

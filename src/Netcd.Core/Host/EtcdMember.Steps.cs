@@ -54,15 +54,16 @@ internal sealed partial class EtcdMember
         Connections = new PeerConnections(Membership, peers, world.Clock);
         _peerSynchronizer =
             new PeerSynchronizer(Membership, peers, isolatedUntil: options.ForceNewCluster ? files.CommitIndex : 0);
-        Scheduler = new RequestScheduler(world, options.FairScheduling, options.PasswordParallelism, metrics, Tasks);
-        Scheduler.Writes.Voters = () => Membership.View.Voters().Length;
+        Scheduler = new RequestScheduler(
+            world, options.FairScheduling, options.PasswordParallelism, () => Membership.View.Voters().Length, metrics,
+            Tasks);
         _pending = new PendingRequests(world) { Durations = shared.Durations, Window = Scheduler.Writes };
         AppliedIndex = new AppliedIndex(files.AppliedIndex);
         _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault) { Pace = Scheduler.Maintenance };
         Backend.Pace = Scheduler.Maintenance;
         Backend.BeforeCommit = _walLoop.EnsureAppliedIsDurable;
-        Raft = NewRaftLoop(shared.Timing, shared.RaftMetrics, shared.Divergent);
-        _selfRemoval = new SelfRemoval(Raft, Membership, Tasks, world.Clock, log);
+        Raft = NewRaftLoop(shared);
+        _selfRemoval = new SelfRemoval(Raft, Membership, State, Tasks, world.Clock, log);
         _headStart = new ElectionHeadStart(options, Raft, Connections, world.Clock, log);
         Transfer = new LeaderTransfer(Raft, Membership, Connections, world.Clock, shared.Timing, log);
     }
@@ -80,7 +81,7 @@ internal sealed partial class EtcdMember
                 : options.FairScheduling ? Proposer.FairApplyLag
                 : Proposer.UsualApplyLag,
             PrefersRevocations = options.PriorityRequest,
-            Rules = new ProposalRules(_auth, Lessor, Alarms) { Database = databaseRules },
+            Rules = new ProposalRules(_auth, Lessor, Alarms, databaseRules),
         };
         var spaceAlarm = new SpaceAlarm(MemberId, Proposer, Alarms) { Tasks = Tasks };
         databaseRules.QuotaExceeded += spaceAlarm.Raise;
@@ -104,6 +105,7 @@ internal sealed partial class EtcdMember
             shared.Timing.RequestTimeLimit, clock, log)
         {
             Logins = Scheduler.Logins,
+            Fitness = Fitness,
         };
         Kv = new KvApi(
             Auth, Proposer, Raft, Membership, Store, Lessor, options.MaxTxnOps, options.MaxRequestBytes, Scheduler)
@@ -124,6 +126,7 @@ internal sealed partial class EtcdMember
             Auth, Proposer, Raft, AppliedIndex, Membership, Alarms, Store, Backend, Storage, Quota, Transfer,
             Faulted, log)
         {
+            Fitness = Fitness,
             HasLegacyRules = () => _rules.IsLegacy,
         };
         V2 = new V2Api(Proposer, Raft, files.V2, Membership, Releases, world.ExpiryClock) { Writes = Kv.Writes };
@@ -227,6 +230,7 @@ internal sealed partial class EtcdMember
         var (options, world, files, _, _, _, log) = _environment;
         return new PeerHandler(options, Membership, Raft, Store, files.Snapshots, world, log)
         {
+            Fitness = Fitness,
             Storage = Storage,
             Releases = Releases,
             Members = Members,

@@ -67,6 +67,7 @@ internal sealed partial class EtcdMember
         Backend = environment.Files.Backend;
         Membership = environment.Files.Membership;
         var shared = new SharedParts(environment);
+        Fitness = shared.Fitness;
         LoadState(shared, keyIndex);
         BuildConsensus(shared);
         _spaceAlarm = BuildProposer(shared);
@@ -145,6 +146,9 @@ internal sealed partial class EtcdMember
 
     /// <summary>Completes when this member was removed from its cluster and has to stop for good.</summary>
     public Task Removed => _selfRemoval.Ended;
+
+    /// <summary>Says whether the member is fit to serve.</summary>
+    public MemberFitness Fitness { get; }
 
     /// <summary>Raft state and linearizable reads.</summary>
     public RaftLoop Raft { get; private set; }

@@ -56,7 +56,10 @@ internal sealed class IntegrityTasks
         _policy = files.Repairs ?? new RepairPolicy(world.Disk, options, log);
         Status = new RepairStatus(metrics, world.Clock, log);
         var context = new RepairContext(_policy, Status, peers, divergent, new SourceCheck(peers, divergent, raft));
-        _response = new DamageResponse(options, store, HasOtherVoters, raft, world, log) { Context = context };
+        _response = new DamageResponse(options, store, HasOtherVoters, raft, environment.State, world, log)
+        {
+            Context = context,
+        };
         Repair = environment.State.HasDatabase ? null
             : new(options, files, raft, wal, world, log) { Context = context };
         metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);

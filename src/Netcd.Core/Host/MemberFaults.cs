@@ -10,11 +10,14 @@ internal sealed class MemberFaults
     /// <summary>Completes with the first failure.</summary>
     public Task<Exception> First => _first.Task;
 
-    /// <summary>Turns a failure into the reason that the host sees.</summary>
-    public Func<Exception, Exception> Explain { get; set; } = static reason => reason;
+    /// <summary>Turns a failure into the reason that the host sees. It is null until the member exists.</summary>
+    public Func<Exception, Exception>? Explain { get; set; }
 
-    /// <summary>Returns whether the process holds the only copy of the data, so that no failure may end it.</summary>
-    public Func<bool> HoldsLastCopy { get; set; } = static () => false;
+    /// <summary>
+    /// Returns whether the process holds the only copy of the data, so that no failure may end it. It is null until the
+    /// member exists.
+    /// </summary>
+    public Func<bool>? HoldsLastCopy { get; set; }
 
     /// <summary>Reports a failure.</summary>
     public void Report(Exception reason)
@@ -24,9 +27,9 @@ internal sealed class MemberFaults
         {
             _ = ReportElsewhereAsync(reason);
         }
-        else if (!HoldsLastCopy())
+        else if (HoldsLastCopy?.Invoke() != true)
         {
-            _first.TrySetResult(Explain(reason));
+            _first.TrySetResult(Explain?.Invoke(reason) ?? reason);
         }
     }
 

@@ -7,6 +7,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Membership;
 using Netcd.Core.State.Mvcc;
@@ -25,6 +26,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     private const string Repairing = "the member is repairing its database";
 
     private uint _received = (uint)world.Random.Next();
+
+    /// <summary>Says whether the member takes part in Raft.</summary>
+    public required MemberFitness Fitness { get; init; }
 
     /// <summary>The release that the database is for.</summary>
     public required StorageVersion Storage { get; init; }
@@ -83,7 +87,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     /// <inheritdoc/>
     public PeerVersions Versions => PeerVersions.Of(membership, Storage.Current);
 
-    private bool TakesSnapshots => raft.State.Rules is { Votes: true, KeepsOwnData: false };
+    private bool TakesSnapshots => Fitness.Rules is { Votes: true, KeepsOwnData: false };
 
     /// <inheritdoc/>
     public void OnRelease(ulong from, EtcdVersion version) => Releases.Learn(from, version);
@@ -172,7 +176,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public void OnRemoved(ulong by)
     {
         // A held member must not stop for good before LostDataCheck has stored the verdict that lets it rejoin.
-        if (!(options.AutoRejoin && !raft.State.Rules.Votes))
+        if (!(options.AutoRejoin && !Fitness.Rules.Votes))
         {
             SelfRemoval.OnReported(by);
         }

@@ -3,6 +3,7 @@ using Netcd.Core.Duties.Integrity;
 using Netcd.Core.Replication.Apply;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.State.Auth;
 using Netcd.Core.State.Auth.Passwords;
 using Netcd.Core.State.Auth.Tokens;
@@ -32,6 +33,10 @@ internal sealed class SharedParts
             PreVote = options.PreVote,
             LeaderPriority = Math.Max(0, options.LeaderPriority),
         };
+        Disk = new DiskStallMonitor(RaftMetrics, log);
+        Search = new LeaderSearch(Timing, world.Clock);
+        Fitness = new MemberFitness(
+            files.MemberId, environment.State, new MemberConditions(environment, Divergent, Disk, Search));
     }
 
     public IAuthTokens Tokens { get; }
@@ -49,4 +54,10 @@ internal sealed class SharedParts
     public FingerprintHistory Fingerprints { get; } = new();
 
     public RaftLoopOptions Timing { get; }
+
+    public DiskStallMonitor Disk { get; }
+
+    public LeaderSearch Search { get; }
+
+    public MemberFitness Fitness { get; }
 }

@@ -59,8 +59,8 @@ internal sealed class StoreFactory(MemberEnvironment environment)
         {
             ProgressInterval = options.WatchProgressInterval,
             FragmentBytes = options.MaxRequestBytes + (512 << 10),
+            CancelsOnDamage = () => !Files.Membership.HasOtherVoters,
         };
-        bounds = bounds with { CancelsOnDamage = () => !Files.Membership.HasOtherVoters };
 
         // A stream is not read until a whole batch of entries has been applied, which is often more than 128.
         bounds = bounds with { MaxQueuedResponses = 1024 };

@@ -19,6 +19,7 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
     private const int FasterWithoutLeader = 4;
 
     private readonly ClusterApi _cluster;
+    private readonly MemberFitness _fitness;
     private readonly CallErrors _errors;
     private readonly TimeSpan _interval;
     private readonly ITimer _timer;
@@ -28,14 +29,15 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
     private bool _isDisposed;
 
     /// <summary>Starts the periodic checks.</summary>
-    /// <param name="cluster">Knows the leader and the status of this member.</param>
+    /// <param name="cluster">Knows the leader.</param>
+    /// <param name="fitness">Says which calls this member serves.</param>
     /// <param name="electionTimeout">The time between two checks.</param>
     /// <param name="clock">The source of the timer.</param>
-    public MemberGuard(ClusterApi cluster, TimeSpan electionTimeout, TimeProvider clock)
+    public MemberGuard(ClusterApi cluster, MemberFitness fitness, TimeSpan electionTimeout, TimeProvider clock)
     {
-        (_cluster, _interval) = (cluster, electionTimeout);
+        (_cluster, _fitness, _interval) = (cluster, fitness, electionTimeout);
         _errors = new CallErrors(cluster.Release);
-        Admission = new CallAdmission(cluster, clock);
+        Admission = new CallAdmission(cluster, fitness, clock);
         _timer = TimerThread.ForPolling(clock).CreateTimer(
             static state => ((MemberGuard)state!).Check(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(_interval, _interval);
@@ -54,7 +56,7 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
             return;
         }
 
-        if (_cluster.IsLearner && !IsServedByLearner(call.Method))
+        if (_fitness.Conditions.IsLearner && !IsServedByLearner(call.Method))
         {
             _errors.Fail(call, EtcdError.NotSupportedForLearner);
         }
@@ -112,7 +114,7 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
                 _timer.Change(interval, interval);
             }
 
-            ClientService service = _cluster.Service;
+            ClientService service = _fitness.Service;
             Checked?.Invoke(service);
             if (service.Refusal is not null)
             {

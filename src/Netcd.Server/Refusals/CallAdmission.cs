@@ -11,7 +11,7 @@ namespace Netcd.Server.Refusals;
 /// <remarks>
 /// A call waits here instead of in Raft's queue, because only a call that was not proposed may be sent elsewhere.
 /// </remarks>
-internal sealed class CallAdmission(ClusterApi cluster, TimeProvider clock)
+internal sealed class CallAdmission(ClusterApi cluster, MemberFitness fitness, TimeProvider clock)
 {
     // A watch that was admitted without a leader gets this long for past events, and must then try elsewhere again.
     private static readonly TimeSpan WatchTurn = TimeSpan.FromMilliseconds(500);
@@ -21,13 +21,13 @@ internal sealed class CallAdmission(ClusterApi cluster, TimeProvider clock)
     public CallRefusals Refusals { get; } = new(clock);
 
     /// <summary>Whether every call may pass.</summary>
-    public bool IsOpen => cluster.HasLeader && cluster.Service.Refusal is null;
+    public bool IsOpen => cluster.HasLeader && fitness.Service.Refusal is null;
 
     /// <summary>Refuses a call that a fault of this member keeps it from serving. It does not wait.</summary>
     /// <returns>False if the call has failed.</returns>
     public bool CheckOwnFault(RpcCall call, ClientCalls kind)
     {
-        if (cluster.Service is { Refusal: { } reason, IsOnlyCutOff: false } service && !service.Serves(kind))
+        if (fitness.Service is { Refusal: { } reason, IsOnlyCutOff: false } service && !service.Serves(kind))
         {
             Refusals.Refuse(call, reason);
             return false;
@@ -50,7 +50,7 @@ internal sealed class CallAdmission(ClusterApi cluster, TimeProvider clock)
             }
         }
 
-        ClientService service = cluster.Service;
+        ClientService service = fitness.Service;
         if (kind == ClientCalls.Logins && service.LogsInLocally)
         {
             // The other members may not know such a token, so a client that also uses them must log in there.
@@ -126,7 +126,7 @@ internal sealed class CallAdmission(ClusterApi cluster, TimeProvider clock)
     /// <returns>True for a watch that has nowhere else to go. It gets the past events, as in etcd.</returns>
     private bool RefuseWithoutLeader(RpcCall call, ClientCalls kind)
     {
-        string reason = cluster.Service.Refusal ?? MemberRefusals.NoLeader;
+        string reason = fitness.Service.Refusal ?? MemberRefusals.NoLeader;
         if (call.Method.Path == CallKinds.Watch)
         {
             return !Refusals.TryRefuse(call, reason) && CheckOwnFault(call, kind);

@@ -14,7 +14,7 @@ namespace Netcd.Server.Refusals;
 /// It closes their connections, because that is the only failure after which every old client tries another member.
 /// Without a leader, the quorum may be lost, so a connection first gets etcd's error once.
 /// </remarks>
-internal sealed class ClassicGuard(IHttpHandler next, ClusterApi cluster) : IHttpHandler
+internal sealed class ClassicGuard(IHttpHandler next, ClusterApi cluster, MemberFitness fitness) : IHttpHandler
 {
     private const string V2Keys = "/v2/keys";
     private const int MaxRemembered = 10_000;
@@ -31,7 +31,7 @@ internal sealed class ClassicGuard(IHttpHandler next, ClusterApi cluster) : IHtt
 
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange) =>
-        (cluster.HasLeader && cluster.Service.Refusal is null && !MayWait(exchange)) || !IsOfKeys(exchange.Path)
+        (cluster.HasLeader && fitness.Service.Refusal is null && !MayWait(exchange)) || !IsOfKeys(exchange.Path)
             ? next.HandleAsync(exchange)
             : GuardAsync(exchange);
 
@@ -58,7 +58,7 @@ internal sealed class ClassicGuard(IHttpHandler next, ClusterApi cluster) : IHtt
 
     private ValueTask RefuseAsync(HttpExchange exchange, bool isWatch)
     {
-        if (!isWatch && cluster.Service.IsOnlyCutOff && exchange.Path.StartsWith(V2Keys, StringComparison.Ordinal)
+        if (!isWatch && fitness.Service.IsOnlyCutOff && exchange.Path.StartsWith(V2Keys, StringComparison.Ordinal)
             && _gotError.TryAdd(exchange.Peer, true))
         {
             return V2Responses.Error(exchange, new V2Error(V2ErrorCode.RaftInternal, MemberRefusals.NoLeader, 0));
@@ -74,7 +74,7 @@ internal sealed class ClassicGuard(IHttpHandler next, ClusterApi cluster) : IHtt
         bool isLocal = exchange.Method is "GET" or "HEAD" && !isWatch && !IsSet(exchange, "quorum");
         bool isHeld = !isLocal && !cluster.HasLeader;
         if ((isHeld && (!await cluster.Search.WaitAsync() || exchange.Aborted.IsCancellationRequested))
-            || !cluster.Service.Serves(isLocal ? ClientCalls.LocalReads : ClientCalls.Keys))
+            || !fitness.Service.Serves(isLocal ? ClientCalls.LocalReads : ClientCalls.Keys))
         {
             await RefuseAsync(exchange, isWatch);
             return;

@@ -64,10 +64,10 @@ public sealed class EtcdServer : IAsyncDisposable
         _warnings.Register(metrics);
         if (!member.IsRepairing)
         {
-            listeners.Status.Begin(member.Members, member.Maintenance);
+            listeners.Status.Begin(member.Members, member.Maintenance, member.Fitness);
         }
 
-        _guard = new MemberGuard(member.Members, options.Raft.ElectionTimeout, TimeProvider.System);
+        _guard = new MemberGuard(member.Members, member.Fitness, options.Raft.ElectionTimeout, TimeProvider.System);
         _api = new ServerApi(member, options, listeners, _guard, peers, outputs.Audit, events, metrics, log);
         StartMonitors(TimeProvider.System);
         peers.Open(listeners.PeerHttp, member, hasAdmin: options.Classic.IsUsed, outputs.Audit, _api.OperatorRoute);

@@ -22,7 +22,7 @@ internal sealed class AuthFixture
     public AuthFixture()
     {
         Tokens = new SimpleTokens(World, TimeSpan.FromSeconds(300));
-        Store = new AuthStore(Tokens, new PasswordHashing(World, Bcrypt.MinCost, 1), new MetricRegistry(), NullLog.Instance);
+        Store = new AuthStore(Tokens, new PasswordHashing(World, Bcrypt.MinCost, 1) { Tasks = TestTasks.Create() }, new MetricRegistry(), NullLog.Instance);
         Lessor = new Lessor(World.Clock, new LessorOptions(), new MetricRegistry(), NullLog.Instance);
         Applier = new AuthApplier(Store, Lessor, Backend);
     }

@@ -14,7 +14,7 @@ public sealed class PasswordHashingTests
     [Fact]
     public async Task A_limited_number_of_threads_check_all_waiting_passwords()
     {
-        using var hashing = new PasswordHashing(_world, Bcrypt.MinCost, 2);
+        using var hashing = new PasswordHashing(_world, Bcrypt.MinCost, 2) { Tasks = TestTasks.Create() };
         for (int burst = 0; burst < 2; burst++)
         {
             Task<bool?>[] checks = [.. Enumerable.Range(0, 5).Select(_ => hashing.VerifyAsync("secret", Secret))];
@@ -31,7 +31,7 @@ public sealed class PasswordHashingTests
     [Fact]
     public async Task More_than_may_wait_are_refused()
     {
-        using var hashing = new PasswordHashing(_world, Bcrypt.MinCost, 1);
+        using var hashing = new PasswordHashing(_world, Bcrypt.MinCost, 1) { Tasks = TestTasks.Create() };
         for (int i = 0; i < PasswordHashing.MaxWaiting; i++)
         {
             _ = hashing.VerifyAsync("secret", Secret);
@@ -44,7 +44,7 @@ public sealed class PasswordHashingTests
     [Fact]
     public async Task An_unknown_user_costs_a_check_and_never_matches()
     {
-        using var hashing = new PasswordHashing(_world, Bcrypt.MinCost, 1);
+        using var hashing = new PasswordHashing(_world, Bcrypt.MinCost, 1) { Tasks = TestTasks.Create() };
         Task<bool?> check = hashing.VerifyAsync("", default);
         _world.Take()();
         Assert.False(await check);
@@ -53,7 +53,7 @@ public sealed class PasswordHashingTests
     [Fact]
     public async Task A_hash_is_salted_and_too_long_passwords_have_none()
     {
-        var hashing = new PasswordHashing(new StepWorld(), Bcrypt.MinCost, 1);
+        var hashing = new PasswordHashing(new StepWorld(), Bcrypt.MinCost, 1) { Tasks = TestTasks.Create() };
         byte[]? first = await hashing.HashAsync("secret");
         byte[]? second = await hashing.HashAsync("secret");
         Assert.NotEqual(first, second);
@@ -65,7 +65,7 @@ public sealed class PasswordHashingTests
     [Fact]
     public async Task Passwords_are_checked_even_if_no_thread_can_start()
     {
-        var hashing = new PasswordHashing(new HeldWorld { HasNoThreads = true }, Bcrypt.MinCost, 1);
+        var hashing = new PasswordHashing(new HeldWorld { HasNoThreads = true }, Bcrypt.MinCost, 1) { Tasks = TestTasks.Create() };
 
         byte[]? hash = await Soon.Async(hashing.HashAsync("secret"));
 

@@ -119,7 +119,7 @@ public sealed class AgreementTests
 
         Assert.Same(wrong, cluster.Leader);
         Assert.Empty(Refusing(cluster));
-        Assert.Null(wrong.Member!.Maintenance.Divergence);
+        Assert.Null(wrong.Member!.Fitness.Divergence);
         Assert.Equal(wrong.Id, Assert.Single(wrong.Member.Agreement.Differences).Member);
     }
 

@@ -25,7 +25,7 @@ public sealed class ClientServiceTests
         cluster.Leader!.Kill();
 
         Assert.False(cluster.Schedule.TryRun(
-            () => cluster.Running.Any(static member => member.Member!.Members.Service.Refusal is not null),
+            () => cluster.Running.Any(static member => member.Member!.Fitness.Service.Refusal is not null),
             10 * Second));
         Assert.NotNull(cluster.Leader);
     }
@@ -41,13 +41,13 @@ public sealed class ClientServiceTests
         Array.ForEach(others, static member => member.Stop());
         cluster.Run(() => !alone.Member!.Members.HasLeader);
 
-        Assert.Null(alone.Member!.Members.Service.Refusal);
+        Assert.Null(alone.Member!.Fitness.Service.Refusal);
         Assert.False(cluster.Do(async () => await alone.Member.Members.Search.WaitAsync()));
-        Assert.Equal(new(ClientCalls.WithoutLeader, MemberRefusals.NoLeader), alone.Member.Members.Service);
+        Assert.Equal(new(ClientCalls.WithoutLeader, MemberRefusals.NoLeader), alone.Member.Fitness.Service);
 
         others[0].Start();
         cluster.Run(() => alone.Member.Members.HasLeader);
-        Assert.Equal(new(ClientCalls.All, null), alone.Member.Members.Service);
+        Assert.Equal(new(ClientCalls.All, null), alone.Member.Fitness.Service);
     }
 
     [Fact]

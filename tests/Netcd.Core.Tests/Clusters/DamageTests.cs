@@ -47,7 +47,7 @@ public sealed class DamageTests
         string report = member.Log.Texts.Single(static line => line.Contains("affected-keys"));
         Assert.Contains("\"balance\"", report);
         Assert.DoesNotContain("\"k30\"", report);
-        Assert.NotNull(member.Member!.Maintenance.Damage);
+        Assert.NotNull(member.Member!.Fitness.Damage);
     }
 
     [Fact]
@@ -184,7 +184,7 @@ public sealed class DamageTests
         {
             Assert.True(member.Log.Has($"divergent-member-ids={wrong.Id:x}"), member.Log.ToString());
             Assert.Empty(member.Member!.Maintenance.Alarms);
-            Assert.Equal(member == wrong, member.Member.Maintenance.Divergence is not null);
+            Assert.Equal(member == wrong, member.Member.Fitness.Divergence is not null);
         });
     }
 

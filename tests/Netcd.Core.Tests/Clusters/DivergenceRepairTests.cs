@@ -50,7 +50,7 @@ public sealed class DivergenceRepairTests
         {
             _wrong.Start();
             _cluster.Run(() => _wrong.Member is not null);
-            Assert.Equal(MemberRefusals.Divergent, _wrong.Member!.Members.Service.Refusal);
+            Assert.Equal(MemberRefusals.Divergent, _wrong.Member!.Fitness.Service.Refusal);
             Assert.True(_wrong.Member.IsRepairing);
             _wrong.Crash();
         }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 using Netcd.Simulation.Cluster;

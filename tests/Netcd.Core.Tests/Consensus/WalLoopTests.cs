@@ -22,7 +22,7 @@ public sealed class WalLoopTests : ILogObserver
     {
         _world = new StepWorld { Disk = _disk };
         WriteAheadLog wal = WriteAheadLog.Create(_disk, Folder, new(1, 2), Options(), NullLog.Instance);
-        _loop = new WalLoop(wal, new SnapshotDirectory(_disk, "member/snap", _world.Clock, NullLog.Instance), _world, static e => throw e);
+        _loop = new WalLoop(wal, new SnapshotDirectory(_disk, "member/snap", _world.Clock, NullLog.Instance), _world, static e => throw e) { Pace = null };
         _loop.Start(this);
         _world.Settle();
     }
@@ -106,7 +106,7 @@ public sealed class WalLoopTests : ILogObserver
     {
         const string folder = "other/wal";
         WriteAheadLog wal = WriteAheadLog.Create(_disk, folder, new(1, 2), Options(), NullLog.Instance);
-        var loop = new WalLoop(wal, new SnapshotDirectory(_disk, "other/snap", _world.Clock, NullLog.Instance), _world, static e => throw e);
+        var loop = new WalLoop(wal, new SnapshotDirectory(_disk, "other/snap", _world.Clock, NullLog.Instance), _world, static e => throw e) { Pace = null };
         int refused = 0;
         _disk.Faults = operation =>
         {

@@ -17,7 +17,7 @@ public sealed class WalStopTests : ILogObserver
         var world = new StepWorld { Disk = disk };
         var wal = WriteAheadLog.Create(disk, "wal", new(1, 2), new() { Clock = world.Clock }, NullLog.Instance);
         var snapshots = new SnapshotDirectory(disk, "snap", world.Clock, NullLog.Instance);
-        var loop = new WalLoop(wal, snapshots, world, static e => throw e);
+        var loop = new WalLoop(wal, snapshots, world, static e => throw e) { Pace = null };
         loop.Start(this);
         world.Settle();
         Entry[] entries = [new() { Term = 1, Index = 1, Data = new byte[8] }];

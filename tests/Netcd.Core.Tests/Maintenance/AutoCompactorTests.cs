@@ -95,7 +95,7 @@ public sealed class AutoCompactorTests : IDisposable
     [Fact]
     public void Revision_mode_keeps_a_number_of_revisions_every_five_minutes()
     {
-        Start(new RevisionCompactor(100, _time, () => _revision, CompactAsync, NullLog.Instance));
+        Start(new RevisionCompactor(100, _time, () => _revision, CompactAsync, NullLog.Instance) { Tasks = TestTasks.Create() });
         _revision = 100;
         _time.Advance(TimeSpan.FromMinutes(5));
         Assert.Empty(_runs);
@@ -109,7 +109,7 @@ public sealed class AutoCompactorTests : IDisposable
     [Fact]
     public void Revision_mode_tries_again_after_a_failure_and_rests_while_paused()
     {
-        AutoCompactor compactor = Start(new RevisionCompactor(10, _time, () => _revision, CompactAsync, NullLog.Instance));
+        AutoCompactor compactor = Start(new RevisionCompactor(10, _time, () => _revision, CompactAsync, NullLog.Instance) { Tasks = TestTasks.Create() });
         _revision = 100;
         _answer = EtcdError.NoLeader;
         _time.Advance(TimeSpan.FromMinutes(10));
@@ -127,7 +127,7 @@ public sealed class AutoCompactorTests : IDisposable
     public void A_run_that_throws_is_a_failed_run()
     {
         int calls = 0;
-        Start(new RevisionCompactor(10, _time, () => 100, (_, _) => throw new IOException("call " + ++calls), NullLog.Instance));
+        Start(new RevisionCompactor(10, _time, () => 100, (_, _) => throw new IOException("call " + ++calls), NullLog.Instance) { Tasks = TestTasks.Create() });
         _time.Advance(TimeSpan.FromMinutes(15));
         Assert.Equal(3, calls);
     }
@@ -137,7 +137,7 @@ public sealed class AutoCompactorTests : IDisposable
     {
         CancellationToken seen = default;
         var forever = new TaskCompletionSource<EtcdError>();
-        AutoCompactor compactor = Start(new RevisionCompactor(10, _time, () => 100, Hold, NullLog.Instance));
+        AutoCompactor compactor = Start(new RevisionCompactor(10, _time, () => 100, Hold, NullLog.Instance) { Tasks = TestTasks.Create() });
         _time.Advance(TimeSpan.FromMinutes(20));
         compactor.Dispose();
         Assert.True(seen.IsCancellationRequested);
@@ -153,7 +153,7 @@ public sealed class AutoCompactorTests : IDisposable
         }
     }
 
-    private AutoCompactor Periodic(TimeSpan period) => Start(new PeriodicCompactor(period, _time, () => _revision, CompactAsync, NullLog.Instance));
+    private AutoCompactor Periodic(TimeSpan period) => Start(new PeriodicCompactor(period, _time, () => _revision, CompactAsync, NullLog.Instance) { Tasks = TestTasks.Create() });
 
     private AutoCompactor Start(AutoCompactor compactor)
     {

@@ -38,5 +38,8 @@ public sealed class SnapshotSenderTests
 
     // Only the apply loop would use the v2 store and the transport.
     private SnapshotSender NewSender() =>
-        new(_cluster.Leader!.Member!.Store, v2: null!, peers: null!, _cluster.Clock, NullLog.Instance);
+        new(_cluster.Leader!.Member!.Store, v2: null!, peers: null!, _cluster.Clock, NullLog.Instance)
+        {
+            Tasks = TestTasks.Create(),
+        };
 }

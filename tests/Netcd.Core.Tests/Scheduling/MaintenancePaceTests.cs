@@ -1,4 +1,3 @@
-using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
@@ -13,7 +12,7 @@ public sealed class MaintenancePaceTests
     private readonly RequestScheduler _scheduler;
 
     public MaintenancePaceTests() =>
-        _scheduler = new(_world, isFair: true, 1, new MetricRegistry(), MemberTasks.Detached);
+        _scheduler = new(_world, isFair: true, 1, () => 1, new MetricRegistry(), TestTasks.Create());
 
     private MaintenancePace Pace => _scheduler.Maintenance;
 

@@ -1,4 +1,3 @@
-using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
@@ -77,7 +76,7 @@ public sealed class RequestSchedulerTests
     public void Hashes_and_conversions_use_at_most_16_processors(int visible, int used)
     {
         var scheduler =
-            new RequestScheduler(new StepWorld { ProcessorCount = visible }, true, 1, new(), MemberTasks.Detached);
+            new RequestScheduler(new StepWorld { ProcessorCount = visible }, true, 1, () => 1, new(), TestTasks.Create());
 
         Assert.Equal(used, scheduler.Hashes.Capacity);
         Assert.Equal(used * Create().Conversions.Capacity, scheduler.Conversions.Capacity);
@@ -176,7 +175,7 @@ public sealed class RequestSchedulerTests
     public void Memory_plan_fits_into_the_heap_and_follows_its_limit()
     {
         var world = new StepWorld { AvailableMemory = Heap };
-        ResourcePool pool = new RequestScheduler(world, true, 1, new MetricRegistry(), MemberTasks.Detached).Uploads;
+        ResourcePool pool = new RequestScheduler(world, true, 1, () => 1, new MetricRegistry(), TestTasks.Create()).Uploads;
         long before = pool.Capacity;
 
         world.AvailableMemory *= 4;
@@ -219,7 +218,7 @@ public sealed class RequestSchedulerTests
     }
 
     private static RequestScheduler Create(bool isFair = true, long heap = Heap) =>
-        new(new StepWorld { AvailableMemory = heap }, isFair, 1, new MetricRegistry(), MemberTasks.Detached);
+        new(new StepWorld { AvailableMemory = heap }, isFair, 1, () => 1, new MetricRegistry(), TestTasks.Create());
 
     private sealed class GoneCalls : ICallInspector
     {

@@ -1,4 +1,3 @@
-using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Telemetry.Metrics;
@@ -16,7 +15,7 @@ public sealed class UploadTests
     private readonly List<(string Client, bool MayHaveRun)> _aborted = [];
 
     public UploadTests() =>
-        _scheduler = new RequestScheduler(_world, true, 1, new MetricRegistry(), MemberTasks.Detached);
+        _scheduler = new RequestScheduler(_world, true, 1, () => 1, new MetricRegistry(), TestTasks.Create());
 
     [Fact]
     public async Task Slow_upload_loses_its_turn_and_is_charged_only_for_what_has_arrived()

@@ -21,7 +21,7 @@ public sealed class WriteWindowTests
     public WriteWindowTests()
     {
         _world = new SimWorld(_schedule, new());
-        _window = new WriteWindow(TestGates.Context(_world.Clock, isFair: true, _tasks), () => 64 << 20);
+        _window = new WriteWindow(TestGates.Context(_world.Clock, isFair: true, _tasks), () => 64 << 20, () => 1);
     }
 
     [Theory]

@@ -13,7 +13,7 @@ public sealed class V2StoreErrorTests
         _store.Set("/1/empty", true, "", V2Ttl.Permanent, 0);
     }
 
-    internal static TheoryData<string, V2ErrorCode, string> Operations => new()
+    private static TheoryData<string, V2ErrorCode, string> Operations => new()
     {
         { "get /1/none/x", V2ErrorCode.KeyNotFound, "/1/none" },
         { "get /1/dir/none", V2ErrorCode.KeyNotFound, "/1/dir/none" },
@@ -51,8 +51,10 @@ public sealed class V2StoreErrorTests
         { "cad /1/file", V2ErrorCode.CompareFailed, "[x != one] [77 != 1]" },
     };
 
+    public static IEnumerable<object[]> Rows => Operations;
+
     [Theory]
-    [MemberData(nameof(Operations))]
+    [MemberData(nameof(Rows))]
     internal void A_refused_operation_says_why_and_changes_nothing(string operation, V2ErrorCode code, string cause)
     {
         byte[] before = WithoutStatistics();

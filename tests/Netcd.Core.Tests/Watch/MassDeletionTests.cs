@@ -29,7 +29,7 @@ public sealed class MassDeletionTests : IWatchHeaderSource, IDisposable
             _fixture.Put($"m{i:d5}", "v").Dispose();
         }
 
-        _hub = new(_fixture.World, _fixture.Store, this, new(), new(), NullLog.Instance, e => throw e);
+        _hub = new(_fixture.World, _fixture.Store, this, WatchFixture.Options, new(), NullLog.Instance, e => throw e);
         _fixture.Store.Observe(_hub);
         _stream = _hub.OpenStream();
     }

@@ -26,7 +26,7 @@ public sealed class PreviousValueTests : IWatchHeaderSource, IDisposable
         }
 
         _fixture.Commit();
-        _hub = new(_fixture.World, _fixture.Store, this, new(), new(), NullLog.Instance, e => throw e);
+        _hub = new(_fixture.World, _fixture.Store, this, WatchFixture.Options, new(), NullLog.Instance, e => throw e);
         _fixture.Store.Observe(_hub);
     }
 

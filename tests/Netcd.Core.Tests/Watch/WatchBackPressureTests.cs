@@ -27,7 +27,7 @@ public sealed class WatchBackPressureTests
     [Fact]
     public void Bytes_park_a_client_before_responses_do()
     {
-        using var fixture = new WatchFixture(new WatchOptions { MaxQueuedBytes = 10_000 });
+        using var fixture = new WatchFixture(WatchFixture.Options with { MaxQueuedBytes = 10_000 });
         WatchStream stream = fixture.Open(WatchFixture.Request("a"));
         for (int i = 0; i < 100; i++)
         {
@@ -123,7 +123,7 @@ public sealed class WatchBackPressureTests
     [Fact]
     public void Long_histories_take_turns()
     {
-        using var fixture = new WatchFixture(new WatchOptions { MaxRevisionsPerScan = 10, MaxRecentChanges = 1 });
+        using var fixture = new WatchFixture(WatchFixture.Options with { MaxRevisionsPerScan = 10, MaxRecentChanges = 1 });
         for (int i = 0; i < 1000; i++)
         {
             fixture.Put("a", "v");
@@ -144,7 +144,7 @@ public sealed class WatchBackPressureTests
     [Fact]
     public void A_scan_ends_at_the_border_of_a_revision_when_it_is_heavy()
     {
-        using var fixture = new WatchFixture(new WatchOptions { MaxBytesPerScan = 2000, MaxRecentChanges = 1, MaxQueuedBytes = 1_000_000 });
+        using var fixture = new WatchFixture(WatchFixture.Options with { MaxBytesPerScan = 2000, MaxRecentChanges = 1, MaxQueuedBytes = 1_000_000 });
         for (int i = 0; i < 20; i++)
         {
             fixture.Write(("a", new string('v', 500)), ("b", new string('w', 500)));

@@ -6,7 +6,7 @@ namespace Netcd.Core.Tests.Watch;
 
 public sealed class WatchCompactionTests : IDisposable
 {
-    private readonly WatchFixture _fixture = new(new WatchOptions { MaxRecentChanges = 10 });
+    private readonly WatchFixture _fixture = new(WatchFixture.Options with { MaxRecentChanges = 10 });
 
     public WatchCompactionTests()
     {

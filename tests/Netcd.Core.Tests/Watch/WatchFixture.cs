@@ -15,11 +15,14 @@ namespace Netcd.Core.Tests.Watch;
 /// <summary>A hub over a model store in a world that moves step by step.</summary>
 internal sealed class WatchFixture : IWatchHeaderSource, IDisposable
 {
+    /// <summary>The default bounds, for a member that has peers.</summary>
+    public static readonly WatchOptions Options = new() { CancelsOnDamage = static () => false };
+
     public WatchFixture(WatchOptions? options = null, Action<ModelHistory>? prepare = null, long memory = long.MaxValue)
     {
         World.AvailableMemory = memory;
         prepare?.Invoke(History);
-        Hub = new WatchHub(World, History, this, options ?? new WatchOptions(), Metrics, NullLog.Instance, e => throw e);
+        Hub = new WatchHub(World, History, this, options ?? WatchFixture.Options, Metrics, NullLog.Instance, e => throw e);
     }
 
     public StepWorld World { get; } = new();

@@ -6,7 +6,7 @@ namespace Netcd.Core.Tests.Watch;
 public sealed class WatchFragmentTests : IDisposable
 {
     private const int Limit = 4096;
-    private readonly WatchFixture _fixture = new(new WatchOptions { FragmentBytes = Limit });
+    private readonly WatchFixture _fixture = new(WatchFixture.Options with { FragmentBytes = Limit });
 
     public void Dispose() => _fixture.Dispose();
 

@@ -137,7 +137,7 @@ public sealed class WatchProgressTests : IDisposable
     [Fact]
     public void An_interval_below_the_minimum_is_raised()
     {
-        using var fixture = new WatchFixture(new WatchOptions { ProgressInterval = TimeSpan.FromMilliseconds(1) });
+        using var fixture = new WatchFixture(WatchFixture.Options with { ProgressInterval = TimeSpan.FromMilliseconds(1) });
         WatchStream stream = fixture.Open(Notify("a"));
         fixture.Read(stream);
         fixture.World.ManualClock.Advance(TimeSpan.FromMilliseconds(99));

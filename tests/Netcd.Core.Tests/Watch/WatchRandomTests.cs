@@ -59,7 +59,7 @@ public sealed class WatchRandomTests
         public Run(int seed)
         {
             _random = new Random(seed);
-            _fixture = new WatchFixture(new WatchOptions
+            _fixture = new WatchFixture(WatchFixture.Options with
             {
                 MaxQueuedResponses = _random.Next(3) == 0 ? 128 : _random.Next(1, 10),
                 MaxQueuedBytes = _random.Next(100, 5000),

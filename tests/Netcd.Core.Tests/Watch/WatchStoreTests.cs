@@ -26,7 +26,7 @@ public sealed class WatchStoreTests : IWatchHeaderSource
             fixture.World,
             fixture.Store,
             this,
-            new WatchOptions { MaxQueuedResponses = 20, MaxRevisionsPerScan = 30, MaxRecentChanges = 20 },
+            WatchFixture.Options with { MaxQueuedResponses = 20, MaxRevisionsPerScan = 30, MaxRecentChanges = 20 },
             new MetricRegistry(),
             NullLog.Instance,
             e => throw e);

@@ -23,7 +23,7 @@ public sealed class WatchThreadTests : IWatchHeaderSource
             new ThreadWorld(),
             history,
             this,
-            new WatchOptions { MaxQueuedResponses = 16, MaxRevisionsPerScan = 50, MaxRecentChanges = 20, ProgressInterval = TimeSpan.FromMilliseconds(100) },
+            WatchFixture.Options with { MaxQueuedResponses = 16, MaxRevisionsPerScan = 50, MaxRecentChanges = 20, ProgressInterval = TimeSpan.FromMilliseconds(100) },
             new MetricRegistry(),
             NullLog.Instance,
             fault.SetException);
@@ -52,7 +52,7 @@ public sealed class WatchThreadTests : IWatchHeaderSource
     {
         var history = new ModelHistory();
         var metrics = new MetricRegistry();
-        var hub = new WatchHub(new ThreadWorld(), history, this, new WatchOptions(), metrics, NullLog.Instance, _ => { });
+        var hub = new WatchHub(new ThreadWorld(), history, this, WatchFixture.Options, metrics, NullLog.Instance, _ => { });
         using var stop = new CancellationTokenSource();
         Task writer = Task.Run(() =>
         {

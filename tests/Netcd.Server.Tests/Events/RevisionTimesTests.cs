@@ -1,5 +1,6 @@
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Server.Sharing;
+using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Events;
@@ -13,7 +14,7 @@ public sealed class RevisionTimesTests
     {
         var clock = new ManualTimeProvider();
         long revision = first;
-        var times = new RevisionTimes(() => revision, MemberTasks.Detached, clock);
+        var times = new RevisionTimes(() => revision, new MemberTasks(NullLog.Instance, static _ => { }), clock);
         times.Begin();
 
         foreach (long next in (long[])[10, 20])

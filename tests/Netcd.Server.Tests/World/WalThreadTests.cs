@@ -22,7 +22,7 @@ public sealed class WalThreadTests
         var options = new WalOptions { Clock = world.Clock, SegmentBytes = 1 << 20 };
         var log = WriteAheadLog.Create(disk, "/data/wal", new WalMetadata(1, 2), options, NullLog.Instance);
         var snapshots = new SnapshotDirectory(disk, "/data/snap", world.Clock, NullLog.Instance);
-        var wal = new WalLoop(log, snapshots, world, static e => throw e);
+        var wal = new WalLoop(log, snapshots, world, static e => throw e) { Pace = null };
         var raftHasRun = new TaskCompletionSource();
         var markQueued = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
         int syncs = 0;

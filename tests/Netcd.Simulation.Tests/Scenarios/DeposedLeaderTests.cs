@@ -55,7 +55,8 @@ public sealed class DeposedLeaderTests
         deposed.Process!.PausedUntil = _schedule.Now + TimeSpan.FromSeconds(20).Ticks;
         _schedule.TryRun(() => false, TimeSpan.FromSeconds(10));
         SimMachine successor = SuccessorOf(deposed);
-        Ask(successor, async m => new Answer((await m.Leases.RevokeAsync(new LeaseRevokeRequest { ID = Lease }, default)).Error));
+        var revoke = new LeaseRevokeRequest { ID = Lease };
+        Ask(successor, async m => new Answer((await m.Leases.RevokeAsync(default, revoke, origin: default)).Error));
 
         // Cut off from the others it wakes up believing to lead, with the renewal already waiting.
         foreach (SimMachine other in _cluster.Machines.Where(m => m != deposed))

@@ -344,7 +344,7 @@ BUGS = [
         (CORE + "Duties/Integrity/DatabaseRepair.cs", "while (raft.CommitIndex <", "while (!$BUG && raft.CommitIndex <"),
         (CORE + "Duties/Integrity/DatabaseRepair.cs", "await wal.SyncToEndAsync(", "if (!$BUG) await wal.SyncToEndAsync(")]),
     ("repairing-member-snapshots", "a member without a database takes Raft snapshots and sends them", "damage", [
-        (CORE + "Replication/Apply/ApplyLoop.cs", "if (!_raft.State.Rules.SendsSnapshots ||",
-         "if ((!_raft.State.Rules.SendsSnapshots && !$BUG) ||"),
+        (CORE + "Replication/Apply/ApplyLoop.cs", "if (!State.Rules.SendsSnapshots ||",
+         "if ((!State.Rules.SendsSnapshots && !$BUG) ||"),
         (CORE + "Replication/Snapshots/SnapshotTaker.cs", "if (!_state.HasDatabase)", "if (!_state.HasDatabase && !$BUG)")]),
 ]

@@ -55,7 +55,7 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
 
         bool IsIntact(SimMachine machine)
         {
-            if (machine is not { IsServing: true, Member.Maintenance.Damage: null }
+            if (machine is not { IsServing: true, Member.Fitness.Damage: null }
                 || machine.Disk.FileExists("/data/member/repair"))
             {
                 return false;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.Replication.Proposals;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Membership;
 using Netcd.Core.State.Mvcc;
@@ -21,12 +22,22 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
 {
     private long _checkedCompaction;
 
+    /// <summary>Says whether the member would serve its keys.</summary>
+    public required MemberFitness Fitness { get; init; }
+
     private LogField LocalId => ("local-member-id", MemberIds.ToText(membership.LocalId));
 
     /// <summary>Before a member with data takes part: whether its data agrees with that of the members that answer.</summary>
     /// <returns>etcd's words for the difference, or null.</returns>
     public async Task<string?> CheckAtStartAsync(CancellationToken cancellation)
     {
+        if (!Fitness.Service.Serves(ClientCalls.Keys))
+        {
+            // The check keeps wrong keys from clients. This member refuses them already, and must run to be repaired.
+            log.Warn("skipping the initial corruption check, because this member serves no keys", [LocalId]);
+            return null;
+        }
+
         log.Info("starting initial corruption check", [LocalId, ("timeout", timeLimit)]);
         HashKvResult own = await HashAsync(0);
 

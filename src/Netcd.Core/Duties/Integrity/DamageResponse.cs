@@ -1,5 +1,6 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Mvcc;
 using Netcd.Primitives.GoText;
@@ -12,7 +13,8 @@ namespace Netcd.Core.Duties.Integrity;
 /// <see cref="RepairPolicy"/> sees no obstacle to a repair.
 /// </summary>
 internal sealed class DamageResponse(
-    MemberOptions options, MvccStore store, Func<bool> hasOtherVoters, RaftLoop raft, IWorld world, ILog log)
+    MemberOptions options, MvccStore store, Func<bool> hasOtherVoters, RaftLoop raft, MemberState state, IWorld world,
+    ILog log)
 {
     private const int MaxNamedKeys = 100;
     private const int MaxKeyBytes = 256;
@@ -21,7 +23,7 @@ internal sealed class DamageResponse(
     /// <summary>The policy and its helpers.</summary>
     public required RepairContext Context { get; init; }
 
-    private bool CanBeRepaired => options.RepairsDatabase && hasOtherVoters() && !raft.State.Rules.KeepsOwnData;
+    private bool CanBeRepaired => options.RepairsDatabase && hasOtherVoters() && !state.Rules.KeepsOwnData;
 
     /// <summary>Waits for damage and deals with it.</summary>
     /// <returns>The reason why the member must now be restarted.</returns>

@@ -23,19 +23,19 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(1);
 
     /// <summary>Completes when this member may announce itself (see <see cref="LostDataCheck"/>).</summary>
-    internal Task Permission { get; init; } = Task.CompletedTask;
+    public required Task Permission { get; init; }
 
     /// <summary>Compares the keys with those of the other members, before the member may serve them.</summary>
-    internal Func<Task> Compare { get; init; } = static () => Task.CompletedTask;
+    public required Func<Task> Compare { get; init; }
 
     /// <summary>Knows what the other members can read.</summary>
     public required AnnouncementForm Form { get; init; }
 
     /// <summary>Cancelled when the member stops.</summary>
-    internal CancellationToken Stopping { get; init; }
+    public required CancellationToken Stopping { get; init; }
 
     /// <summary>Is told when the member has published its attributes.</summary>
-    internal MemberState? State { get; init; }
+    public required MemberState State { get; init; }
 
     /// <summary>Publishes name and client URLs; tries until it worked. Afterwards the member may serve clients.</summary>
     /// <exception cref="OperationCanceledException">The member stops.</exception>
@@ -54,7 +54,7 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
             if (result.Error == EtcdError.None)
             {
                 await Compare().WaitOrCancelAsync(cancellation);
-                State?.Publish();
+                State.Publish();
                 log.Info("published local member to cluster through raft", [
                     ("local-member-id", MemberIds.ToText(membership.LocalId)),
                     ("local-member-attributes", $"{{Name:{options.Name} ClientURLs:[{string.Join(' ', options.ClientUrls)}]}}"),

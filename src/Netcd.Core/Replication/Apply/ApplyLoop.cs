@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.Replication.Snapshots;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
@@ -101,6 +102,9 @@ internal sealed class ApplyLoop : IApplier
     /// <summary>Takes the apply rules from a received database.</summary>
     public required RuleSwitch Rules { get; init; }
 
+    /// <summary>The status of the member.</summary>
+    public required MemberState State { get; init; }
+
     /// <summary>Receives the state of the keys after each entry.</summary>
     public required FingerprintHistory Fingerprints { get; init; }
 
@@ -124,7 +128,7 @@ internal sealed class ApplyLoop : IApplier
     /// <inheritdoc/>
     public bool TrySendSnapshot(in Message request)
     {
-        if (!_raft.State.Rules.SendsSnapshots || _backend.Damage.IsFound || !Outgoing.TryAdd(request))
+        if (!State.Rules.SendsSnapshots || _backend.Damage.IsFound || !Outgoing.TryAdd(request))
         {
             return false;
         }
@@ -186,7 +190,7 @@ internal sealed class ApplyLoop : IApplier
             _position = 0;
 
             // A member without a database leaves a received snapshot to its next start, which installs it.
-            _isHalted = !_raft.State.HasDatabase && _batch.Snapshot is not null;
+            _isHalted = !State.HasDatabase && _batch.Snapshot is not null;
             if (!_isHalted && _batch.Snapshot is { } snapshot)
             {
                 Replace(snapshot);

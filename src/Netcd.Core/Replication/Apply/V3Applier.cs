@@ -52,20 +52,20 @@ internal sealed partial class V3Applier
     /// <summary>The alarm to raise when a write exceeds the space quota.</summary>
     public required SpaceAlarm SpaceAlarm { get; init; }
 
-    /// <summary>Learns which user has each lease. It has no effect on how entries are applied.</summary>
-    internal State.Quotas.LeaseOwners? LeaseOwners { get; init; }
+    /// <summary>Learns which user has each lease, or is null if nothing is served.</summary>
+    public required State.Quotas.LeaseOwners? LeaseOwners { get; init; }
 
     /// <summary>The index that linearizable reads wait for, or null if nothing is served.</summary>
-    internal Consensus.AppliedIndex? Applied { get; init; }
+    public required Consensus.AppliedIndex? Applied { get; init; }
 
     /// <summary>The store revision after the last applied request, which may not be visible to readers yet.</summary>
     public long Revision => Store.AppliedRevision;
 
     /// <summary>Keeps the rules of netcd 0.4 in force while the cluster needs them.</summary>
-    internal RuleSwitch? Switch { get; init; }
+    public required RuleSwitch Switch { get; init; }
 
     private ApplyRules Rules =>
-        Switch is { IsLegacy: true } ? ApplyRules.V35 : ApplyRules.For(Membership.ClusterVersion);
+        Switch.IsLegacy ? ApplyRules.V35 : ApplyRules.For(Membership.ClusterVersion);
 
     /// <summary>Applies one request.</summary>
     /// <param name="request">The request in the entry.</param>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Raft;
 
 namespace Netcd.Core.Replication.Consensus;

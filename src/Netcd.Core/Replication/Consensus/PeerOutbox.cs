@@ -56,7 +56,7 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
                 Message heartbeat = MessageHints.Marked(Renewals.Stamp(message));
                 heartbeat = MessageHints.WithRivalTimeout(heartbeat, Followers.RivalTimeoutOf(message.To));
                 heartbeat = MessageHints.WithUnreached(heartbeat, Preference.Unreached);
-                heartbeat = MessageHints.WithDispute(heartbeat, Repairs.KnowsDispute());
+                heartbeat = MessageHints.WithDispute(heartbeat, Repairs.KnowsDispute);
                 heartbeat = MessageHints.WithDatabaseState(heartbeat, Repairs.OwnDatabase);
                 Transmit(MessageHints.WithReplicatedIndex(heartbeat, node.LowestMatch));
                 break;

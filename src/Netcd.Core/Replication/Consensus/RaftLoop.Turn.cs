@@ -100,8 +100,7 @@ internal sealed partial class RaftLoop
         _proposals.Sent.RemoveFinished();
         _incoming.Receipts.OnTick();
         TickDisk();
-        bool mayLead = Disk.Cause is null && _repairs.OwnDatabase == DatabaseState.Intact;
-        _outgoing.Preference.OnTick(_incoming.Followers, mayLead);
+        _outgoing.Preference.OnTick(_incoming.Followers, _fitness.IsFitToLead);
         if (_repairs.OnTick(Membership.View) is { } fillers)
         {
             _proposals.Forward(fillers);
@@ -173,7 +172,8 @@ internal sealed partial class RaftLoop
     {
         if (_options is { FastFailover: true, PreVote: true } && !IsHeld)
         {
-            _clock.WakeAt(_election.Turn(Membership, mayLead: Disk.Cause is null && State.Rules.Leads, _clock.Now));
+            bool mayLead = Disk.Cause is null && _fitness.Rules.Leads;
+            _clock.WakeAt(_election.Turn(Membership, mayLead, _clock.Now));
         }
     }
 

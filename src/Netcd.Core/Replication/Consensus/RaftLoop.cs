@@ -23,6 +23,7 @@ internal sealed partial class RaftLoop : ILogObserver
     private readonly MemoryStorage _log;
     private readonly RaftLoopOptions _options;
     private readonly IWorld _world;
+    private readonly MemberFitness _fitness;
     private readonly PendingRequests _pending;
     private readonly RaftMetrics _metrics;
     private readonly ILog _diagnostics;
@@ -51,6 +52,8 @@ internal sealed partial class RaftLoop : ILogObserver
     /// <param name="log">The in-memory copy of the durable log.</param>
     /// <param name="options">This member's ID and timing.</param>
     /// <param name="world">The clock and the loops.</param>
+    /// <param name="fitness">Says whether the member may vote and lead, and what it reports to its leader.</param>
+    /// <param name="repair">Asks for a snapshot, or is null unless the member is repairing its database.</param>
     /// <param name="pending">The callers that wait for proposals, so that no proposal is dropped silently.</param>
     /// <param name="applied">The applied index, for which linearizable reads wait.</param>
     /// <param name="metrics">Receives the metrics of leadership and proposals.</param>
@@ -61,6 +64,8 @@ internal sealed partial class RaftLoop : ILogObserver
         MemoryStorage log,
         RaftLoopOptions options,
         IWorld world,
+        MemberFitness fitness,
+        SnapshotRequest? repair,
         PendingRequests pending,
         AppliedIndex applied,
         RaftMetrics metrics,
@@ -71,6 +76,7 @@ internal sealed partial class RaftLoop : ILogObserver
         _log = log;
         _options = options;
         _world = world;
+        _fitness = fitness;
         _pending = pending;
         _metrics = metrics;
         _diagnostics = diagnostics;
@@ -80,10 +86,8 @@ internal sealed partial class RaftLoop : ILogObserver
         _election = new EarlyElection(node, options, metrics, diagnostics);
         _handover = new SlowDiskHandover(node, options, diagnostics);
         _backlog = new WalBacklog(world.BytesOf(MemoryPlan.WalBacklog, MaxWalBacklog));
-        _repairs = new RepairSnapshots(node, options, world.Random, _clock);
+        _repairs = new RepairSnapshots(node, options, fitness, repair, world.Random, _clock);
         _renewals = new RenewalWindow(options, _clock);
-        Search = new LeaderSearch(options, world.Clock);
-        Disk = new DiskStallMonitor(metrics, diagnostics);
         Reads = new ReadIndexQueue(_loop, world, applied, options, metrics, diagnostics);
     }
 
@@ -97,8 +101,8 @@ internal sealed partial class RaftLoop : ILogObserver
     /// <summary>The linearizable reads that go through this loop.</summary>
     public ReadIndexQueue Reads { get; }
 
-    /// <summary>Reports whether this member's disk has stalled.</summary>
-    public DiskStallMonitor Disk { get; }
+    /// <summary>Gets the measurements of the disk at each tick.</summary>
+    public required DiskStallMonitor Disk { get; init; }
 
     /// <summary>The Raft state as of the last turn.</summary>
     public RaftView View => _views.View;
@@ -119,39 +123,16 @@ internal sealed partial class RaftLoop : ILogObserver
     public required PeerConnections Connections { get; init; }
 
     /// <summary>Returns how long the current database commit has taken.</summary>
-    internal Func<TimeSpan> DatabaseCommitTime { get; init; } = static () => TimeSpan.Zero;
-
-    /// <inheritdoc cref="RepairSnapshots.IsDatabaseDamaged"/>
-    internal Func<bool> IsDatabaseDamaged
-    {
-        init => _repairs.IsDatabaseDamaged = value;
-    }
-
-    /// <inheritdoc cref="RepairSnapshots.IsDivergent"/>
-    internal Func<ulong, bool> IsDivergent
-    {
-        get => _repairs.IsDivergent;
-        init => _repairs.IsDivergent = value;
-    }
-
-    /// <inheritdoc cref="RepairSnapshots.KnowsDispute"/>
-    internal Func<bool> KnowsDispute
-    {
-        init => _repairs.KnowsDispute = value;
-    }
+    public required Func<TimeSpan> DatabaseCommitTime { get; init; }
 
     /// <inheritdoc cref="RepairSnapshots.IsDisputed"/>
     internal bool AreKeysDisputed => _repairs.IsDisputed;
 
     /// <summary>Is called at each tick, with the request timeout and with whether a leader is known.</summary>
-    internal Action<TimeSpan, bool> ExpireQueued { get; init; } = static (_, _) => { };
+    public required Action<TimeSpan, bool> ExpireQueued { get; init; }
 
     /// <inheritdoc cref="RepairSnapshots.Request"/>
-    internal SnapshotRequest? Repair
-    {
-        get => _repairs.Request;
-        init => _repairs.Request = value;
-    }
+    internal SnapshotRequest? Repair => _repairs.Request;
 
     /// <summary>Whether another member leads and could send this one its database.</summary>
     internal bool HasIntactLeader => _repairs.HasIntactLeader(View)
@@ -161,10 +142,7 @@ internal sealed partial class RaftLoop : ILogObserver
     internal bool IsBetweenLeaders => _views.IsBetweenLeaders;
 
     /// <summary>Tells an election from a lasting lack of a leader.</summary>
-    internal LeaderSearch Search { get; }
-
-    /// <summary>What the member does for its clients at present.</summary>
-    internal ClientService Service => ClientService.Of(State.Rules, Search.HasFailed, Disk.IsRefusing);
+    public required LeaderSearch Search { get; init; }
 
     /// <inheritdoc cref="ProposalRouter.LeaderRelay"/>
     internal ulong LeaderRelay => _isRunning ? _proposals.LeaderRelay : RaftId.None;
@@ -178,15 +156,8 @@ internal sealed partial class RaftLoop : ILogObserver
     /// <summary>The last index that is durable on every member, or 0 if it is not known. Raft loop only.</summary>
     internal ulong ReplicatedIndex => _incoming.Replicated.Value;
 
-    /// <summary>The status of the member.</summary>
-    internal MemberState State
-    {
-        get => _repairs.State;
-        init => _repairs.State = value;
-    }
-
     /// <summary>Whether the member only replays its log. It then neither campaigns, votes nor appends.</summary>
-    private bool IsHeld => !State.Rules.Votes;
+    private bool IsHeld => !_fitness.Rules.Votes;
 
     /// <summary>Starts to tick and to handle the queued work.</summary>
     /// <param name="applier">Receives committed entries and snapshots.</param>

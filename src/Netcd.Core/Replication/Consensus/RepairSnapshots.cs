@@ -12,7 +12,9 @@ namespace Netcd.Core.Replication.Consensus;
 /// Raft does not know about these snapshots, so the receiver keeps acknowledging entries and counts toward the quorum
 /// during the transfer. The leader has at most one such transfer to each member in progress.
 /// </remarks>
-internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Random random, TurnClock clock)
+internal sealed class RepairSnapshots(
+    RawNode node, RaftLoopOptions options, MemberFitness fitness, SnapshotRequest? request, Random random,
+    TurnClock clock)
 {
     // The receiver needs this many election timeouts to verify a snapshot and restart.
     private const int RepairPause = 10;
@@ -37,17 +39,11 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     private volatile bool _isLeaderEtcd;
     private volatile bool _leaderKnowsDispute;
 
-    /// <summary>The status. A member that votes but must not lead reports that its database is unfit.</summary>
-    public MemberState State { get; set; } = new(hasDatabase: true);
-
-    /// <summary>Returns whether this member has found different keys, and no majority that agrees.</summary>
-    public Func<bool> KnowsDispute { get; set; } = static () => false;
+    /// <inheritdoc cref="IMemberConditions.KnowsDispute"/>
+    public bool KnowsDispute => fitness.Conditions.KnowsDispute;
 
     /// <summary>Whether this member or its last leader knows of such a dispute. Thread-safe.</summary>
-    public bool IsDisputed => _leaderKnowsDispute || KnowsDispute();
-
-    /// <summary>Returns whether a member's keys are known to differ from those of the majority.</summary>
-    public Func<ulong, bool> IsDivergent { get; set; } = static _ => false;
+    public bool IsDisputed => _leaderKnowsDispute || KnowsDispute;
 
     /// <summary>Whether the last leader ignores requests for a snapshot, as etcd does. Thread-safe.</summary>
     public bool IsLeaderEtcd => _isLeaderEtcd;
@@ -59,19 +55,12 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
     public bool MaySendSnapshot => OwnDatabase != DatabaseState.Divergent
         || clock.Now - _leavingSince > HandoverLimit * options.ElectionTimeout;
 
-    /// <summary>Returns whether damage has been found in this member's database.</summary>
-    public Func<bool> IsDatabaseDamaged { get; set; } = static () => false;
-
     /// <summary>Asks for a snapshot. It is null unless this member is repairing its database.</summary>
-    public SnapshotRequest? Request { get; set; }
+    public SnapshotRequest? Request => request;
 
     /// <summary>What this member reports about its database.</summary>
     public DatabaseState OwnDatabase =>
-        Request is { HasRoom: false } ? DatabaseState.MissingWithoutRoom
-        : Request is not null ? DatabaseState.Missing
-        : IsDatabaseDamaged() ? DatabaseState.Damaged
-        : IsDivergent(options.MemberId) || State.Rules is { Votes: true, Leads: false } ? DatabaseState.Divergent
-        : DatabaseState.Intact;
+        Request is { HasRoom: false } ? DatabaseState.MissingWithoutRoom : fitness.Database;
 
     /// <summary>Returns whether another member leads and could send this one its database. Thread-safe.</summary>
     public bool HasIntactLeader(RaftView view) =>
@@ -138,8 +127,8 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
 
         if (_leavingSince is not null && members.Find(response.From) is not null)
         {
-            _followerDatabases[response.From] =
-                state == DatabaseState.Intact && IsDivergent(response.From) ? DatabaseState.Divergent : state;
+            bool isOutvoted = state == DatabaseState.Intact && fitness.Conditions.IsDivergent(response.From);
+            _followerDatabases[response.From] = isOutvoted ? DatabaseState.Divergent : state;
         }
 
         (TimeSpan at, int failures) = _nextSnapshot.GetValueOrDefault(response.From);
@@ -149,7 +138,7 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
         }
         else if (clock.Now >= at && OwnDatabase != DatabaseState.Divergent)
         {
-            var request = new Message
+            var snapshot = new Message
             {
                 Type = MessageType.MsgSnap,
                 From = options.MemberId,
@@ -157,7 +146,7 @@ internal sealed class RepairSnapshots(RawNode node, RaftLoopOptions options, Ran
                 Term = response.Term,
             };
             _nextSnapshot[response.From] =
-                (applier.TrySendSnapshot(request) ? TimeSpan.MaxValue : clock.Now + options.ElectionTimeout, failures);
+                (applier.TrySendSnapshot(snapshot) ? TimeSpan.MaxValue : clock.Now + options.ElectionTimeout, failures);
         }
     }
 

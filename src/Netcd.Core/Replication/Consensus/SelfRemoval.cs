@@ -12,7 +12,7 @@ namespace Netcd.Core.Replication.Consensus;
 /// </para>
 /// </summary>
 internal sealed class SelfRemoval(
-    RaftLoop raft, ClusterMembership membership, MemberTasks tasks, TimeProvider clock, ILog log)
+    RaftLoop raft, ClusterMembership membership, MemberState state, MemberTasks tasks, TimeProvider clock, ILog log)
 {
     /// <summary>Time for the others to learn that the removal is committed.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
@@ -68,7 +68,7 @@ internal sealed class SelfRemoval(
 
     private void End()
     {
-        raft.State.Remove();
+        state.Remove();
         _ended.TrySetResult();
     }
 }

@@ -68,7 +68,7 @@ internal sealed class WalLoop
     }
 
     /// <summary>Receives the time that entries wait for the disk, unless it is null.</summary>
-    internal MaintenancePace? Pace { get; init; }
+    public required MaintenancePace? Pace { get; init; }
 
     /// <summary>
     /// Takes a storage-append message; called on the raft loop. Raft bounds what is in flight by the size of uncommitted entries.

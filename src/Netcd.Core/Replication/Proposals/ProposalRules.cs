@@ -24,13 +24,13 @@ internal sealed class ProposalRules
     private readonly AlarmStore _alarms;
 
     /// <summary>Creates the rules of one member.</summary>
-    public ProposalRules(AuthStore auth, Lessor lessor, AlarmStore alarms)
+    public ProposalRules(AuthStore auth, Lessor lessor, AlarmStore alarms, DatabaseRules database)
     {
-        (_auth, _lessor, _alarms) = (auth, lessor, alarms);
+        (_auth, _lessor, _alarms, Database) = (auth, lessor, alarms, database);
         All =
         [
-            new(request => Database?.CheckDamage(request) ?? EtcdError.None),
-            new(request => Database?.CheckQuota(request) ?? EtcdError.None),
+            new(request => database.CheckDamage(request)),
+            new(request => database.CheckQuota(request)),
             new(CheckApplyLag),
             new(CheckPermissions, ReadsReplicatedState: true),
             new(CheckAlarms, ReadsReplicatedState: true),
@@ -41,8 +41,8 @@ internal sealed class ProposalRules
     /// <summary>The rules in the order in which they run. The first refusal decides.</summary>
     internal ImmutableArray<ProposalRule> All { get; set; }
 
-    /// <summary>Checks the member's own database, or null if it has none to check.</summary>
-    internal DatabaseRules? Database { get; init; }
+    /// <summary>Checks the member's own database.</summary>
+    internal DatabaseRules Database { get; }
 
     /// <summary>Runs the rules and returns the first refusal, or <see cref="EtcdError.None"/>.</summary>
     /// <param name="request">The request.</param>

@@ -148,7 +148,7 @@ internal sealed class Proposer
         InternalRequestKind kind, ReadOnlySpan<byte> body, in AuthCaller caller, bool isCaughtUp,
         in ProposalTerms terms)
     {
-        if (Rules.Database is { ReadsPages: true } && DiskWait.MustLeaveThread)
+        if (Rules.Database.ReadsPages && DiskWait.MustLeaveThread)
         {
             return CheckElsewhereAsync(kind, terms.Origin.Keep(body), caller, isCaughtUp, terms);
         }

@@ -12,7 +12,7 @@ internal sealed class SpaceAlarm(ulong memberId, Proposer proposer, AlarmStore a
     private bool _wasRaised;
 
     /// <summary>The owner of the background tasks.</summary>
-    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
+    public required MemberTasks Tasks { get; init; }
 
     /// <summary>Proposes the alarm unless one is active or on its way.</summary>
     public void Raise()

@@ -16,10 +16,10 @@ internal sealed class PendingRequests(IWorld world)
     private volatile bool _stopped;
 
     /// <summary>Told how long each wait took; null for nobody.</summary>
-    public RequestDurations? Durations { get; init; }
+    public required RequestDurations? Durations { get; init; }
 
     /// <summary>Counts the proposals in flight, or null if they are not limited.</summary>
-    internal WriteWindow? Window { get; init; }
+    public required WriteWindow? Window { get; init; }
 
     /// <summary>The clock that timeouts are measured with.</summary>
     internal TimeProvider Clock => world.Clock;

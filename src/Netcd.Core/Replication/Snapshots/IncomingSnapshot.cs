@@ -61,10 +61,10 @@ internal sealed class IncomingSnapshot : IIncomingSnapshot
     public required string ChecksumPath { get; init; }
 
     /// <summary>Is told when the database is durable, and returns whether Raft may see the snapshot.</summary>
-    public Func<ReceivedDatabase, bool>? Received { get; init; }
+    public required Func<ReceivedDatabase, bool>? Received { get; init; }
 
     /// <summary>Gets the size of the database, and throws to refuse it. Its result is called at the end.</summary>
-    public Func<long, Action>? BeginTransfer { get; init; }
+    public required Func<long, Action>? BeginTransfer { get; init; }
 
     /// <inheritdoc/>
     public void Write(ReadOnlySpan<byte> bytes)

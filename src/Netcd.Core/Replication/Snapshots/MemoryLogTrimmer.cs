@@ -30,7 +30,7 @@ internal sealed class MemoryLogTrimmer(RaftLoop raft, MemoryStorage raftLog, Sna
     private long _bytesSinceCheck;
 
     /// <summary>Whether a cut always drops the first entry, so that new members begin with a snapshot.</summary>
-    public Func<bool> DropsFirstEntry { get; init; } = static () => false;
+    public required Func<bool> DropsFirstEntry { get; init; }
 
     /// <summary>Cuts after a batch when it is time. Apply loop.</summary>
     /// <param name="index">Last applied index.</param>

@@ -37,7 +37,7 @@ internal sealed class SnapshotSender(MvccStore store, V2Store v2, IPeerTransport
     public bool IsInFlight => Volatile.Read(ref _inFlight) > 0 || Volatile.Read(ref _recentlyArrived) > 0;
 
     /// <summary>The owner of the background tasks.</summary>
-    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
+    public required MemberTasks Tasks { get; init; }
 
     /// <summary>Takes raft's request to send a snapshot; its content is replaced by a newer one. Raft loop; the apply loop continues in <see cref="Holds"/>.</summary>
     /// <returns>False when there are too many on their way.</returns>

@@ -36,7 +36,7 @@ internal sealed class StorageVersion
     }
 
     /// <summary>The owner of the background tasks.</summary>
-    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
+    public required MemberTasks Tasks { get; init; }
 
     /// <summary>The release; null for a new database and one of 3.4.</summary>
     public EtcdVersion? Current => Volatile.Read(ref _named) is { } text ? EtcdVersion.Parse(text) : _backend.Term > 0 ? Unnamed : null;

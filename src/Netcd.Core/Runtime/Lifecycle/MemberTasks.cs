@@ -20,9 +20,6 @@ internal sealed class MemberTasks(ILog log, Action<Exception> onFault)
     private readonly List<string> _running = [];
     private TaskCompletionSource? _idle;
 
-    /// <summary>A new owner for a public class that is used without a member.</summary>
-    public static MemberTasks Detached => new(NullLog.Instance, static _ => { });
-
     /// <summary>Canceled when the tasks must end.</summary>
     public CancellationToken Stopping => _stop.Token;
 

@@ -27,9 +27,11 @@ internal sealed class RequestScheduler
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
     /// <param name="isFair">False to keep only the bounds on memory.</param>
     /// <param name="passwordThreads">The number of passwords that are checked at the same time.</param>
+    /// <param name="voters">Returns the number of voters, which share the capacity for writes.</param>
     /// <param name="metrics">The registry for the metrics.</param>
     /// <param name="tasks">Runs the workers of the queues.</param>
-    public RequestScheduler(IWorld world, bool isFair, int passwordThreads, MetricRegistry metrics, MemberTasks tasks)
+    public RequestScheduler(
+        IWorld world, bool isFair, int passwordThreads, Func<int> voters, MetricRegistry metrics, MemberTasks tasks)
     {
         (World, IsFair) = (world, isFair);
         int processors = Math.Min(world.ProcessorCount, MaxProcessors);
@@ -45,7 +47,7 @@ internal sealed class RequestScheduler
             "queue");
         Maintenance = new MaintenancePace(world.Clock, isFair, metrics.Counter(
             "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited."));
-        Writes = new WriteWindow(ContextOf("writes"), Share(MemoryPlan.Proposals));
+        Writes = new WriteWindow(ContextOf("writes"), Share(MemoryPlan.Proposals), voters);
         Work = new HeavyWork(ContextOf("cpu"), processors);
         Logins = new ResourcePool(ContextOf("logins"), () => 2 * passwordThreads) { HasSpare = false };
         Hashes = new ResourcePool(ContextOf("hashes"), () => processors) { HasSpare = false };

@@ -10,7 +10,8 @@ namespace Netcd.Core.Runtime.Scheduling;
 /// </remarks>
 /// <param name="context">The settings of the gate.</param>
 /// <param name="maxSize">Returns the largest size that the memory allows.</param>
-internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : FairGate(context)
+/// <param name="voters">Returns the number of voters, which share the capacity for writes.</param>
+internal sealed class WriteWindow(GateContext context, Func<long> maxSize, Func<int> voters) : FairGate(context)
 {
     /// <summary>A write counts at least this much, because small writes take time too.</summary>
     public const int EntryCost = 2000;
@@ -37,9 +38,6 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
 
     /// <summary>The cost at which further writes wait.</summary>
     public long Size => Volatile.Read(ref _size);
-
-    /// <summary>Returns the number of members that can propose writes.</summary>
-    public Func<int> Voters { get; set; } = static () => 1;
 
     protected override bool HasRoom => Volatile.Read(ref _used) < Size;
 
@@ -87,7 +85,7 @@ internal sealed class WriteWindow(GateContext context, Func<long> maxSize) : Fai
         if (length >= MinRound && (now - _round.Since) * _round.Writes >= latencies * _round.Latencies)
         {
             TimeSpan latency = Context.Clock.GetElapsedTime(0, _round.Latencies / _round.Writes);
-            double share = (double)_round.OwnCost * Voters() / _round.Cost;
+            double share = (double)_round.OwnCost * voters() / _round.Cost;
             var last = new WindowRound(Size, _round.Cost / length.TotalSeconds, latency, _round.WasFull, share);
             Volatile.Write(ref _size, WindowController.Next(_previous, last, maxSize()));
             (_previous, _round, _resizedAt) = (last, default, now);

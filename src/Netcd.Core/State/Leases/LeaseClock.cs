@@ -52,7 +52,7 @@ internal sealed class LeaseClock : IDisposable
     }
 
     /// <summary>The owner of the background tasks.</summary>
-    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
+    public required MemberTasks Tasks { get; init; }
 
     /// <summary>Stops ticking. Proposals in flight still complete.</summary>
     public void Dispose()

@@ -55,5 +55,5 @@ internal sealed record WatchOptions
     /// Returns whether to cancel the watchers that need a damaged page. Otherwise their streams are closed, so that
     /// the clients resume at another member.
     /// </summary>
-    internal Func<bool> CancelsOnDamage { get; init; } = static () => false;
+    public required Func<bool> CancelsOnDamage { get; init; }
 }

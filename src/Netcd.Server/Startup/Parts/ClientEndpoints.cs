@@ -47,7 +47,8 @@ internal sealed class ClientEndpoints
             TimeProvider.System);
         Classic = classic is null
             ? null
-            : new ClassicGuard(audit is null ? classic : new ClassicAudit(classic, audit), member.Members);
+            : new ClassicGuard(
+                audit is null ? classic : new ClassicAudit(classic, audit), member.Members, member.Fitness);
         var endpoints = new AccessControl(
             options.Http,
             new PathRouter(

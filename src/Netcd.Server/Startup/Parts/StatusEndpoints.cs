@@ -2,6 +2,7 @@ using Netcd.Core.Api;
 using Netcd.Core.Membership;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Rpc.Http;
 using Netcd.Server.Health;
 using Netcd.Server.Http;
@@ -43,10 +44,10 @@ internal sealed class StatusEndpoints
     public KeyValuePair<string, IHttpHandler> Version { get; }
 
     /// <summary>Makes the endpoints report the state of the member.</summary>
-    public void Begin(ClusterApi cluster, MaintenanceApi maintenance)
+    public void Begin(ClusterApi cluster, MaintenanceApi maintenance, MemberFitness fitness)
     {
         _maintenance = maintenance;
-        _health.Begin(new MemberHealth(cluster, maintenance));
+        _health.Begin(new MemberHealth(cluster, maintenance, fitness));
     }
 
     /// <summary>Makes the health checks explain why a member that runs without its database is not ready.</summary>

@@ -28,12 +28,11 @@ internal abstract class AutoCompactor : IDisposable
         _compact = compact;
         _step = step;
         _timer = clock.CreateTimer(
-            _ => Tasks.Run("auto compaction", _ => RunStepAsync()), null,
-            Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _ => BeginStep(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The owner of the background tasks.</summary>
-    internal MemberTasks Tasks { get; set; } = MemberTasks.Detached;
+    public required MemberTasks Tasks { get; init; }
 
     /// <summary>Measures how long a run took.</summary>
     protected TimeProvider Clock { get; }
@@ -76,6 +75,8 @@ internal abstract class AutoCompactor : IDisposable
 
     /// <summary>Mode as log lines name it.</summary>
     protected abstract string Mode { get; }
+
+    private void BeginStep() => Tasks.Run("auto compaction", _ => RunStepAsync());
 
     private async Task RunStepAsync()
     {

@@ -20,19 +20,21 @@ internal static class CompactorFactory
         TimeProvider clock = world.ExpiryClock;
         AutoCompactor? byRetention = options switch
         {
-            { AutoCompactByRevision: true, AutoCompactionRevisions: > 0 } => new RevisionCompactor(options.AutoCompactionRevisions, clock, CurrentRevision, CompactAsync, log),
-            { AutoCompactByRevision: false } when options.AutoCompactionPeriod > TimeSpan.Zero => new PeriodicCompactor(options.AutoCompactionPeriod, clock, CurrentRevision, CompactAsync, log),
+            { AutoCompactByRevision: true, AutoCompactionRevisions: > 0 } => new RevisionCompactor(options.AutoCompactionRevisions, clock, CurrentRevision, CompactAsync, log) { Tasks = tasks },
+            { AutoCompactByRevision: false } when options.AutoCompactionPeriod > TimeSpan.Zero => new PeriodicCompactor(options.AutoCompactionPeriod, clock, CurrentRevision, CompactAsync, log) { Tasks = tasks },
             _ => null,
         };
         AutoCompactor? resumed = byRetention is PeriodicCompactor
             ? new ResumedCompactor(
                 options.AutoCompactionPeriod, new SideFile(world.Disk, options.DataDirectory, "revision-times"), clock,
                 () => (store.CompactedRevision, store.CurrentRevision), CompactAsync, log)
+            {
+                Tasks = tasks,
+            }
             : null;
         AutoCompactor[] compactors = [.. new[] { byRetention, resumed }.OfType<AutoCompactor>()];
         foreach (AutoCompactor compactor in compactors)
         {
-            compactor.Tasks = tasks;
             tasks.Own(compactor);
             compactor.Start();
         }

@@ -1,6 +1,7 @@
 using Netcd.Core.Membership;
 using Netcd.Core.Replication.Apply;
 using Netcd.Core.Replication.Requests;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.State.Alarms;
 using Netcd.Core.State.Auth;
 using Netcd.Core.State.Auth.Passwords;
@@ -44,7 +45,9 @@ internal sealed class ReplayStore : IDisposable
         _backend = BackendStore.Open(world, file, metrics, log, fault => _fault = fault);
         try
         {
-            var auth = new AuthStore(new NoTokens(), new PasswordHashing(world, CheapestBcryptCost, 1), metrics, log);
+            var tasks = new MemberTasks(log, fault => _fault = fault);
+            var passwords = new PasswordHashing(world, CheapestBcryptCost, 1) { Tasks = tasks };
+            var auth = new AuthStore(new NoTokens(), passwords, metrics, log);
             auth.Restore(_backend);
             var alarms = new AlarmStore(metrics, log);
             alarms.Restore(_backend);
@@ -69,11 +72,13 @@ internal sealed class ReplayStore : IDisposable
                 Membership = new MembershipRequests(membership, _backend),
                 Store = _store,
                 Switch = new RuleSwitch(_backend, _store, log),
+                LeaseOwners = null,
+                Applied = null,
 
                 // Without a quota, no alarm is raised here. The cluster's own alarms are entries in the WAL.
                 SpaceAlarm = null!,
             };
-            var pending = new PendingRequests(world);
+            var pending = new PendingRequests(world) { Durations = null, Window = null };
             _applier = new EntryApplier(_backend, v3, new V2Applier(v2, membership), pending, world.Clock)
             {
                 Foreign = new ForeignEntries(membership, 0),

@@ -35,7 +35,7 @@ internal sealed class PasswordHashing : IDisposable
     }
 
     /// <summary>The owner of the background tasks.</summary>
-    internal MemberTasks Tasks { get; init; } = MemberTasks.Detached;
+    public required MemberTasks Tasks { get; init; }
 
     /// <summary>Hashes a password on this thread, which takes long.</summary>
     /// <returns>False when the password is longer than <see cref="Bcrypt.MaxPasswordBytes"/>.</returns>

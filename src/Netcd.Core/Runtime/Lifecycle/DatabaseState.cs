@@ -1,4 +1,4 @@
-namespace Netcd.Core.Replication.Consensus;
+namespace Netcd.Core.Runtime.Lifecycle;
 
 /// <summary>What a member tells its peers about its database. The values travel in heartbeats.</summary>
 internal enum DatabaseState
