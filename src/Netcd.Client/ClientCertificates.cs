@@ -13,7 +13,7 @@ internal static class ClientCertificates
     /// <exception cref="IOException">A PKCS #12 file cannot be read.</exception>
     /// <exception cref="InvalidDataException">A PEM file cannot be read or used.</exception>
     /// <exception cref="CryptographicException">The certificate is invalid, or has no private key.</exception>
-    public static Func<SslStreamCertificateContext>? Load(EtcdTlsOptions options)
+    public static Func<SslStreamCertificateContext>? Load(EtcdTlsOptions options, ILog log)
     {
         if (options.CertificateProvider is { } provider)
         {
@@ -22,7 +22,7 @@ internal static class ClientCertificates
 
         if (options.PfxFile is { Length: > 0 } path)
         {
-            return new PfxSource(path, options.PfxPassword).Current;
+            return new PfxSource(path, options.PfxPassword, log).Current;
         }
 
         X509Certificate2? certificate = options.CertThumbprint is { Length: > 0 } thumbprint
@@ -39,7 +39,7 @@ internal static class ClientCertificates
             return null;
         }
 
-        var source = new CertificateSource(file, options.KeyFile ?? file, NullLog.Instance);
+        var source = new CertificateSource(file, options.KeyFile ?? file, log);
         return () => source.Current;
     }
 
@@ -72,12 +72,14 @@ internal static class ClientCertificates
         private readonly Lock _gate = new();
         private readonly string _path;
         private readonly string? _password;
+        private readonly ILog _log;
+        private string? _problem;
         private byte[] _content;
         private SslStreamCertificateContext _context;
 
-        public PfxSource(string path, string? password)
+        public PfxSource(string path, string? password, ILog log)
         {
-            (_path, _password) = (path, password);
+            (_path, _password, _log) = (path, password, log);
             _content = Read();
             _context = Parse(_content);
         }
@@ -93,10 +95,17 @@ internal static class ClientCertificates
                     {
                         (_context, _content) = (Parse(content), content);
                     }
+
+                    _problem = null;
                 }
                 catch (Exception e) when (e is IOException or CryptographicException)
                 {
                     // The file may be in the middle of being replaced, so the previous certificate stays in use.
+                    if (_problem != e.Message)
+                    {
+                        _problem = e.Message;
+                        _log.Warn("keeps its previous certificate", [("error", e.Message)]);
+                    }
                 }
 
                 return _context;

@@ -102,8 +102,17 @@ public readonly struct EtcdBytes : IEquatable<EtcdBytes>
     {
         ReadOnlySpan<byte> json = Bytes.Span;
         ReadOnlySpan<byte> mark = Encoding.UTF8.Preamble;
-        return JsonSerializer.Deserialize(json.StartsWith(mark) ? json[mark.Length..] : json, type)
-            ?? throw new JsonException("The JSON value is null.");
+        try
+        {
+            return JsonSerializer.Deserialize(json.StartsWith(mark) ? json[mark.Length..] : json, type)
+                ?? throw new JsonException("The JSON value is null.");
+        }
+        catch (JsonException e) when (e.InnerException is JsonException)
+        {
+            // The reader's message quotes the rest of the document, which may contain secrets.
+            string message = $"The JSON is invalid at line {e.LineNumber + 1}, byte {e.BytePositionInLine + 1}.";
+            throw new JsonException(message, e.Path, e.LineNumber, e.BytePositionInLine);
+        }
     }
 
     /// <summary>Returns these bytes followed by <paramref name="suffix"/>.</summary>

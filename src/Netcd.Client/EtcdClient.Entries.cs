@@ -46,10 +46,17 @@ public sealed partial class EtcdClient : IEtcdClient
         }
     }
 
-    /// <inheritdoc/>
-    [Obsolete("A string selects one key. Use EtcdKeys.Prefix for all keys that start with it, or EtcdKeys.One.")]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IAsyncEnumerable<EtcdEntry> ListAsync(string key) => ListAsync(KeyRange.One(key));
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    public IAsyncEnumerable<EtcdEntry> ListAsync(
+        string key, ReadOptions options = default, CancellationToken cancellation = default) =>
+        ListAsync(KeyRange.One(key), options, cancellation);
+
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<long> CountAsync(
+        string key, ReadOptions options = default, CancellationToken cancellation = default) =>
+        CountAsync(KeyRange.One(key), options, cancellation);
 
     /// <inheritdoc/>
     public async Task<long> CountAsync(KeyRange range, ReadOptions options = default, CancellationToken cancellation = default)
@@ -98,6 +105,12 @@ public sealed partial class EtcdClient : IEtcdClient
     /// <inheritdoc/>
     public async Task<EtcdTransactionResult> CommitAsync(EtcdTransaction transaction, CancellationToken cancellation = default)
     {
+        foreach (RequestOp operation in transaction.Request.Success.Concat(transaction.Request.Failure))
+        {
+            _keys.RefuseEmptyPrefix(operation.RequestDeleteRange?.Key);
+        }
+
+        transaction.IsCommitted = true;
         TxnResponse done = await Tell(Kv.TxnAsync(transaction.Request, cancellation)).ConfigureAwait(false);
         EtcdEntry[][] reads = [.. done.Responses.Where(static answer => answer.ResponseRange is not null).Select(static answer => answer.ResponseRange.Kvs.Select(EtcdEntry.Of).ToArray())];
         return new EtcdTransactionResult(done.Succeeded, done.Header.Revision, [.. reads.SelectMany(static read => read)]) { Reads = reads };

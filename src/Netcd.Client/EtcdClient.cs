@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Netcd.Client.Auth;
 using Netcd.Client.Cluster;
 using Netcd.Client.Concurrency;
@@ -16,7 +17,7 @@ namespace Netcd.Client;
 /// </summary>
 /// <remarks>
 /// Its methods implement <see cref="IEtcdClient"/>. Properties such as <see cref="Kv"/> and <see cref="Watch"/> expose
-/// etcd's gRPC API with its own messages, and throw <see cref="Netcd.Rpc.RpcException"/> with the server's code and
+/// etcd's gRPC API with its own responses, and throw <see cref="Netcd.Rpc.RpcException"/> with the server's code and
 /// text. A read is retried on another member while one is unavailable. A put, deletion or transaction is retried only
 /// if it is certain to have had no effect.
 /// </remarks>
@@ -34,6 +35,7 @@ public sealed partial class EtcdClient : IDisposable
     private readonly EndpointSync? _sync;
     private readonly ConnectionMonitor _monitor;
     private readonly KeyLeases _keyLeases;
+    private readonly KeyNamespace _keys;
 
     /// <summary>Creates a client of the member at 127.0.0.1:2379.</summary>
     public EtcdClient()
@@ -50,7 +52,8 @@ public sealed partial class EtcdClient : IDisposable
 
     /// <summary>Creates a client. It does not connect yet.</summary>
     /// <exception cref="ArgumentException">
-    /// There is no endpoint, an endpoint is invalid, or the options name more than one client certificate.
+    /// There is no endpoint, an endpoint is invalid, the options name more than one client certificate, or they have
+    /// both TLS settings and an <c>http://</c> endpoint.
     /// </exception>
     public EtcdClient(EtcdClientOptions options)
         : this(options, new SharedCalls(new CallRunner(options)), null)
@@ -64,8 +67,9 @@ public sealed partial class EtcdClient : IDisposable
         _parent = parent;
         _monitor = parent?._monitor ?? new ConnectionMonitor(calls, options.OnBackgroundError);
         _keyLeases = parent?._keyLeases ?? new KeyLeases();
+        MirrorProblems = parent?.MirrorProblems ?? [];
         Options = options;
-        var keys = new KeyNamespace(options.Namespace);
+        KeyNamespace keys = _keys = new KeyNamespace(options.Namespace);
         Kv = new KvClient(calls, keys);
         Watch = new WatchClient(shared.Watches, keys);
         Leases = new LeaseClient(calls, shared.Renewals, keys);
@@ -109,6 +113,15 @@ public sealed partial class EtcdClient : IDisposable
     public ElectionClient Elections { get; }
 
     /// <summary>
+    /// Describes each mirror of this client and its views that has stopped, or that has a value which it cannot read.
+    /// A mirror is listed until it is up to date or disposed.
+    /// </summary>
+    public IReadOnlyList<string> StaleMirrors => [.. MirrorProblems.Values];
+
+    /// <summary>The source of <see cref="StaleMirrors"/>. Each mirror maintains its own entry.</summary>
+    internal ConcurrentDictionary<object, string> MirrorProblems { get; }
+
+    /// <summary>
     /// Creates a client with the same options for a single endpoint. It has its own connection, so dispose it.
     /// </summary>
     public EtcdClient At(string endpoint) => new(Options with { Endpoints = [endpoint] });
@@ -146,7 +159,8 @@ public sealed partial class EtcdClient : IDisposable
         this);
 
     /// <summary>
-    /// Replaces the endpoints with the client URLs of the cluster's voting members. Calls in progress continue.
+    /// Replaces the endpoints with the client URLs of the cluster's voting members. Calls in progress continue. A
+    /// client with TLS settings leaves out <c>http://</c> URLs.
     /// </summary>
     /// <returns>
     /// The new endpoints. If no member advertises a URL, the list is empty and the endpoints do not change.
@@ -156,7 +170,11 @@ public sealed partial class EtcdClient : IDisposable
     public async Task<IReadOnlyList<string>> SyncEndpointsAsync(CancellationToken cancellation = default)
     {
         MemberListResponse cluster = await Cluster.ListAsync(cancellation: cancellation).ConfigureAwait(false);
-        string[] urls = [.. cluster.Members.Where(static member => !member.IsLearner).SelectMany(static member => member.ClientURLs)];
+        string[] urls =
+        [
+            .. cluster.Members.Where(static member => !member.IsLearner).SelectMany(static member => member.ClientURLs)
+                .Where(url => Options.Tls?.IsIgnoredBy(url) != true),
+        ];
         if (urls.Length > 0)
         {
             _shared.Calls.UseEndpoints(urls);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -64,7 +65,7 @@ public static partial class EtcdClientExtensions
         CancellationToken cancellation = default) =>
         etcd.PutAsync(key, EtcdBytes.FromJson(value, type), options, cancellation);
 
-    /// <summary>Stores a value as JSON if the key has not changed since it was read.</summary>
+    /// <summary>Stores a value as JSON if the key has not changed since it was read. The key keeps its lease.</summary>
     /// <param name="etcd">The client.</param>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
@@ -92,6 +93,21 @@ public static partial class EtcdClientExtensions
     public static Task<EtcdMirror<T>> MirrorJsonAsync<T>(
         this IEtcdClient etcd, KeyRange range, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
         etcd.MirrorAsync(range, entry => entry.Value.ReadJson(type), cancellation);
+
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    public static IAsyncEnumerable<EtcdEntry<T>> ListJsonAsync<T>(
+        this IEtcdClient etcd,
+        string key,
+        JsonTypeInfo<T> type,
+        ReadOptions options = default,
+        CancellationToken cancellation = default) => etcd.ListJsonAsync(KeyRange.One(key), type, options, cancellation);
+
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    public static Task<EtcdMirror<T>> MirrorJsonAsync<T>(
+        this IEtcdClient etcd, string key, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
+        etcd.MirrorJsonAsync(KeyRange.One(key), type, cancellation);
 
     private static EtcdEntry<T> Read<T>(EtcdEntry entry, JsonTypeInfo<T> type)
     {

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Netcd.Client.Concurrency;
 using Netcd.Client.Kv;
 using Netcd.Client.Recipes;
+using Netcd.Protocol.Rpc;
 
 namespace Netcd.Client;
 
@@ -50,7 +51,9 @@ public static partial class EtcdClientExtensions
     public static Task<HeldLock?> TryLockAsync(this IEtcdClient etcd, EtcdBytes name, TimeSpan wait = default, CancellationToken cancellation = default) =>
         OwnSession.HoldAsync(etcd, session => session.TryLockAsync(name, wait, cancellation), cancellation);
 
-    /// <summary>Stores a value if the key has not changed since it was read.</summary>
+    /// <summary>
+    /// Stores a value if the key has not changed since it was read. The key keeps its lease, and so its time to live.
+    /// </summary>
     /// <param name="etcd">The client.</param>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
@@ -59,8 +62,12 @@ public static partial class EtcdClientExtensions
     /// </param>
     /// <param name="cancellation">Cancels the call. The write may still take effect.</param>
     /// <returns>Whether the value was stored.</returns>
-    public static async Task<bool> TryPutAsync(this IEtcdClient etcd, EtcdBytes key, EtcdBytes value, long ifRevision, CancellationToken cancellation = default) =>
-        (await etcd.CommitAsync(new EtcdTransaction().IfRevision(key, ifRevision).Put(key, value), cancellation).ConfigureAwait(false)).Succeeded;
+    public static async Task<bool> TryPutAsync(this IEtcdClient etcd, EtcdBytes key, EtcdBytes value, long ifRevision, CancellationToken cancellation = default)
+    {
+        var put = new PutRequest { Key = key, Value = value, IgnoreLease = ifRevision != 0 };
+        EtcdTransaction write = new EtcdTransaction().IfRevision(key, ifRevision).Then(Operation.Of(put));
+        return (await etcd.CommitAsync(write, cancellation).ConfigureAwait(false)).Succeeded;
+    }
 
     /// <summary>Deletes a key if it has not changed since it was read.</summary>
     /// <param name="etcd">The client.</param>
@@ -69,7 +76,9 @@ public static partial class EtcdClientExtensions
     /// <param name="cancellation">Cancels the call. The write may still take effect.</param>
     /// <returns>Whether the key was deleted.</returns>
     public static async Task<bool> TryDeleteAsync(this IEtcdClient etcd, EtcdBytes key, long ifRevision, CancellationToken cancellation = default) =>
-        (await etcd.CommitAsync(new EtcdTransaction().IfRevision(key, ifRevision).Delete(key), cancellation).ConfigureAwait(false)).Succeeded;
+        (await etcd.CommitAsync(
+            new EtcdTransaction().IfExists(key).IfRevision(key, ifRevision).Delete(key), cancellation)
+            .ConfigureAwait(false)).Succeeded;
 
     /// <summary>
     /// Reads, decides and writes as one atomic step. If another client changes something that the body has read, the
@@ -117,13 +126,20 @@ public static partial class EtcdClientExtensions
     public static Task<EtcdMirror<T>> MirrorAsync<T>(this IEtcdClient etcd, KeyRange range, Func<EtcdEntry, T> read, CancellationToken cancellation = default) =>
         EtcdMirror<T>.StartAsync(etcd, range, read, cancellation);
 
-    /// <summary>Obsolete, because a string selects one key although it is usually meant as a prefix.</summary>
-    [Obsolete("A string selects one key. Use EtcdKeys.Prefix for all keys that start with it, or EtcdKeys.One.")]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static Task<EtcdMirror<string>> MirrorAsync(this IEtcdClient etcd, string key, CancellationToken cancellation = default) => etcd.MirrorAsync(KeyRange.One(key), cancellation);
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    public static Task<EtcdMirror<T>> MirrorAsync<T>(
+        this IEtcdClient etcd, string key, Func<EtcdEntry, T> read, CancellationToken cancellation = default) =>
+        etcd.MirrorAsync(KeyRange.One(key), read, cancellation);
+
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    public static Task<EtcdMirror<string>> MirrorAsync(
+        this IEtcdClient etcd, string key, CancellationToken cancellation = default) =>
+        etcd.MirrorAsync(KeyRange.One(key), cancellation);
 
     /// <summary>Keeps an up-to-date copy of a range in memory, with the values decoded as UTF-8.</summary>
-    /// <inheritdoc cref="MirrorAsync{T}"/>
+    /// <inheritdoc cref="MirrorAsync{T}(IEtcdClient, KeyRange, Func{EtcdEntry, T}, CancellationToken)"/>
     public static Task<EtcdMirror<string>> MirrorAsync(this IEtcdClient etcd, KeyRange range, CancellationToken cancellation = default) =>
         etcd.MirrorAsync(range, static entry => entry.Value.ToString(), cancellation);
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Client.Connection;
 using Netcd.Rpc;
 
 namespace Netcd.Client;
@@ -81,7 +82,7 @@ public sealed record EtcdClientOptions
 
     /// <summary>
     /// The TLS settings. If null, only <c>https://</c> and <c>unixs://</c> endpoints use TLS, and they trust the
-    /// system's CAs.
+    /// system's CAs. A client with TLS settings refuses <c>http://</c> endpoints.
     /// </summary>
     public EtcdTlsOptions? Tls { get; init; }
 
@@ -111,8 +112,8 @@ public sealed record EtcdClientOptions
     public Action<string, RpcStatus>? OnFailure { get; init; }
 
     /// <summary>
-    /// Called with a description and the cause when a mirror stops or an event handler throws. It runs on any thread
-    /// and must not throw.
+    /// Called with a description and the cause when a mirror stops or cannot read a value, an event handler throws, or
+    /// a TLS file cannot be read completely. It runs on any thread and must not throw.
     /// </summary>
     public Action<string, Exception>? OnBackgroundError { get; init; }
 
@@ -128,7 +129,31 @@ public sealed record EtcdClientOptions
     /// <summary>The endpoints to use.</summary>
     internal IReadOnlyList<string> EndpointsOrDefault => ReferenceEquals(Endpoints, NotSet) ? ["127.0.0.1:2379"] : Endpoints;
 
+    // All endpoints count together, because a comma in a password splits it over two of them.
+    private bool MayHaveSecretEndpoint => EndpointsOrDefault.Any(ClientEndpoint.MayHaveSecret);
+
     /// <summary>Returns the main settings, without secrets.</summary>
     public override string ToString() =>
-        $"{nameof(EtcdClientOptions)} {{ Endpoints = {string.Join(",", EndpointsOrDefault)}, User = {User}, Namespace = {Namespace}, Tls = {Tls}, RequestTimeout = {RequestTimeout} }}";
+        $"{nameof(EtcdClientOptions)} {{ "
+        + $"Endpoints = {(MayHaveSecretEndpoint ? "(hidden)" : string.Join(",", EndpointsOrDefault))}, User = {User}, "
+        + $"Namespace = {Namespace}, Tls = {Tls}, RequestTimeout = {RequestTimeout} }}";
+
+    /// <exception cref="ArgumentException">The options would expose a secret, or contradict each other.</exception>
+    internal void Validate()
+    {
+        if (MayHaveSecretEndpoint)
+        {
+            throw new ArgumentException(
+                "An endpoint contains '@', ';' or '=', and is not shown because it may contain a password. Give only "
+                + "a scheme, a host and a port, and pass the user, the password and other settings separately.");
+        }
+
+        Tls?.Validate();
+        if (EndpointsOrDefault.FirstOrDefault(endpoint => Tls?.IsIgnoredBy(endpoint) == true) is { } plain)
+        {
+            throw new ArgumentException(
+                $"The endpoint \"{plain}\" would ignore the TLS settings and send everything unencrypted. Use "
+                + "https://, or remove the TLS settings.");
+        }
+    }
 }

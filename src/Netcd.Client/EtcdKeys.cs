@@ -8,13 +8,23 @@ namespace Netcd.Client;
 /// </summary>
 public static class EtcdKeys
 {
+    // Each call that reads a range has a string overload with this warning. The conversion itself cannot carry it,
+    // because deleting or watching one key by its name is common and correct.
+
+    /// <summary>Obsolete, because a string selects one key although it is usually meant as a prefix.</summary>
+    internal const string StringIsOneKey =
+        "A string selects one key. Use EtcdKeys.Prefix for all keys that start with it, or EtcdKeys.One.";
+
     /// <summary>The range of all keys.</summary>
     public static KeyRange All => KeyRange.All;
 
     /// <summary>Returns the range that contains only this key.</summary>
     public static KeyRange One(EtcdBytes key) => KeyRange.One(key);
 
-    /// <summary>Returns the range of keys that start with a prefix. An empty prefix selects all keys.</summary>
+    /// <summary>
+    /// Returns the range of keys that start with a prefix. An empty prefix selects all keys, but only a client with a
+    /// namespace deletes them. Otherwise, deleting all keys takes <see cref="All"/>.
+    /// </summary>
     public static KeyRange Prefix(EtcdBytes prefix) => KeyRange.Prefix(prefix);
 
     /// <summary>

@@ -3,15 +3,20 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Netcd.Client.Kv;
+using Netcd.Client.Recipes;
 using Netcd.Rpc;
 
 namespace Netcd.Client;
 
 /// <summary>
-/// An up-to-date copy of a key range, created by <see cref="EtcdClientExtensions.MirrorAsync{T}"/>. It always shows a
+/// An up-to-date copy of a key range, created by <c>MirrorAsync</c> or <c>MirrorJsonAsync</c>. It always shows a
 /// state that the cluster had, so a transaction appears as a whole. It is thread-safe, and reading it makes no call and
 /// takes no lock.
 /// </summary>
+/// <remarks>
+/// Its keys are whole keys, including the prefix. A byte of a key that is not valid UTF-8 appears as the character
+/// U+DC00 plus its value, so such keys stay apart.
+/// </remarks>
 /// <typeparam name="T">The type of the values.</typeparam>
 public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDisposable
 {
@@ -21,6 +26,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     private readonly KeyRange _range;
     private readonly Func<EtcdEntry, T> _read;
     private readonly CancellationTokenSource _stop = new();
+    private readonly HashSet<string> _unreadable = [];
     private volatile ImmutableDictionary<string, T> _current = ImmutableDictionary.Create<string, T>(StringComparer.Ordinal);
     private volatile EtcdWatch? _watch;
     private long _revision;
@@ -43,7 +49,8 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     public event Action<IReadOnlyList<EtcdMirrorChange<T>>>? KeysChanged;
 
     /// <summary>
-    /// Occurs when the new value of a key cannot be converted. The copy keeps the key's previous value.
+    /// Occurs when the new value of a key cannot be converted. The copy keeps the key's previous value. Without a
+    /// handler, the mirror reports this to <see cref="EtcdClientOptions.OnBackgroundError"/>.
     /// </summary>
     public event Action<string, Exception>? Unreadable;
 
@@ -97,6 +104,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     {
         await _stop.CancelAsync().ConfigureAwait(false);
         await Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        SetProblem(null);
 
         // The task may have ended before it began to read this watch.
         await _watch!.DisposeAsync().ConfigureAwait(false);
@@ -126,11 +134,11 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             bool hasChanged = false;
             await foreach (EtcdEntry entry in _etcd.ListAsync(_range, new ReadOptions { Revision = watch.Revision - 1 }, _stop.Token).ConfigureAwait(false))
             {
-                string key = entry.Key.ToString();
+                string key = MirrorKey.Of(entry.Key);
                 (long, int) version = versions[key] = VersionOf(entry);
                 bool isNew = _versions.GetValueOrDefault(key) != version;
                 hasChanged |= isNew;
-                if (isNew && TryRead(entry, isFirst, out T? value))
+                if (isNew && TryRead(key, entry, isFirst, out T? value))
                 {
                     loaded[key] = value;
                     if (!isFirst)
@@ -148,6 +156,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             changes.AddRange(_current.Where(old => !versions.ContainsKey(old.Key))
                 .Select(static old => new EtcdMirrorChange<T>(old.Key, EtcdChangeKind.Removed, old.Value, default)));
             (_current, _versions, _watch) = (hasChanged ? loaded.ToImmutable() : _current, versions, watch);
+            ReportUnreadable();
             Interlocked.Exchange(ref _revision, watch.Revision - 1);
             return hasChanged ? changes : null;
         }
@@ -189,8 +198,9 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             }
             catch (Exception e) when (_etcd is EtcdClient { Leases.Closed.IsCancellationRequested: false } client)
             {
-                client.Options.OnBackgroundError?.Invoke(
-                    $"The mirror of \"{_range.Start}\" has stopped, and its copy no longer changes.", e);
+                string problem = $"The mirror of \"{_range.Start}\" has stopped, and its copy no longer changes.";
+                SetProblem(problem);
+                client.Options.OnBackgroundError?.Invoke(problem, e);
                 throw;
             }
         }
@@ -211,7 +221,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             var applied = new List<EtcdMirrorChange<T>>(changes.Count);
             foreach (EtcdChange change in changes)
             {
-                string key = change.Key.ToString();
+                string key = MirrorKey.Of(change.Key);
                 if (change.Entry is null)
                 {
                     if (next.Remove(key, out T? old))
@@ -224,7 +234,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
                 }
 
                 _versions[key] = VersionOf(change.Entry);
-                if (TryRead(change.Entry, mustWork: false, out T? value))
+                if (TryRead(key, change.Entry, mustWork: false, out T? value))
                 {
                     applied.Add(Written(next, key, value));
                     next[key] = value;
@@ -232,6 +242,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             }
 
             _current = next.ToImmutable();
+            ReportUnreadable();
             Interlocked.Exchange(ref _revision, changes is [.., var newest] ? newest.Revision : _revision);
             Notify(applied);
         }
@@ -246,6 +257,32 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
         }
     }
 
+    private void ReportUnreadable()
+    {
+        _unreadable.RemoveWhere(key => !_versions.ContainsKey(key));
+        SetProblem(_unreadable.Count == 0 ? null : CannotRead(_unreadable.First()));
+    }
+
+    private void SetProblem(string? problem)
+    {
+        if (_etcd is not EtcdClient client)
+        {
+            return;
+        }
+
+        if (problem is null)
+        {
+            client.MirrorProblems.TryRemove(this, out _);
+        }
+        else
+        {
+            client.MirrorProblems[this] = problem;
+        }
+    }
+
+    private static string CannotRead(string key) =>
+        $"A mirror lacks the latest value of \"{key}\", which it cannot read.";
+
     private static EtcdMirrorChange<T> Written(IReadOnlyDictionary<string, T> before, string key, T value) =>
         new(key, before.TryGetValue(key, out T? old) ? EtcdChangeKind.Updated : EtcdChangeKind.Added, old, value);
 
@@ -254,11 +291,12 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     /// <summary>A running mirror also outlasts a rejected certificate, because certificates get renewed.</summary>
     private static bool MayRecover(EtcdException e) => e.IsTransient || e.Code == RpcStatusCode.Unavailable;
 
-    private bool TryRead(EtcdEntry entry, bool mustWork, [MaybeNullWhen(false)] out T value)
+    private bool TryRead(string key, EtcdEntry entry, bool mustWork, [MaybeNullWhen(false)] out T value)
     {
         try
         {
             value = _read(entry);
+            _unreadable.Remove(key);
             return true;
         }
         catch (Exception e) when (mustWork)
@@ -267,7 +305,16 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
         }
         catch (Exception e)
         {
-            Unreadable?.Invoke(entry.Key.ToString(), e);
+            _unreadable.Add(key);
+            if (Unreadable is { } handler)
+            {
+                handler(key, e);
+            }
+            else
+            {
+                (_etcd as EtcdClient)?.Options.OnBackgroundError?.Invoke(CannotRead(key), e);
+            }
+
             value = default;
             return false;
         }

@@ -2,12 +2,14 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Client;
 
 /// <summary>
 /// The TLS settings of a client. Files are read for the first connection, and again for a later one if they have
-/// changed. A changed file that cannot be used is ignored. Set at most one source for the client certificate.
+/// changed. A PEM block or a changed file that cannot be used is skipped, and reported to
+/// <see cref="EtcdClientOptions.OnBackgroundError"/>. Set at most one source for the client certificate.
 /// </summary>
 public sealed record EtcdTlsOptions
 {
@@ -66,6 +68,14 @@ public sealed record EtcdTlsOptions
     /// </summary>
     public bool InsecureSkipVerify { get; init; }
 
+    /// <summary>
+    /// Whether <c>http://</c> endpoints may ignore these settings. The programs set this, because etcd's programs
+    /// accept their TLS flags together with such endpoints.
+    /// </summary>
+    internal bool AllowsHttp { get; init; }
+
+    private object?[] CertificateSources => [CertFile, PfxFile, CertThumbprint, Certificate, CertificateProvider];
+
     /// <summary>Loads the certificates and returns equivalent settings for HTTP/1.1 requests to a member.</summary>
     /// <param name="host">The member's host name or address.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
@@ -74,22 +84,28 @@ public sealed record EtcdTlsOptions
     /// </exception>
     public SslClientAuthenticationOptions ToHttp(string host)
     {
-        SslClientAuthenticationOptions settings = new TlsSettings(this).For(host);
+        SslClientAuthenticationOptions settings = new TlsSettings(this, NullLog.Instance).For(host);
         settings.ApplicationProtocols = null;
         return settings;
     }
 
+    /// <summary>Returns whether an endpoint would go without TLS, although a setting here asks for it.</summary>
+    internal bool IsIgnoredBy(string endpoint) =>
+        !AllowsHttp && endpoint.StartsWith("http://", StringComparison.OrdinalIgnoreCase)
+        && (InsecureSkipVerify || CertificateSources.Concat([CaFile, CaCertificates, KeyFile, ServerName]).Any(IsSet));
+
     /// <exception cref="ArgumentException">The options name more than one client certificate.</exception>
     internal void Validate()
     {
-        object?[] sources = [CertFile, PfxFile, CertThumbprint, Certificate, CertificateProvider];
-        if (sources.Count(static source => source is not (null or "")) > 1)
+        if (CertificateSources.Count(IsSet) > 1)
         {
             throw new ArgumentException(
                 "The TLS options name more than one client certificate. Set only one of CertFile, PfxFile, "
                 + "CertThumbprint, Certificate and CertificateProvider.");
         }
     }
+
+    private static bool IsSet(object? setting) => setting is not (null or "");
 
     /// <summary>Replaces the generated method, which would print <see cref="PfxPassword"/>.</summary>
     [SuppressMessage("Style", "IDE0051", Justification = "The generated ToString calls it.")]

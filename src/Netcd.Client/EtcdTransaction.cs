@@ -5,7 +5,8 @@ namespace Netcd.Client;
 
 /// <summary>
 /// Builds a transaction, which has conditions and the operations that run if all of them hold. Without conditions, the
-/// operations always run. You can pass it to <see cref="IEtcdClient.CommitAsync"/> more than once. Not thread-safe.
+/// operations always run. You can pass it to <see cref="IEtcdClient.CommitAsync"/> again to repeat it, but adding to it
+/// after a commit throws <see cref="InvalidOperationException"/>. Not thread-safe.
 /// </summary>
 /// <example>
 /// <code>
@@ -17,6 +18,12 @@ public sealed class EtcdTransaction
 {
     /// <summary>The underlying request, for features that have no method here.</summary>
     public TxnRequest Request { get; } = new();
+
+    internal bool IsCommitted { get; set; }
+
+    private TxnRequest Uncommitted => !IsCommitted ? Request : throw new InvalidOperationException(
+        "This transaction has been committed, so another commit would repeat its earlier operations. Create a new "
+        + "EtcdTransaction.");
 
     /// <summary>Requires that the key does not exist.</summary>
     public EtcdTransaction IfMissing(EtcdBytes key) => If(Condition.Missing(key));
@@ -34,7 +41,8 @@ public sealed class EtcdTransaction
     /// leadership to make the transaction fail once that lock or leadership is lost.
     /// </summary>
     public EtcdTransaction IfCreatedAt(EtcdBytes key, long revision) =>
-        If(Condition.CreateRevision(key, Compare.Types.CompareResult.Equal, revision));
+        // etcd compares a missing key as revision 0. No key has a negative revision.
+        If(Condition.CreateRevision(key, Compare.Types.CompareResult.Equal, revision > 0 ? revision : -1));
 
     /// <summary>Requires that the key has this value.</summary>
     public EtcdTransaction IfValue(EtcdBytes key, EtcdBytes value) => If(Condition.Value(key, Compare.Types.CompareResult.Equal, value));
@@ -42,7 +50,7 @@ public sealed class EtcdTransaction
     /// <summary>Adds any condition, for example from <see cref="Condition"/>.</summary>
     public EtcdTransaction If(Compare condition)
     {
-        Request.Compare.Add(condition);
+        Uncommitted.Compare.Add(condition);
         return this;
     }
 
@@ -58,21 +66,21 @@ public sealed class EtcdTransaction
     /// <summary>Reads keys if a condition fails.</summary>
     public EtcdTransaction ElseGet(KeyRange range)
     {
-        Request.Failure.Add(Operation.Get(range));
+        Uncommitted.Failure.Add(Operation.Get(range));
         return this;
     }
 
     /// <summary>Stores a value if a condition fails.</summary>
     public EtcdTransaction ElsePut(EtcdBytes key, EtcdBytes value, long leaseId = 0)
     {
-        Request.Failure.Add(Operation.Put(key, value, leaseId));
+        Uncommitted.Failure.Add(Operation.Put(key, value, leaseId));
         return this;
     }
 
     /// <summary>Adds any operation, for example from <see cref="Operation"/>.</summary>
     public EtcdTransaction Then(RequestOp operation)
     {
-        Request.Success.Add(operation);
+        Uncommitted.Success.Add(operation);
         return this;
     }
 }

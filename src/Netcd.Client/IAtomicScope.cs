@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Netcd.Client.Kv;
 
 namespace Netcd.Client;
@@ -15,7 +16,14 @@ public interface IAtomicScope
     /// <summary>Reads a range in key order.</summary>
     Task<IReadOnlyList<EtcdEntry>> ListAsync(KeyRange range);
 
-    /// <summary>Stores a value when the scope commits.</summary>
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    Task<IReadOnlyList<EtcdEntry>> ListAsync(string key) => ListAsync(KeyRange.One(key));
+
+    /// <summary>
+    /// Stores a value when the scope commits. Without a lease ID, a key that this scope has read keeps its lease. To
+    /// remove the lease, delete the key first.
+    /// </summary>
     void Put(EtcdBytes key, EtcdBytes value, long leaseId = 0);
 
     /// <summary>Deletes a key when the scope commits.</summary>

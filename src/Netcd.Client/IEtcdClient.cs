@@ -43,10 +43,16 @@ public interface IEtcdClient : IAsyncDisposable
     /// <param name="cancellation">Cancels the enumeration.</param>
     IAsyncEnumerable<EtcdEntry> ListAsync(KeyRange range, ReadOptions options = default, CancellationToken cancellation = default);
 
-    /// <summary>Obsolete, because a string selects one key although it is usually meant as a prefix.</summary>
-    [Obsolete("A string selects one key. Use EtcdKeys.Prefix for all keys that start with it, or EtcdKeys.One.")]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    IAsyncEnumerable<EtcdEntry> ListAsync(string key) => ListAsync(KeyRange.One(key));
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    IAsyncEnumerable<EtcdEntry> ListAsync(
+        string key, ReadOptions options = default, CancellationToken cancellation = default) =>
+        ListAsync(KeyRange.One(key), options, cancellation);
+
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    Task<long> CountAsync(string key, ReadOptions options = default, CancellationToken cancellation = default) =>
+        CountAsync(KeyRange.One(key), options, cancellation);
 
     /// <summary>Returns the number of keys in a range.</summary>
     /// <param name="range">The keys.</param>
@@ -66,6 +72,7 @@ public interface IEtcdClient : IAsyncDisposable
     /// <param name="range">The keys. A string selects one key.</param>
     /// <param name="cancellation">Cancels the call. The write may still take effect.</param>
     /// <returns>The number of deleted keys.</returns>
+    /// <exception cref="ArgumentException">The prefix is empty, and the client has no namespace.</exception>
     Task<long> DeleteAsync(KeyRange range, CancellationToken cancellation = default);
 
     /// <summary>Runs a transaction atomically, at one revision.</summary>

@@ -17,14 +17,14 @@ internal sealed class TlsSettings
     /// <summary>Reads the files.</summary>
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="CryptographicException">A file does not hold what it should.</exception>
-    public TlsSettings(EtcdTlsOptions options)
+    public TlsSettings(EtcdTlsOptions options, ILog log)
     {
         _options = options;
         HomeDirectory.EnsureDefined();
         try
         {
-            _certificate = ClientCertificates.Load(options);
-            _trusted = new TrustedCertificates(options.InsecureSkipVerify ? "" : options.CaFile ?? "", NullLog.Instance);
+            _certificate = ClientCertificates.Load(options, log);
+            _trusted = new TrustedCertificates(options.InsecureSkipVerify ? "" : options.CaFile ?? "", log);
         }
         catch (InvalidDataException e)
         {
@@ -72,9 +72,22 @@ internal sealed class TlsSettings
         }
     }
 
+    /// <summary>The CA may be in a block that could not be read.</summary>
+    private static string IgnoredPartOf(string file)
+    {
+        try
+        {
+            return PemFile.Read(file).Hint;
+        }
+        catch (InvalidDataException e)
+        {
+            return $" ({e.Message})";
+        }
+    }
+
     private string Remedy(string reason) =>
         !reason.StartsWith(CertificateTrust.UnknownAuthority, StringComparison.Ordinal) ? ""
-        : _options.CaFile is { } file ? $" (it is not in {file})"
+        : _options.CaFile is { } file ? $" (it is not in {file}){IgnoredPartOf(file)}"
         : _options.CaCertificates is not null ? " (it is not in Tls.CaCertificates)"
         : " (this machine does not trust the CA; pass its certificate with Tls.CaFile or --cacert)";
 }

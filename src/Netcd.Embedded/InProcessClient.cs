@@ -25,6 +25,9 @@ internal static class InProcessClient
         return new EtcdClient(options with
         {
             Endpoints = [.. hosts.Select(UrlOf)],
+
+            // These connections never leave the process.
+            Tls = options.Tls is { } tls ? tls with { AllowsHttp = true } : null,
             Dial = (endPoint, cancellation) => endPoint is DnsEndPoint dns && dns.Host.EndsWith(Domain, StringComparison.Ordinal)
                 ? dialAsync(dns.Host[..^Domain.Length])
                 : dialOthers(endPoint, cancellation),

@@ -58,6 +58,7 @@ public static class EtcdClientServiceExtensions
     private static IServiceCollection Add(this IServiceCollection services, ClientRegistration added, Func<EtcdClientOptions, EtcdClientOptions>? configure)
     {
         ArgumentException.ThrowIfNullOrEmpty(added.Name);
+        ClientSettings.CheckName(added.Name);
         foreach (ServiceDescriptor service in services.Where(static service => !service.IsKeyedService))
         {
             if (service.ImplementationInstance is ClientRegistration known && (known.Key == added.Key || known.Name == added.Name))
@@ -76,7 +77,8 @@ public static class EtcdClientServiceExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ConfigurationLog>());
         services.AddKeyedSingleton(added.Name, (provider, _) => new EtcdHealthCheck(
             provider.GetRequiredKeyedService<IEtcdClient>(added.Key),
-            new ConnectionSources(provider.GetService<IConfiguration>(), added.Name).FindFailure));
+            () => new ConnectionSources(provider.GetService<IConfiguration>(), added.Name)
+                .FindFailure(provider.GetServices<ClientRegistration>().Select(static client => client.Name))));
         services.AddHealthChecks();
         services.AddOptions<HealthCheckServiceOptions>().Configure<IOptionsMonitor<EtcdHealthCheckOptions>>(
             (all, options) => all.Registrations.Add(EtcdHealthCheck.Describe(added.Name, options.Get(added.Name))));
@@ -105,9 +107,11 @@ public static class EtcdClientServiceExtensions
             OnBackgroundError = log.OnBackgroundError,
         };
         options = configure is null ? options : configure(options);
+        var sources = new ConnectionSources(services.GetService<IConfiguration>(), name);
+        sources.RequireSameKeys(options);
         EtcdClient client =
             EmbeddedMember.CreateClient(services, options, name) ?? ClientSettings.CreateClient(options, name);
-        new ConnectionSources(services.GetService<IConfiguration>(), name).ShareCredentials(options);
+        sources.ShareCredentials(options);
         return client;
     }
 }

@@ -9,6 +9,7 @@ using Netcd.Rpc.Certificates;
 using Netcd.Rpc.Server;
 using Netcd.Server.Tests.Tls;
 using Netcd.Telemetry.Logging;
+using Netcd.TestSupport;
 
 namespace Netcd.Client.Tests;
 
@@ -227,6 +228,39 @@ public sealed class TlsTests : IDisposable
         await using var client = new EtcdClient(new EtcdClientOptions { Endpoints = ["https://" + plain.Endpoint, "https://" + secure.EndPoint], RequestTimeout = null, Tls = Known });
         await client.Kv.PutAsync("k", "v");
         await client.Kv.PutAsync("k", "v");
+    }
+
+    [Fact]
+    public async Task TLS_settings_never_go_with_an_http_endpoint()
+    {
+        var options = new EtcdClientOptions { Endpoints = ["https://127.0.0.1:1", "HTTP://127.0.0.1:2"], Tls = Known };
+
+        Assert.Contains("127.0.0.1:2", Assert.Throws<ArgumentException>(() => new EtcdClient(options)).Message);
+
+        // A configuration switches a setting off with an empty value.
+        await new EtcdClient(options with { Tls = new() { CaFile = "" } }).DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_PEM_block_that_cannot_be_read_is_reported()
+    {
+        using var folder = new TempFolder();
+        using var stranger = new TestAuthority("stranger");
+        string trusted = File.ReadAllText(_root.CaFile).Replace(" CERTIFICATE", " TRUSTED CERTIFICATE") + "\n";
+        File.WriteAllText(folder["ca.pem"], trusted.Replace("MI", "!!") + File.ReadAllText(stranger.CaFile));
+        await using TlsMember member = await TlsMember.StartAsync(_issuer, _root);
+        string? report = null;
+        await using var client = new EtcdClient(new EtcdClientOptions
+        {
+            Endpoints = ["https://" + member.EndPoint],
+            RequestTimeout = null,
+            Tls = Known with { CaFile = folder["ca.pem"] },
+            OnBackgroundError = (description, _) => report = description,
+        });
+
+        RpcException failure = await Assert.ThrowsAsync<RpcException>(() => client.Kv.PutAsync("k", "v"));
+
+        Assert.All([report, failure.Message], static text => Assert.Contains("TRUSTED CERTIFICATE", text));
     }
 
     private static EtcdClient Client(TlsMember member, EtcdTlsOptions tls) =>

@@ -27,7 +27,7 @@ internal sealed class CallRunner : IDisposable
     {
         _options = options;
         _timeout = options.RequestTimeout;
-        options.Tls?.Validate();
+        options.Validate();
         _members = new MemberSet(
             options.EndpointsOrDefault, endpoint => ChannelSettings.For(options, endpoint), options.Clock);
         _tokens = AuthTokenSource.For(options, this);

@@ -28,7 +28,7 @@ internal static class ChannelSettings
             IPEndPoint ip => ip.Address.ToString(),
             _ => "localhost",
         };
-        TlsSettings? settings = tls is null ? null : new TlsSettings(tls);
+        TlsSettings? settings = tls is null ? null : new TlsSettings(tls, new TlsFileLog(options.OnBackgroundError));
         TimeSpan ping = options.KeepAliveTime;
         TimeSpan silence = options.KeepAliveTimeout;
         return new RpcChannelOptions

@@ -13,6 +13,18 @@ internal sealed class KeyNamespace(EtcdBytes prefix)
 
     private bool IsOff => prefix.Length == 0;
 
+    /// <summary>Refuses to delete all keys of a cluster for an empty prefix, which is often an unset value.</summary>
+    /// <param name="start">The first key of a deletion, or null for another operation.</param>
+    /// <exception cref="ArgumentException">The prefix is empty, and the client has no namespace.</exception>
+    public void RefuseEmptyPrefix(ByteString? start)
+    {
+        if (IsOff && start is not null && KeyRange.IsFromEmptyPrefix(start))
+        {
+            throw new ArgumentException(
+                "The prefix is empty, so this would delete every key. If you intend that, pass EtcdKeys.All.");
+        }
+    }
+
     /// <summary>Applies <paramref name="show"/> to a response that is on its way.</summary>
     public async Task<T> ShowAsync<T>(Task<T> call, Action<KeyNamespace, T> show)
     {

@@ -11,6 +11,9 @@ public readonly record struct KeyRange(EtcdBytes Start, EtcdBytes End)
 {
     private static readonly EtcdBytes Zero = new(ByteString.CopyFrom(0));
 
+    /// <summary>Equal to <see cref="Zero"/>, but another instance, which a request that contains it keeps.</summary>
+    private static readonly EtcdBytes EmptyStart = new(ByteString.CopyFrom(0));
+
     /// <summary>The range of all keys.</summary>
     public static KeyRange All => new(Zero, Zero);
 
@@ -27,12 +30,12 @@ public readonly record struct KeyRange(EtcdBytes Start, EtcdBytes End)
     public static KeyRange One(EtcdBytes key) => new(key, default);
 
     /// <summary>Returns the range of keys that start with a prefix. An empty prefix selects all keys.</summary>
-    public static KeyRange Prefix(EtcdBytes prefix) => prefix.Length == 0 ? All : new(prefix, PrefixEnd(prefix));
+    public static KeyRange Prefix(EtcdBytes prefix) => prefix.Length == 0 ? From(prefix) : new(prefix, PrefixEnd(prefix));
 
     /// <summary>
     /// Returns the range of this key and all later ones in byte order. An empty key selects all keys.
     /// </summary>
-    public static KeyRange From(EtcdBytes key) => new(key.Length == 0 ? Zero : key, Zero);
+    public static KeyRange From(EtcdBytes key) => new(key.Length == 0 ? EmptyStart : key, Zero);
 
     /// <summary>
     /// Returns the range from <paramref name="start"/> up to, but not including, <paramref name="end"/>.
@@ -56,4 +59,7 @@ public readonly record struct KeyRange(EtcdBytes Start, EtcdBytes End)
 
         return Zero;
     }
+
+    /// <summary>Returns whether a range with this start selects all keys only because its prefix was empty.</summary>
+    internal static bool IsFromEmptyPrefix(ByteString start) => ReferenceEquals(start, EmptyStart.Bytes);
 }

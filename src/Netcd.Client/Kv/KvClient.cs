@@ -143,8 +143,13 @@ public sealed class KvClient
     /// <param name="returnPrevious">Whether to return the deleted keys and values.</param>
     /// <param name="cancellation">Cancels the call. The write may still take effect.</param>
     /// <exception cref="Netcd.Rpc.RpcException">The call failed.</exception>
-    public Task<DeleteRangeResponse> DeleteAsync(KeyRange range, bool returnPrevious = false, CancellationToken cancellation = default) =>
-        DeleteAsync(new DeleteRangeRequest { Key = range.Start, RangeEnd = range.End, PrevKv = returnPrevious }, cancellation);
+    /// <exception cref="ArgumentException">The prefix is empty, and the client has no namespace.</exception>
+    public Task<DeleteRangeResponse> DeleteAsync(KeyRange range, bool returnPrevious = false, CancellationToken cancellation = default)
+    {
+        _keys.RefuseEmptyPrefix(range.Start);
+        var request = new DeleteRangeRequest { Key = range.Start, RangeEnd = range.End, PrevKv = returnPrevious };
+        return DeleteAsync(request, cancellation);
+    }
 
     /// <summary>Deletes keys, with all options of the gRPC request.</summary>
     /// <inheritdoc cref="DeleteAsync(KeyRange, bool, CancellationToken)"/>

@@ -11,7 +11,7 @@ namespace Netcd.Client.Recipes;
 internal sealed class AtomicScope(IEtcdClient etcd, CancellationToken cancellation) : IAtomicScope
 {
     private readonly SortedDictionary<EtcdBytes, EtcdEntry?> _writes = new(KeyOrder.Instance);
-    private readonly Dictionary<EtcdBytes, long> _read = [];
+    private readonly Dictionary<EtcdBytes, (long Revision, long Lease)> _read = [];
     private readonly List<KeyRange> _listed = [];
     private long _revision;
 
@@ -47,7 +47,7 @@ internal sealed class AtomicScope(IEtcdClient etcd, CancellationToken cancellati
         }
 
         EtcdEntry? found = (await ReadAsync(key).ConfigureAwait(false)).SingleOrDefault();
-        _read[key] = found?.Revision ?? 0;
+        _read[key] = (found?.Revision ?? 0, found?.LeaseId ?? 0);
         return found;
     }
 
@@ -58,7 +58,7 @@ internal sealed class AtomicScope(IEtcdClient etcd, CancellationToken cancellati
         _listed.Add(range);
         foreach (EtcdEntry entry in found)
         {
-            _read[entry.Key] = entry.Revision;
+            _read[entry.Key] = (entry.Revision, entry.LeaseId);
         }
 
         return [.. found.Where(entry => !_writes.ContainsKey(entry.Key))
@@ -67,7 +67,13 @@ internal sealed class AtomicScope(IEtcdClient etcd, CancellationToken cancellati
     }
 
     /// <inheritdoc/>
-    public void Put(EtcdBytes key, EtcdBytes value, long leaseId = 0) => _writes[key] = new EtcdEntry(key, value, 0, LeaseId: leaseId);
+    public void Put(EtcdBytes key, EtcdBytes value, long leaseId = 0)
+    {
+        long present = _writes.TryGetValue(key, out EtcdEntry? written)
+            ? written?.LeaseId ?? 0
+            : _read.GetValueOrDefault(key).Lease;
+        _writes[key] = new EtcdEntry(key, value, 0, LeaseId: leaseId != 0 ? leaseId : present);
+    }
 
     /// <inheritdoc/>
     public void Delete(EtcdBytes key) => _writes[key] = null;
@@ -93,7 +99,7 @@ internal sealed class AtomicScope(IEtcdClient etcd, CancellationToken cancellati
         }
 
         var change = new EtcdTransaction();
-        foreach ((EtcdBytes key, long revision) in _read)
+        foreach ((EtcdBytes key, (long revision, _)) in _read)
         {
             change.IfRevision(key, revision);
         }

@@ -50,6 +50,7 @@ internal static class ClientSettings
     /// <exception cref="InvalidOperationException">A setting is not known or cannot be read; names its key.</exception>
     public static EtcdClientOptions Read(IConfiguration? configuration, string name)
     {
+        CheckName(name);
         var options = new EtcdClientOptions();
         if (configuration is null)
         {
@@ -72,12 +73,33 @@ internal static class ClientSettings
             }
         }
 
-        foreach ((string key, string value) in ConnectionString.Read(configuration.GetConnectionString(name), $"ConnectionStrings:{name}"))
+        string source = $"ConnectionStrings:{name}";
+        bool followsSecret = false;
+        foreach ((string key, string value) in ConnectionString.Read(configuration.GetConnectionString(name), source))
         {
-            options = Set(options, key, value, $"\"{key}\" in ConnectionStrings:{name}");
+            // An unknown key may be a part of a URL with credentials, or the rest of an unquoted password.
+            bool isWord = key.Replace("tls:", "", StringComparison.OrdinalIgnoreCase).All(char.IsAsciiLetter);
+            string what = Settings.ContainsKey(key) || (isWord && !followsSecret)
+                ? $"\"{key}\""
+                : "A key (not shown, because it may be a part of a password)";
+            options = Set(options, key, value, $"{what} in {source}");
+            followsSecret = key.EndsWith("Password", StringComparison.OrdinalIgnoreCase)
+                || key.Equals("Token", StringComparison.OrdinalIgnoreCase);
         }
 
         return options;
+    }
+
+    /// <summary>Refuses a connection string in place of its name, because errors and logs show the name.</summary>
+    /// <exception cref="ArgumentException">The name looks like a connection string.</exception>
+    public static void CheckName(string name)
+    {
+        if (name.Contains("://", StringComparison.Ordinal) || name.AsSpan().ContainsAny('@', ';', '='))
+        {
+            throw new ArgumentException(
+                "The connection name looks like a connection string. Put that into the configuration, for example as "
+                + "ConnectionStrings:etcd, and pass its name, \"etcd\".");
+        }
     }
 
     /// <summary>Makes the client.</summary>
@@ -138,7 +160,10 @@ internal static class ClientSettings
         }
         catch (Exception e) when (e is FormatException or OverflowException)
         {
-            throw new InvalidOperationException($"{where}: {e.Message}", e);
+            // After a wrong separator, the value includes the next setting, which may be the password.
+            throw value.Contains('=')
+                ? new InvalidOperationException($"{where} is not valid. Separate settings with semicolons.")
+                : new InvalidOperationException($"{where}: {e.Message}", e);
         }
     }
 

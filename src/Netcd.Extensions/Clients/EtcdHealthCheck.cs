@@ -8,7 +8,7 @@ namespace Netcd.Extensions.Clients;
 
 /// <summary>
 /// Checks that the cluster has a leader, responds to this client and has no alarm. A full database is only degraded,
-/// because reads still work and restarting the application would not help. So are settings that are not updated.
+/// because reads still work and restarting the application would not help. So are stale settings and mirrors.
 /// </summary>
 internal sealed class EtcdHealthCheck(IEtcdClient etcd, Func<string?> findSettingsFailure) : IHealthCheck
 {
@@ -32,8 +32,9 @@ internal sealed class EtcdHealthCheck(IEtcdClient etcd, Func<string?> findSettin
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         HealthCheckResult cluster = await CheckClusterAsync(context, cancellationToken).ConfigureAwait(false);
-        return cluster.Status == HealthStatus.Healthy && findSettingsFailure() is { } failure
-            ? HealthCheckResult.Degraded(failure)
+        string? stale = findSettingsFailure() ?? (etcd is EtcdClient { StaleMirrors: [var first, ..] } ? first : null);
+        return cluster.Status == HealthStatus.Healthy && stale is not null
+            ? HealthCheckResult.Degraded(stale)
             : cluster;
     }
 

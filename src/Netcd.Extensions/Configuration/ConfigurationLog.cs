@@ -12,7 +12,7 @@ internal sealed partial class ConfigurationLog(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        foreach (EtcdConfigurationProvider part in (configuration as IConfigurationRoot)?.Providers.OfType<EtcdConfigurationProvider>() ?? [])
+        foreach (EtcdConfigurationProvider part in ConnectionSources.ProvidersOf(configuration))
         {
             part.Problems.SendTo(LogProblem);
             host?.ApplicationStarted.Register(part.Confirm);

@@ -15,7 +15,9 @@ public static class EtcdConfigurationExtensions
     /// </param>
     /// <param name="prefix">The prefix. A slash is appended unless it is empty or ends with a slash or colon.</param>
     /// <param name="configure">Changes the source's options.</param>
-    /// <exception cref="InvalidOperationException">The connection settings are invalid.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The connection settings are invalid, or another source has the same last good copy.
+    /// </exception>
     /// <exception cref="InvalidDataException">
     /// When the configuration is loaded, the settings cannot be read in time and there is no fallback.
     /// </exception>

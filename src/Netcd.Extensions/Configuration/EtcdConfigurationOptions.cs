@@ -30,13 +30,14 @@ public sealed class EtcdConfigurationOptions
     /// <summary>
     /// The path of a file that keeps a copy of the settings, or null. The application starts with this copy if the
     /// cluster is unreachable. The file contains any secrets in the settings, so on Unix only its owner can read it.
+    /// Each source needs its own file.
     /// </summary>
     public string? LastGoodCopy { get; set; }
 
     /// <summary>
     /// Called on any thread for a problem that does not stop the application, such as a start from the copy, an invalid
     /// value or a revoked permission. It must not throw. An application that calls <c>AddEtcdClient</c> also logs these
-    /// problems.
+    /// problems. If this is null and there is no such log yet, they are written to standard error.
     /// </summary>
     public Action<string>? OnProblem { get; set; }
 }

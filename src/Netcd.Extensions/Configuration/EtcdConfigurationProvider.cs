@@ -1,7 +1,5 @@
-using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Netcd.Client;
-using Netcd.Client.Kv;
 using Netcd.Extensions.Clients;
 
 namespace Netcd.Extensions.Configuration;
@@ -13,45 +11,43 @@ namespace Netcd.Extensions.Configuration;
 /// </remarks>
 internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDisposable
 {
-    /// <summary>How long a host that does not report its start must survive before its settings are saved.</summary>
-    private static readonly TimeSpan TrialPeriod = TimeSpan.FromSeconds(10);
-
     private readonly EtcdConfigurationSource _source;
     private readonly EtcdConfigurationOptions _options;
     private readonly LastGoodCopy? _copy;
+    private readonly CopyWriter? _writer;
     private readonly Lock _gate = new();
     private IEtcdClient? _etcd;
-    private IReadOnlyDictionary<string, string>? _current;
+    private SettingsSnapshot? _current;
     private CancellationTokenSource? _following;
 
     /// <summary>Shared by concurrent calls of <see cref="Load"/>. The newest mirror completes it.</summary>
     private TaskCompletionSource? _loaded;
 
-    /// <summary>Runs while the settings from startup wait for <see cref="Confirm"/>.</summary>
-    private Timer? _trial;
-
     private Func<EtcdClientOptions, EtcdClientOptions> _credentials = static options => options;
     private bool _isDisposed;
     private volatile string _lastFailure = "";
+    private volatile string? _staleness;
+    private volatile string? _rejection;
 
     public EtcdConfigurationProvider(EtcdConfigurationSource source)
     {
         _source = source;
         _options = source.Options;
-        _copy = _options.LastGoodCopy is { } path ? new LastGoodCopy(path) : null;
+        _copy = _options.LastGoodCopy is { } path ? new LastGoodCopy(path, source) : null;
         Problems = new ProblemReports(_options.OnProblem);
+        _writer = _copy is null ? null : new CopyWriter(_copy, source, Problems);
     }
 
     /// <summary>The problems that did not stop the application.</summary>
     public ProblemReports Problems { get; }
 
     /// <summary>The reason why the settings do not follow the cluster, or null.</summary>
-    public string? Failure { get; private set; }
+    public string? Failure => _staleness ?? _rejection;
 
     /// <summary>The source that this provider reads.</summary>
     public EtcdConfigurationSource Source => _source;
 
-    private string Subject => $"The configuration \"{_source.Key}\"";
+    private string Subject => _source.Subject;
 
     /// <summary>Reads the current settings, or their fallback, before it returns.</summary>
     /// <exception cref="InvalidDataException">The settings cannot be read, and there is no fallback.</exception>
@@ -89,16 +85,9 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
     /// <summary>Saves the settings from startup, if the running application accepts them.</summary>
     public void Confirm()
     {
-        IReadOnlyDictionary<string, string>? entries;
-        lock (_gate)
+        if (_writer?.EndTrial() is { } settings)
         {
-            entries = _trial is null ? null : _current;
-            EndTrial();
-        }
-
-        if (entries is not null)
-        {
-            Save(entries, Announce());
+            _writer.Save(settings, Announce());
         }
     }
 
@@ -108,7 +97,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         lock (_gate)
         {
             _isDisposed = true;
-            EndTrial();
+            _writer?.Dispose();
             _loaded?.TrySetResult();
             _following?.Cancel();
             if (_etcd is { } etcd)
@@ -148,6 +137,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
             {
                 OnRetry = failed => _lastFailure = $" ({failed.Endpoint}: {failed.Status.Message})",
             });
+            _copy?.Namespace = (etcd as EtcdClient)?.Options.Namespace.ToString();
             _ = _following?.CancelAsync();
             CancellationTokenSource stop = _following = new CancellationTokenSource();
             TaskCompletionSource loaded = _loaded = _loaded is not null && !(isAwaited && _loaded.Task.IsCompleted)
@@ -185,6 +175,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
             problem += _current is not null ? " The application keeps its current settings."
                 : hasFallback ? ""
                 : " The application starts without it.";
+            _staleness = problem;
         }
 
         Problems.Add(problem);
@@ -194,45 +185,43 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
     {
         try
         {
-            if (_copy?.Read() is not { } entries)
+            if (_copy?.Read() is not { } copied)
             {
                 return false;
             }
 
-            Data = Convert(entries);
+            Data = _source.Convert(copied.Entries);
             DateTime written = File.GetLastWriteTimeUtc(_copy.FilePath);
             problem += $" The application starts with the copy {_copy.FilePath} from {written:u}.";
             return true;
         }
-        catch (Exception e)
-            when (e is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
+        catch (Exception e) when (LastGoodCopy.IsFailure(e))
         {
-            problem += $" Its copy {_copy!.FilePath} cannot be read either: {e.Message}";
+            problem += $" Its copy {_copy!.FilePath} cannot be read either: {SettingsReader.Describe(e)}";
             return false;
         }
     }
 
     private Task FollowAsync(IEtcdClient etcd, TaskCompletionSource loaded, CancellationTokenSource stop)
     {
-        KeyRange range = _source.IsFile ? _source.Key : EtcdKeys.Prefix(_source.Key);
-        IReadOnlyDictionary<string, string>? seen = null;
-        return RangeFollower.FollowAsync(
-            etcd, range, static entry => entry.Value.ToString(), TakeOver, Fail, stop.Token);
+        IReadOnlyDictionary<string, EtcdEntry>? seen = null;
+        return RangeFollower.FollowAsync(etcd, _source.Range, static entry => entry, TakeOver, Fail, stop.Token);
 
-        void TakeOver(EtcdMirror<string> mirror)
+        void TakeOver(EtcdMirror<EtcdEntry> mirror)
         {
-            IReadOnlyDictionary<string, string> entries = mirror.Current;
-            Failure = null;
+            IReadOnlyDictionary<string, EtcdEntry> entries = mirror.Current;
             try
             {
-                if (!ReferenceEquals(entries, seen) && Apply(entries, isFirst: seen is null, stop.Token))
+                if (!ReferenceEquals(entries, seen))
                 {
-                    loaded.TrySetResult();
+                    string? problem =
+                        Update(etcd, SettingsSnapshot.Of(entries.Values), mirror.Revision, seen is null, stop.Token);
+                    Report(problem, loaded, stop.Token);
                 }
             }
             catch (InvalidDataException e) when (loaded.Task.IsCompleted)
             {
-                Problems.Add($"{Subject} has a change that is ignored: {e.Message}");
+                Report($"{Subject} has a change that is ignored: {e.Message}", loaded, stop.Token);
             }
 
             seen = entries;
@@ -249,7 +238,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
                 return;
             }
 
-            string failure = Failure = $"{Subject} is not being updated: {e.Message}";
+            string failure = _staleness = $"{Subject} is not being updated: {e.Message}";
             if (e is EtcdException { IsTransient: true } && !loaded.Task.IsCompleted)
             {
                 // Load waits for StartTimeout, which may span several requests.
@@ -262,68 +251,79 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         }
     }
 
-    /// <summary>Makes the entries the current settings. Returns false if their mirror has been replaced.</summary>
-    /// <exception cref="InvalidDataException">The entries are not valid settings.</exception>
-    private bool Apply(IReadOnlyDictionary<string, string> entries, bool isFirst, CancellationToken stop)
+    /// <summary>Takes over the cluster's settings, unless it has lost them all.</summary>
+    /// <returns>The reason why some or all of the settings differ from the cluster's keys, or null.</returns>
+    /// <exception cref="InvalidDataException">The keys are not valid settings.</exception>
+    private string? Update(IEtcdClient etcd, SettingsSnapshot next, long revision, bool isFirst, CancellationToken stop)
+    {
+        if ((_current ?? _copy?.TryRead()) is { } known
+            && SettingsHistory.Check(etcd, _source.Range, known, next, revision, stop) is var history
+            && history != Continuity.Continuous)
+        {
+            if (history == Continuity.Broken && next.Entries.Count == 0)
+            {
+                lock (_gate)
+                {
+                    Data = _current is null ? _source.Convert(known.Entries) : Data;
+                }
+
+                return $"{Subject} has no keys, although nothing deleted them, so the cluster may have lost its data. "
+                    + "The application keeps its previous settings until a key is written. To run without them, "
+                    + (_copy is null ? "restart it." : $"delete {_copy.FilePath} and restart it.");
+            }
+
+            _writer?.SetAside();
+        }
+
+        Apply(next, isFirst, stop);
+        return next.Conflict is { } conflict ? $"{Subject} {conflict}" : null;
+    }
+
+    /// <summary>Completes a load, and sets or clears the reason why the settings are stale.</summary>
+    private void Report(string? problem, TaskCompletionSource loaded, CancellationToken stop)
+    {
+        if (problem is not null && problem != _staleness && !stop.IsCancellationRequested)
+        {
+            Problems.Add(problem);
+        }
+
+        lock (_gate)
+        {
+            if (!stop.IsCancellationRequested)
+            {
+                _staleness = problem;
+                loaded.TrySetResult();
+            }
+        }
+    }
+
+    /// <summary>Makes a snapshot the current settings, unless its mirror has been replaced.</summary>
+    /// <exception cref="InvalidDataException">The keys are not valid settings.</exception>
+    private void Apply(SettingsSnapshot settings, bool isFirst, CancellationToken stop)
     {
         bool isStartup;
         lock (_gate)
         {
-            if (stop.IsCancellationRequested)
+            if (stop.IsCancellationRequested || (isFirst && settings.Matches(_current)))
             {
-                return false;
+                return;
             }
 
-            if (isFirst && _current?.Count == entries.Count && !entries.Except(_current).Any())
-            {
-                return true;
-            }
-
-            Data = Convert(entries);
+            Data = _source.Convert(settings.Entries);
             isStartup = _current is null;
-            _current = entries;
-            EndTrial();
+            _current = settings;
+            _writer?.OnApplied(settings);
         }
 
         bool isAccepted = Announce();
-        if (isAccepted && isStartup && _copy?.DiffersFrom(entries) == true)
+        if (isAccepted && isStartup)
         {
-            SaveFromStartup(_copy, entries);
+            _writer?.SaveFromStartup(settings, Confirm);
         }
         else
         {
-            Save(entries, isAccepted);
+            _writer?.Save(settings, isAccepted);
         }
-
-        return true;
-    }
-
-    /// <summary>At startup, no listener exists yet that could have rejected the settings.</summary>
-    private void SaveFromStartup(LastGoodCopy copy, IReadOnlyDictionary<string, string> entries)
-    {
-        if (copy.IsRejected(entries))
-        {
-            Problems.Add(
-                $"{Subject} still has a change that the application rejected, so {copy.FilePath} is not updated. "
-                + $"Correct the value in etcd. If it is valid now, delete {copy.RejectedPath} and restart.");
-        }
-        else if (_source.IsOfHost)
-        {
-            lock (_gate)
-            {
-                _trial = _isDisposed ? null : new Timer(_ => Confirm(), null, TrialPeriod, Timeout.InfiniteTimeSpan);
-            }
-        }
-        else
-        {
-            Save(entries, isAccepted: true);
-        }
-    }
-
-    private void EndTrial()
-    {
-        _trial?.Dispose();
-        _trial = null;
     }
 
     /// <summary>Notifies the listeners, and returns whether all of them accept the current settings.</summary>
@@ -332,63 +332,17 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         try
         {
             OnReload();
+            _rejection = null;
             return true;
         }
         catch (Exception e)
         {
             // A listener such as IOptionsMonitor could not bind a value. As with a JSON file, the value stays in the
             // configuration and later changes still arrive. It is not saved as the last good copy.
-            Problems.Add($"{Subject} has a change that the application rejects: {e.GetBaseException().Message}");
+            string problem = $"{Subject} has a change that the application rejects: {e.GetBaseException().Message}";
+            _rejection = problem;
+            Problems.Add(problem);
             return false;
-        }
-    }
-
-    private void Save(IReadOnlyDictionary<string, string> entries, bool isAccepted)
-    {
-        try
-        {
-            lock (_gate)
-            {
-                if (_isDisposed || !ReferenceEquals(entries, _current))
-                {
-                    return;
-                }
-
-                if (isAccepted)
-                {
-                    _copy?.Write(entries);
-                }
-                else
-                {
-                    _copy?.Reject(entries);
-                }
-            }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            Problems.Add($"{Subject} cannot be copied to {_copy!.FilePath}: {e.Message}");
-        }
-    }
-
-    private Dictionary<string, string?> Convert(IReadOnlyDictionary<string, string> entries)
-    {
-        if (!_source.IsFile)
-        {
-            return SettingsReader.ReadKeys(entries, _source.Key);
-        }
-
-        if (!entries.TryGetValue(_source.Key, out string? json))
-        {
-            return _options.Optional ? [] : throw new InvalidDataException("the key does not exist");
-        }
-
-        try
-        {
-            return SettingsReader.ReadFile(json);
-        }
-        catch (Exception e) when (e is FormatException or JsonException)
-        {
-            throw new InvalidDataException($"its value is not a JSON object: {e.Message}", e);
         }
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Netcd.Client;
+using Netcd.Client.Kv;
 using Netcd.Extensions.Clients;
 
 namespace Netcd.Extensions.Configuration;
@@ -19,6 +20,15 @@ internal sealed record EtcdConfigurationSource(
     /// <summary>A sentence to add to the error if the cluster cannot be reached, or an empty string.</summary>
     public string Advice { get; private init; } = "";
 
+    /// <summary>The settings of the source's client, or null if the application creates that client.</summary>
+    public EtcdClientOptions? Connection { get; private init; }
+
+    /// <summary>The keys to read.</summary>
+    public KeyRange Range => IsFile ? EtcdKeys.One(Key) : EtcdKeys.Prefix(Key);
+
+    /// <summary>The beginning of each message about this source.</summary>
+    public string Subject => $"The configuration \"{Key}\"";
+
     /// <summary>Describes a part of the configuration.</summary>
     /// <param name="builder">The configuration so far, which tells where the cluster is.</param>
     /// <param name="key">The prefix, or the key of the file.</param>
@@ -29,9 +39,19 @@ internal sealed record EtcdConfigurationSource(
     {
         var options = new EtcdConfigurationOptions();
         configure?.Invoke(options);
-        return new EtcdConfigurationSource(
-            key, isFile, options, options.Client is { } make ? _ => make() : ConnectTo(builder, options))
+        if (options.LastGoodCopy is { } path && builder.Sources.OfType<EtcdConfigurationSource>().FirstOrDefault(
+            other => other.Options.LastGoodCopy is { } used && Path.GetFullPath(used) == Path.GetFullPath(path))
+            is { } owner)
         {
+            throw new InvalidOperationException(
+                $"{owner.Subject} already uses {path} as its LastGoodCopy. Give \"{key}\" a file of its own.");
+        }
+
+        EtcdClientOptions? connection = options.Client is null ? ReadConnection(builder, options.ConnectionName) : null;
+        return new EtcdConfigurationSource(
+            key, isFile, options, connection is null ? _ => options.Client!() : ConnectTo(builder, options, connection))
+        {
+            Connection = connection,
             IsOfHost = builder is IConfigurationManager,
             Advice = options.Client is null ? EmbeddedMember.Advice(builder) : "",
         };
@@ -39,30 +59,39 @@ internal sealed record EtcdConfigurationSource(
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => new EtcdConfigurationProvider(this);
 
-    private static Func<Func<EtcdClientOptions, EtcdClientOptions>, IEtcdClient> ConnectTo(
-        IConfigurationBuilder builder, EtcdConfigurationOptions given)
+    /// <summary>Turns keys and values into settings.</summary>
+    /// <exception cref="InvalidDataException">The file is missing or invalid.</exception>
+    public Dictionary<string, string?> Convert(IReadOnlyDictionary<string, string> entries) =>
+        !IsFile ? SettingsReader.ReadKeys(entries, Key)
+        : entries.TryGetValue(Key, out string? json) ? SettingsReader.ReadFile(json)
+        : Options.Optional ? []
+        : throw new InvalidDataException("the key does not exist");
+
+    private static EtcdClientOptions ReadConnection(IConfigurationBuilder builder, string name)
     {
-        string name = given.ConnectionName;
-        EtcdClientOptions options;
         if (builder is IConfiguration ready)
         {
-            options = ClientSettings.Read(ready, name);
+            return ClientSettings.Read(ready, name);
         }
-        else
-        {
-            // What comes from etcd does not tell where etcd is, and would be read twice.
-            var others = new ConfigurationBuilder();
-            builder.Properties.ToList().ForEach(others.Properties.Add);
-            foreach (IConfigurationSource source in builder.Sources.Where(static s => s is not EtcdConfigurationSource))
-            {
-                // Disposing this temporary configuration must not dispose one that the application still needs.
-                others.Add(source is ChainedConfigurationSource { Configuration: { } chained }
-                    ? new ChainedConfigurationSource { Configuration = chained }
-                    : source);
-            }
 
-            options = ReadAhead(others, name);
+        // What comes from etcd does not tell where etcd is, and would be read twice.
+        var others = new ConfigurationBuilder();
+        builder.Properties.ToList().ForEach(others.Properties.Add);
+        foreach (IConfigurationSource source in builder.Sources.Where(static s => s is not EtcdConfigurationSource))
+        {
+            // Disposing this temporary configuration must not dispose one that the application still needs.
+            others.Add(source is ChainedConfigurationSource { Configuration: { } chained }
+                ? new ChainedConfigurationSource { Configuration = chained }
+                : source);
         }
+
+        return ReadAhead(others, name);
+    }
+
+    private static Func<Func<EtcdClientOptions, EtcdClientOptions>, IEtcdClient> ConnectTo(
+        IConfigurationBuilder builder, EtcdConfigurationOptions given, EtcdClientOptions options)
+    {
+        string name = given.ConnectionName;
 
         // A connection with another name and no endpoint is a mistake, and does not mean the embedded member.
         bool mayBeEmbedded = options.Endpoints.Count > 0 || name.Equals("etcd", StringComparison.OrdinalIgnoreCase);

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace Netcd.Extensions.Configuration;
 
 /// <summary>A file with the keys and values that were read last. It is replaced as a whole, and only its owner may read it.</summary>
-internal sealed partial class LastGoodCopy(string path)
+internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource source)
 {
     private readonly string _path = Path.GetFullPath(path);
 
@@ -14,61 +14,118 @@ internal sealed partial class LastGoodCopy(string path)
     /// <summary>The file with the settings that the application has rejected since this copy was written.</summary>
     public string RejectedPath => _path + ".rejected";
 
+    /// <summary>The namespace of the source's client, or null if it is unknown.</summary>
+    public string? Namespace { get; set; } = source.Connection?.Namespace.ToString();
+
+    /// <summary>Returns whether an exception of this class is about the file.</summary>
+    public static bool IsFailure(Exception e) =>
+        e is IOException or UnauthorizedAccessException or JsonException or InvalidDataException;
+
     /// <summary>Reads it.</summary>
     /// <returns>Null: there is none.</returns>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">This process may not read it.</exception>
     /// <exception cref="JsonException">It holds something else.</exception>
-    public Dictionary<string, string>? Read() => File.Exists(_path) ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), Json.Default.DictionaryStringString) : null;
+    /// <exception cref="InvalidDataException">It belongs to another source.</exception>
+    public SettingsSnapshot? Read() => Own(Parse(_path));
+
+    /// <summary>Returns the copy, or null if there is no usable one.</summary>
+    public SettingsSnapshot? TryRead() => TryRead(_path);
 
     /// <summary>Replaces it.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">This process may not write it.</exception>
-    public void Write(IReadOnlyDictionary<string, string> entries)
+    /// <exception cref="InvalidDataException">It belongs to another source.</exception>
+    public void Write(SettingsSnapshot settings)
     {
-        Replace(_path, entries);
+        Own(TryParse(_path));
+        Replace(_path, settings);
         File.Delete(RejectedPath);
+    }
+
+    /// <summary>Saves the copy under a name that later settings do not replace.</summary>
+    /// <returns>The path, or null if there is no usable copy.</returns>
+    /// <inheritdoc cref="Write" path="/exception"/>
+    public string? SetAside()
+    {
+        if (TryRead() is not { } settings)
+        {
+            return null;
+        }
+
+        string target = $"{_path}.revision-{settings.Revision}";
+        Replace(target, settings);
+        return target;
     }
 
     /// <summary>Records settings that the application has rejected, so that its next run knows.</summary>
     /// <inheritdoc cref="Write" path="/exception"/>
-    public void Reject(IReadOnlyDictionary<string, string> entries)
+    public void Reject(SettingsSnapshot settings)
     {
         // The earliest record has the fewest unrelated changes.
-        if (!IsRejected(entries))
+        if (!IsRejected(settings))
         {
-            Replace(RejectedPath, entries);
+            Replace(RejectedPath, settings);
         }
     }
 
     /// <summary>Returns whether the settings still contain the change that was rejected.</summary>
-    public bool IsRejected(IReadOnlyDictionary<string, string> entries) =>
-        TryRead(_path) is { } good && TryRead(RejectedPath) is { } rejected
+    public bool IsRejected(SettingsSnapshot settings) =>
+        TryRead() is { } good && TryRead(RejectedPath) is { } rejected
         && Differences(good, rejected).ToArray() is [_, ..] suspects
-        && !Differences(rejected, entries).Intersect(suspects).Any();
+        && !Differences(rejected, settings).Intersect(suspects).Any();
 
     /// <summary>Returns whether there is a usable copy with other settings.</summary>
-    public bool DiffersFrom(IReadOnlyDictionary<string, string> entries) =>
-        TryRead(_path) is { } good && Differences(good, entries).Any();
+    public bool DiffersFrom(SettingsSnapshot settings) => TryRead() is { } good && Differences(good, settings).Any();
 
-    private static IEnumerable<string> Differences(
-        IReadOnlyDictionary<string, string> one, IReadOnlyDictionary<string, string> other) =>
-        one.Keys.Union(other.Keys).Where(key => one.GetValueOrDefault(key) != other.GetValueOrDefault(key));
+    private static IEnumerable<string> Differences(SettingsSnapshot one, SettingsSnapshot other) =>
+        one.Entries.Keys.Union(other.Entries.Keys)
+            .Where(key => one.Entries.GetValueOrDefault(key) != other.Entries.GetValueOrDefault(key));
 
-    private static Dictionary<string, string>? TryRead(string file)
+    private static Content? Parse(string file)
+    {
+        if (!File.Exists(file))
+        {
+            return null;
+        }
+
+        // Releases up to 0.8 stored only the keys and values.
+        using JsonDocument json = JsonDocument.Parse(File.ReadAllBytes(file));
+        return json.RootElement is { ValueKind: JsonValueKind.Object } root
+            && root.TryGetProperty(nameof(Content.Entries), out JsonElement entries)
+            && entries.ValueKind == JsonValueKind.Object
+            ? json.Deserialize(Json.Default.Content)
+            : new Content(null, null, 0, json.Deserialize(Json.Default.DictionaryStringString) ?? []);
+    }
+
+    private static Content? TryParse(string file)
     {
         try
         {
-            return new LastGoodCopy(file).Read();
+            return Parse(file);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        catch (Exception e) when (IsFailure(e))
         {
             // A file that cannot be read is not worth protecting.
             return null;
         }
     }
 
-    private void Replace(string target, IReadOnlyDictionary<string, string> entries)
+    private SettingsSnapshot? TryRead(string file) => TryParse(file) is { } found && IsOwn(found) ? Own(found) : null;
+
+    private SettingsSnapshot? Own(Content? content) =>
+        content is null ? null
+        : IsOwn(content) ? new SettingsSnapshot(content.Entries, content.Revision)
+        : throw new InvalidDataException(
+            "The file belongs to another prefix or namespace. Delete it, or set another LastGoodCopy.");
+
+    private bool IsOwn(Content content) =>
+        (content.Source ?? source.Key) == source.Key
+        && (content.Namespace is null || Namespace is null || content.Namespace == Namespace)
+        && content.Entries.Keys.All(
+            key => source.IsFile ? key == source.Key : key.StartsWith(source.Key, StringComparison.Ordinal));
+
+    private void Replace(string target, SettingsSnapshot settings)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
 
@@ -84,8 +141,9 @@ internal sealed partial class LastGoodCopy(string path)
         {
             using (var file = new FileStream(next, options))
             {
-                var sorted = new SortedDictionary<string, string>(entries.ToDictionary(), StringComparer.Ordinal);
-                JsonSerializer.Serialize(file, sorted, Json.Default.SortedDictionaryStringString);
+                var sorted = settings.Entries.OrderBy(static entry => entry.Key, StringComparer.Ordinal).ToDictionary();
+                var content = new Content(source.Key, Namespace, settings.Revision, sorted);
+                JsonSerializer.Serialize(file, content, Json.Default.Content);
                 file.Flush(flushToDisk: true);
             }
 
@@ -97,8 +155,9 @@ internal sealed partial class LastGoodCopy(string path)
         }
     }
 
+    private sealed record Content(string? Source, string? Namespace, long Revision, Dictionary<string, string> Entries);
+
     [JsonSourceGenerationOptions(WriteIndented = true)]
-    [JsonSerializable(typeof(Dictionary<string, string>))]
-    [JsonSerializable(typeof(SortedDictionary<string, string>))]
+    [JsonSerializable(typeof(Content))]
     private sealed partial class Json : JsonSerializerContext;
 }

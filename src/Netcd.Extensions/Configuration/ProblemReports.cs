@@ -13,6 +13,12 @@ internal sealed class ProblemReports(Action<string>? listener)
         listener?.Invoke(problem);
         lock (_lock)
         {
+            if (listener is null && _log is null)
+            {
+                // A configuration source cannot reach the host's log, and only AddEtcdClient connects the two.
+                Console.Error.WriteLine(problem);
+            }
+
             _waiting.Enqueue(problem);
             Send();
         }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.Json;
 
@@ -16,7 +17,7 @@ internal static class SettingsReader
         foreach ((string key, string value) in entries.OrderBy(static entry => entry.Key, StringComparer.Ordinal))
         {
             // Directory markers, as some tools write them, are no settings.
-            string path = key[prefix.Length..].Replace('/', ConfigurationPath.KeyDelimiter[0]);
+            string path = PathOf(key[prefix.Length..]);
             if (path.Length > 0 && !path.EndsWith(ConfigurationPath.KeyDelimiter, StringComparison.Ordinal))
             {
                 settings[path] = value;
@@ -27,15 +28,30 @@ internal static class SettingsReader
     }
 
     /// <summary>Reads a JSON file.</summary>
-    /// <exception cref="System.Text.Json.JsonException">It is no JSON; says where.</exception>
-    /// <exception cref="FormatException">It is no object, or has a key twice.</exception>
+    /// <exception cref="InvalidDataException">It is not a JSON object, or has a key twice.</exception>
     public static Dictionary<string, string?> ReadFile(string json)
     {
         using var stream = new MemoryStream(Encoding.UTF8.GetBytes(json));
         var reader = new JsonReader();
-        reader.Load(stream);
+        try
+        {
+            reader.Load(stream);
+        }
+        catch (Exception e) when (e is FormatException or JsonException)
+        {
+            throw new InvalidDataException($"its value is not a JSON object: {Describe(e)}");
+        }
+
         return new(reader.Settings, StringComparer.OrdinalIgnoreCase);
     }
+
+    /// <summary>Describes an error without the parser's message, which quotes the rest of the document.</summary>
+    public static string Describe(Exception error) => error is JsonException json
+        ? $"The JSON is invalid at line {json.LineNumber + 1}, byte {json.BytePositionInLine + 1}."
+        : error.Message;
+
+    /// <summary>Returns the setting for a key without its prefix. Settings ignore case.</summary>
+    public static string PathOf(string key) => key.Replace('/', ConfigurationPath.KeyDelimiter[0]);
 
     /// <summary>Exposes the parsed settings, because a built configuration shows sections as nulls too.</summary>
     private sealed class JsonReader() : JsonStreamConfigurationProvider(new JsonStreamConfigurationSource())

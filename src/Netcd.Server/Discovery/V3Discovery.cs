@@ -94,6 +94,7 @@ internal sealed class V3Discovery(DiscoveryV3Options options, ILog log, TimeProv
                 CertFile = options.CertFile.Length > 0 ? options.CertFile : null,
                 KeyFile = options.KeyFile.Length > 0 ? options.KeyFile : null,
                 InsecureSkipVerify = options.InsecureSkipVerify,
+                AllowsHttp = true,
             },
         };
     }

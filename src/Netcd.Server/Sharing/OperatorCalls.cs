@@ -58,12 +58,13 @@ internal sealed class OperatorCalls(ClusterApi cluster, LocalReports local, Peer
         || (await PostAsync(http, own, new() { Inspect = new() { SkipMetrics = true } })).Problem.Length == 0;
 
     private static EtcdTlsOptions? TlsOf(TlsEndpointOptions port) =>
-        port.CertFile.Length == 0 ? (port.AutoTls ? new EtcdTlsOptions { InsecureSkipVerify = true } : null)
+        port.CertFile.Length == 0 ? (port.AutoTls ? new() { InsecureSkipVerify = true, AllowsHttp = true } : null)
         : new EtcdTlsOptions
         {
             CertFile = port.ClientCertFile.Length > 0 ? port.ClientCertFile : port.CertFile,
             KeyFile = port.ClientKeyFile.Length > 0 ? port.ClientKeyFile : port.KeyFile,
             CaFile = port.TrustedCaFile.Length > 0 ? port.TrustedCaFile : null,
+            AllowsHttp = true,
         };
 
     private static MemberReport ReportOf(HttpStatusCode status, byte[] body) => status switch

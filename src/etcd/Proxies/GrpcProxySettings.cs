@@ -141,6 +141,7 @@ internal sealed class GrpcProxySettings(FlagValues flags)
                 CertFile = cert.Length > 0 ? cert : null,
                 KeyFile = key.Length > 0 ? key : null,
                 InsecureSkipVerify = isInsecure,
+                AllowsHttp = true,
             },
         };
     }

@@ -160,7 +160,9 @@ internal static class CheckCommands
         long revision;
         try
         {
-            DeleteRangeResponse deleted = await client.Kv.DeleteAsync(KeyRange.Prefix(KvArguments.BytesOf(invocation.Flags.Text("prefix"))));
+            (EtcdBytes start, EtcdBytes end) = KeyRange.Prefix(KvArguments.BytesOf(invocation.Flags.Text("prefix")));
+            DeleteRangeResponse deleted =
+                await client.Kv.DeleteAsync(new DeleteRangeRequest { Key = start, RangeEnd = end });
             revision = deleted.Header.Revision;
         }
         catch (RpcException e)

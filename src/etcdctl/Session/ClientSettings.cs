@@ -82,6 +82,7 @@ internal static class ClientSettings
             CaFile = NullIfEmpty(authorities),
             ServerName = serverName,
             InsecureSkipVerify = skipVerify,
+            AllowsHttp = true,
         };
     }
 

@@ -90,6 +90,31 @@ public sealed partial class ProductionExampleTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_mirror_is_read_by_whole_keys()
+    {
+        EtcdClient etcd = _etcd;
+        await etcd.CommitAsync(new EtcdTransaction().Put("shop/street", "1 High Street").Put("shop/city", "Leeds"));
+
+        await using EtcdMirror<string> shop = await etcd.MirrorAsync(EtcdKeys.Prefix("shop/"));
+        string name = shop.GetValueOrDefault("shop/name", "Unnamed");
+
+        IReadOnlyDictionary<string, string> snapshot = shop.Current;    // does not change while you read it
+        string address = $"{snapshot["shop/street"]}, {snapshot["shop/city"]}";
+
+        Assert.Equal(("Unnamed", "1 High Street, Leeds"), (name, address));
+    }
+
+    [Fact]
+    public async Task A_free_lock_is_acquired_within_its_wait()
+    {
+        EtcdClient etcd = _etcd;
+        await using HeldLock? held = await etcd.TryLockAsync("invoices", TimeSpan.FromSeconds(5));
+
+        Assert.NotNull(held);
+        Assert.Null(await etcd.TryLockAsync("invoices"));
+    }
+
+    [Fact]
     public async Task Typed_values_and_their_changes_arrive()
     {
         EtcdClient etcd = _etcd;

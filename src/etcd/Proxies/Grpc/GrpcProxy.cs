@@ -112,6 +112,7 @@ internal sealed class GrpcProxy : IAsyncDisposable
                 CaFile = OrNull(tls.TrustedCaFile),
                 CertFile = OrNull(tls.CertFile),
                 KeyFile = OrNull(tls.KeyFile),
+                AllowsHttp = true,
 
                 // A generated certificate has no authority that could be asked.
                 InsecureSkipVerify = tls.CertFile.Length == 0,
