@@ -27,8 +27,9 @@ internal sealed class LeaseRule(BulkKv kv)
             _exists.Clear();
         }
 
-        // The key of a lock or an election is named after its lease, which outlives the release of the lock.
-        bool isLock = key.Span.EndsWith(Encoding.ASCII.GetBytes($"/{lease:x}"));
-        return await _exists.GetOrAdd(lease, kv.HasLeaseAsync) ? (lease, isLock) : (0, true);
+        return await _exists.GetOrAdd(lease, kv.HasLeaseAsync) ? (lease, IsLock(key, lease)) : (0, true);
     }
+
+    /// <summary>The key of a lock or an election is named after its lease, which outlives the lock's release.</summary>
+    public static bool IsLock(ByteString key, long lease) => key.Span.EndsWith(Encoding.ASCII.GetBytes($"/{lease:x}"));
 }

@@ -60,7 +60,7 @@ public sealed class PrefixUserTests
     {
         await using InMemoryEtcd etcd = await InMemoryEtcd.StartAsync();
         await using EtcdClient client = etcd.CreateClient();
-        var survey = new Live.LeaseSurvey(client, null, KeyAccess.Open);
+        var survey = new Live.LeaseSurvey(client, null, KeyAccess.Open, new(client.Kv));
         Assert.True((await survey.ReadAsync(default)).Leases.IsComplete);
 
         await Task.WhenAll(Enumerable.Range(0, 301).Select(_ => client.Leases.GrantAsync(3000)));

@@ -1,5 +1,6 @@
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sampling;
+using Netcd.Protocol.Rpc;
 
 namespace Netcd.Diagnosis.Risks;
 
@@ -79,6 +80,7 @@ internal static class Overview
         member.IsUnknown ? "unknown"
         : member.IsDown || member.HasLostDirectory ? "down"
         : member.RefusesKeys || member.IsRepairing || DivergenceRisks.IsNamed(sample, member)
+            || sample.Alarms.Any(alarm => alarm.Alarm == AlarmType.Corrupt && alarm.Member?.Id == member.Id)
             || (member.IsLeaderless && !sample.IsDown) ? "faulty"
         : member.RoundTrip?.TotalMilliseconds >= SlowMs || member.SyncMs >= SlowMs ? "slow"
         : "ok";

@@ -60,14 +60,15 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
             return new("down", $"No leader: {up}, but writes are failing.", check);
         }
 
+        if (sample.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Corrupt))
+        {
+            const string Stopped = "Writes have stopped, because one member's data differs from the others'.";
+            return new("degraded", $"Corruption detected. {Stopped}", First(risks));
+        }
+
         if (sample.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Nospace))
         {
             return new("degraded", "Out of space. Keys can be read and deleted, but not written.", First(risks));
-        }
-
-        if (sample.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Corrupt))
-        {
-            return new("degraded", "Corruption detected. One member's data differs from the others'.", First(risks));
         }
 
         if (IntegrityRisks.Of(sample).FirstOrDefault(static risk => risk.Severity == Severity.Critical) is { } damage)

@@ -54,12 +54,19 @@ internal sealed record DeletedKey(byte[] Key, long DeletedAt, byte[]? LastValue)
     /// <summary>About when it was deleted, in Unix milliseconds; null: not told by this server.</summary>
     public long? At { get; init; }
 
+    /// <summary>The hexadecimal ID of the lease that it had, or null.</summary>
+    public string? Lease { get; init; }
+
+    /// <summary>The number of requested keys that its revision deleted, including those that exist again.</summary>
+    public long DeletionSize { get; init; }
+
     /// <summary>Whether Kubernetes would delete the restored object again.</summary>
     public bool IsTerminating { get; init; }
 
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json.Put("key", Key).Put("deletedAt", DeletedAt)
-        .Put("lastValue", LastValue).Put("at", At).Put("isTerminating", IsTerminating);
+        .Put("lastValue", LastValue).Put("at", At).Put("isTerminating", IsTerminating)
+        .Put("lease", Lease).Put("deletionSize", DeletionSize);
 }
 
 /// <summary>A change as it happens.</summary>
@@ -73,6 +80,14 @@ internal sealed record WatchEventAnswer(long Revision, string Kind, byte[] Key, 
 {
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json.Put("revision", Revision).Put("kind", Kind).Put("key", Key).Put("value", Value).Put("previous", Previous).Put("lease", Lease);
+}
+
+/// <summary>The start of a watch, from which a client can resume it.</summary>
+/// <param name="From">The first revision whose changes are sent.</param>
+internal sealed record WatchStartAnswer(long From) : IAnswer
+{
+    /// <inheritdoc/>
+    public void WriteTo(Utf8JsonWriter json) => json.Put("from", From);
 }
 
 /// <summary>A watch that cannot begin where it was asked to.</summary>

@@ -69,8 +69,12 @@ internal sealed record LevelEntry(string Name, byte[] Key, bool IsPrefix) : IAns
 /// <param name="Next">Where the search goes on; null: it is over.</param>
 internal sealed record SearchAnswer(IReadOnlyList<Match> Matches, long Scanned, byte[]? Next) : IAnswer
 {
+    /// <summary>Whether this comes from one member's local data because the cluster has no quorum.</summary>
+    public bool IsLocal { get; init; }
+
     /// <inheritdoc/>
-    public void WriteTo(Utf8JsonWriter json) => json.Put("matches", Matches).Put("scanned", Scanned).Put("next", Next);
+    public void WriteTo(Utf8JsonWriter json) =>
+        json.Put("matches", Matches).Put("scanned", Scanned).Put("next", Next).Put("isLocal", IsLocal);
 }
 
 /// <summary>A key that was found.</summary>
@@ -156,6 +160,9 @@ internal sealed record DecodedValue(string Type, string ApiVersion, string Kind,
 /// <param name="Lease">Lease to attach, hexadecimal; null: none.</param>
 internal sealed record PutKeyRequest(byte[]? Key, byte[]? Value, long? IfRevision, string? Lease)
 {
+    /// <summary>Whether this recreates a deleted key, which had <see cref="Lease"/>.</summary>
+    public bool IsRestore { get; init; }
+
     /// <summary>Reads it.</summary>
     /// <exception cref="InvalidOperationException">It is of another form.</exception>
     /// <exception cref="FormatException">It is of another form.</exception>
@@ -163,7 +170,10 @@ internal sealed record PutKeyRequest(byte[]? Key, byte[]? Value, long? IfRevisio
         json.Find("key")?.GetBytesFromBase64(),
         json.Find("value")?.GetBytesFromBase64(),
         json.Find("ifRevision")?.GetInt64(),
-        json.TextOf("lease"));
+        json.TextOf("lease"))
+    {
+        IsRestore = json.Find("isRestore")?.GetBoolean() ?? false,
+    };
 }
 
 /// <summary>A write that was made.</summary>

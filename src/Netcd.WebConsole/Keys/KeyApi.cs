@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.Client.Kv;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
+using Netcd.Restoring;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
@@ -56,7 +57,13 @@ internal sealed class KeyApi(Viewer viewer)
             throw ConsoleException.Invalid("The key is empty.", "A key needs at least one byte.");
         }
 
-        RequestOp put = Operation.Put(key, request.Value ?? [], LeaseIds.Parse(request.Lease));
+        long lease = LeaseIds.Parse(request.Lease);
+        if (request.IsRestore)
+        {
+            await RequireRestorableAsync(ByteString.CopyFrom(key), lease, cancellation);
+        }
+
+        RequestOp put = Operation.Put(key, request.Value ?? [], lease);
         TxnResponse answer = await If(key, request.IfRevision).Then(put).CommitAsync(cancellation);
         return answer.Succeeded ? answer.Header.Revision : null;
     }
@@ -68,6 +75,22 @@ internal sealed class KeyApi(Viewer viewer)
     {
         TxnResponse answer = await If(key, ifRevision).Then(Operation.Delete(new EtcdBytes(key))).CommitAsync(cancellation);
         return answer.Succeeded ? new DeletedAnswer(answer.Header.Revision, answer.Responses[0].ResponseDeleteRange.Deleted) : null;
+    }
+
+    private async Task RequireRestorableAsync(ByteString key, long lease, CancellationToken cancellation)
+    {
+        if ((await new LeaseRule(new BulkKv(viewer.Client, cancellation)).ResolveAsync(key, lease)).IsExpired)
+        {
+            throw LeaseRule.IsLock(key, lease)
+                ? ConsoleException.Invalid(
+                    "This key belonged to a lock or an election, so it is not restored.",
+                    "No client would release it, and it would block the others. A client must acquire the lock again.")
+                : new ConsoleException(
+                    410,
+                    "leaseExpired",
+                    "The lease of this key has ended, so it was not restored.",
+                    "You can restore it without a lease, but it will then never expire.");
+        }
     }
 
     private TxnBuilder If(EtcdBytes key, long? revision) =>

@@ -58,8 +58,17 @@ internal static class KeyCalls
         var query = new Query(exchange.Query);
         string text = query.Text("q") is { Length: > 0 } q ? q : throw ConsoleException.Invalid("There is nothing to search for.", "Send it as q=TEXT.");
         IReadOnlyList<KeyRange> ranges = await RangesAsync(exchange, viewer);
-        return await KeySearch.FindAsync(
+
+        // The scan reads local data, which is current once a linearizable read has succeeded.
+        var reader = new KeyReader(viewer.Client);
+        if (ranges is [var first, ..])
+        {
+            await reader.GetAsync(new RangeRequest { Key = first.Start, CountOnly = true }, exchange.Aborted);
+        }
+
+        SearchAnswer found = await KeySearch.FindAsync(
             viewer.Client.Kv, text, ranges, query.Bytes("after"), query.Limit(100, 1000), exchange.Aborted);
+        return found with { IsLocal = reader.IsLocal };
     }
 
     /// <summary><c>GET key</c>.</summary>
@@ -127,8 +136,12 @@ internal static class KeyCalls
     public static async Task<IAnswer> DeletedAsync(ConsoleExchange exchange, Viewer viewer)
     {
         IReadOnlyList<KeyRange> ranges = await RangesAsync(exchange, viewer);
+        var query = new Query(exchange.Query);
+        int limit = query.Limit(200, 1000);
+        int perDeletion = query.Number("perDeletion") is > 0 and <= 1000 and var most ? (int)most : int.MaxValue;
+        long before = query.Number("before") is > 1 and var given ? given : long.MaxValue;
         return await new KeyHistory(viewer.Client, viewer.Insight)
-            .FindDeletedAsync(ranges, new Query(exchange.Query).Limit(200, 1000), exchange.Aborted);
+            .FindDeletedAsync(ranges, before, limit, perDeletion, exchange.Aborted);
     }
 
     /// <summary><c>GET watch</c>.</summary>

@@ -76,10 +76,15 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
     }
 
     /// <summary>Keys of some ranges that were deleted and are still gone.</summary>
+    /// <param name="ranges">The keys to look at.</param>
+    /// <param name="before">Only deletions before this revision count.</param>
+    /// <param name="limit">The largest number of keys to list.</param>
+    /// <param name="perDeletion">The largest number of keys to list for one revision.</param>
+    /// <param name="cancellation">Cancels the search.</param>
     /// <exception cref="RpcException">The cluster does not answer, or the keys are not for this user.</exception>
     /// <exception cref="ConsoleException">The cluster has no quorum.</exception>
     public async Task<DeletedKeysAnswer> FindDeletedAsync(
-        IReadOnlyList<KeyRange> ranges, int limit, CancellationToken cancellation)
+        IReadOnlyList<KeyRange> ranges, long before, int limit, int perDeletion, CancellationToken cancellation)
     {
         var deletions = new NewestEvents(MostDeletions, MostBytes);
         var scan = new RevisionScan(client, isNetcd: insight is not null);
@@ -87,7 +92,7 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
         foreach (KeyRange range in ranges.Take(MaxScans))
         {
             var count = new RangeRequest { Key = range.Start, RangeEnd = range.End, CountOnly = true };
-            long newest = (await _reader.GetAsync(count, cancellation)).Header.Revision;
+            long newest = Math.Min(before - 1, (await _reader.GetAsync(count, cancellation)).Header.Revision);
             from = _reader.IsLocal ? throw ConsoleException.NeedsQuorum("Deleted keys") : Math.Max(1, newest - Reach);
             isWhole &= await scan.ReadAsync(range, from, newest, onlyDeletions: true, Take, cancellation);
         }
@@ -95,23 +100,36 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
         bool Take(Event change)
         {
             // Of large values only the beginning of the list is worth the memory.
-            bool fits = change.PrevKv is { } before && (bytes += before.Value.Length) < MostBytes;
-            change.PrevKv = fits ? new KeyValue { Key = change.Kv.Key, Value = change.PrevKv.Value } : null;
+            bool fits = change.PrevKv is { } last && (bytes += last.Value.Length) < MostBytes;
+            change.PrevKv = fits ? change.PrevKv : null;
             deletions.Add(change);
             return true;
         }
 
         var latest = new List<DeletedKey>();
-        IEnumerable<DeletedKey> gone = deletions.NewestFirst
-            .DistinctBy(static change => change.Kv.Key)
-            .OrderByDescending(static change => change.Kv.ModRevision)
-            .ThenBy(static change => change.Kv.Key, KeyAccess.KeyOrder)
-            .Select(DeletedKeyOf);
-        foreach (DeletedKey[] part in gone.Chunk(100))
+        Event[] gone =
+        [
+            .. deletions.NewestFirst
+                .DistinctBy(static change => change.Kv.Key)
+                .OrderByDescending(static change => change.Kv.ModRevision)
+                .ThenBy(static change => change.Kv.Key, KeyAccess.KeyOrder),
+        ];
+        var sizes = gone.CountBy(static change => change.Kv.ModRevision).ToDictionary();
+        var listed = new Dictionary<long, int>();
+        bool HasRoom(Event change) => listed.GetValueOrDefault(change.Kv.ModRevision) < perDeletion;
+        foreach (Event[] part in gone.Where(HasRoom).Chunk(100))
         {
             // Some are back.
-            TxnResponse now = await client.Kv.Txn().Then([.. part.Select(static key => Operation.Of(new RangeRequest { Key = ByteString.CopyFrom(key.Key), CountOnly = true }))]).CommitAsync(cancellation);
-            latest.AddRange(part.Where((_, i) => now.Responses[i].ResponseRange.Count == 0));
+            TxnResponse now = await client.Kv.Txn()
+                .Then([.. part.Select(static e => Operation.Of(new RangeRequest { Key = e.Kv.Key, CountOnly = true }))])
+                .CommitAsync(cancellation);
+            foreach (Event change in part.Where((e, i) => now.Responses[i].ResponseRange.Count == 0 && HasRoom(e)))
+            {
+                long revision = change.Kv.ModRevision;
+                listed[revision] = listed.GetValueOrDefault(revision) + 1;
+                latest.Add(DeletedKeyOf(change) with { DeletionSize = sizes[revision] });
+            }
+
             if (latest.Count > limit)
             {
                 return new DeletedKeysAnswer(scan.CompactedAt, latest[..limit], false);
@@ -133,6 +151,7 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
         new(change.Kv.Key.ToByteArray(), change.Kv.ModRevision, change.PrevKv?.Value.ToByteArray())
         {
             At = TimeOf(change.Kv.ModRevision),
+            Lease = LeaseIds.ToText(change.PrevKv?.Lease ?? 0),
             IsTerminating = change.PrevKv is { } last && KubernetesDeletion.IsPending(last),
         };
 

@@ -39,7 +39,7 @@ internal sealed class WatchFeed(EtcdClient client, CancellationToken signedOut)
         await exchange.BeginAsync("text/event-stream");
         try
         {
-            await exchange.SendAsync(": open\n\n"u8.ToArray());
+            await exchange.SendAsync(EventOf("open", new WatchStartAnswer(from)));
             await CopyAsync(exchange, requests);
         }
         catch (Exception e) when (signedOut.IsCancellationRequested && e is not IOException)

@@ -16,7 +16,9 @@ namespace Netcd.WebConsole.Live;
 /// <param name="client">Makes the calls.</param>
 /// <param name="insight">Knows when revisions were made; null: nobody does.</param>
 /// <param name="access">The user's permissions.</param>
-internal sealed class LeaseSurvey(EtcdClient client, IMemberInsight? insight, KeyAccess access)
+/// <param name="acquisitions">Finds when locks were acquired.</param>
+internal sealed class LeaseSurvey(
+    EtcdClient client, IMemberInsight? insight, KeyAccess access, LockAcquisitions acquisitions)
 {
     /// <summary>Of more leases a part is looked at: each costs a call.</summary>
     private const int MostLeases = 300;
@@ -78,12 +80,21 @@ internal sealed class LeaseSurvey(EtcdClient client, IMemberInsight? insight, Ke
         try
         {
             RangeResponse found = await client.Kv.GetAsync(oldest, cancellation);
-            return found.Kvs is not [KeyValue holder] ? null : new LockAnswer(
+            if (found.Kvs is not [KeyValue holder])
+            {
+                return null;
+            }
+
+            DateTimeOffset? since = insight is not null
+                && await acquisitions.FindAsync(oldest, holder, found.Header.Revision, cancellation) is { } acquired
+                ? insight.TimeOf(acquired)
+                : null;
+            return new LockAnswer(
                 Encoding.UTF8.GetString(name.Span[..^1]),
                 holder.Key.ToByteArray(),
                 Encoding.UTF8.GetString(holder.Value.Span[..Math.Min(holder.Value.Length, 200)]),
                 LeaseIds.ToText(holder.Lease) ?? "",
-                insight?.TimeOf(holder.CreateRevision) is { } since ? (long)(client.Options.Clock.GetUtcNow() - since).TotalMilliseconds : null,
+                (long?)(client.Options.Clock.GetUtcNow() - since)?.TotalMilliseconds,
                 leases.Find(lease => lease.ID == holder.Lease)?.TTL
                     ?? Math.Max(0, (await client.Leases.TimeToLiveAsync(holder.Lease, false, cancellation)).TTL),
                 found.Count - 1);

@@ -29,9 +29,7 @@ internal sealed class LiveCalls(TimeProvider clock)
     public async Task<IAnswer> ReadAsync(ConsoleExchange exchange, Viewer viewer)
     {
         CancellationToken aborted = exchange.Aborted;
-        Looks looks = _looks.GetValue(viewer, _ => new Looks(
-            new(LeaseInterval, clock, cancellation => SurveyAsync(viewer, cancellation)),
-            new(PrefixInterval, clock, token => LargestPrefixes.FindAsync(viewer, ByteString.Empty, token))));
+        Looks looks = _looks.GetValue(viewer, LooksOf);
         LeaseSurvey.Result? survey = await looks.Leases.ReadAsync(aborted);
         LargestListAnswer largest = await looks.Largest.ReadAsync(aborted);
 
@@ -93,10 +91,20 @@ internal sealed class LiveCalls(TimeProvider clock)
                 leases.IsComplete && lease.Keys.Count <= MaxLeaseKeys);
     }
 
-    /// <summary>Returns null without a quorum, because only the leader knows when leases expire.</summary>
-    private static async Task<LeaseSurvey.Result?> SurveyAsync(Viewer viewer, CancellationToken cancellation)
+    private Looks LooksOf(Viewer viewer)
     {
-        var survey = new LeaseSurvey(viewer.Client, viewer.Insight, await viewer.Access.ReadAsync(cancellation));
+        var acquisitions = new LockAcquisitions(viewer.Client.Kv);
+        return new Looks(
+            new(LeaseInterval, clock, cancellation => SurveyAsync(viewer, acquisitions, cancellation)),
+            new(PrefixInterval, clock, token => LargestPrefixes.FindAsync(viewer, ByteString.Empty, token)));
+    }
+
+    /// <summary>Returns null without a quorum, because only the leader knows when leases expire.</summary>
+    private static async Task<LeaseSurvey.Result?> SurveyAsync(
+        Viewer viewer, LockAcquisitions acquisitions, CancellationToken cancellation)
+    {
+        KeyAccess access = await viewer.Access.ReadAsync(cancellation);
+        var survey = new LeaseSurvey(viewer.Client, viewer.Insight, access, acquisitions);
         return await Quorum.TryAsync(viewer.Client, survey.ReadAsync, cancellation);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Playwright;
+using Netcd.Processes;
 
 namespace Netcd.WebConsole.Tests.Browser;
 
@@ -7,12 +8,19 @@ namespace Netcd.WebConsole.Tests.Browser;
 internal sealed class ConsolePage : IAsyncDisposable
 {
     private readonly ConcurrentQueue<string> _errors = [];
+    private TimeSpan _ahead;
 
     public ConsolePage(IPage page)
     {
         Page = page;
         page.Context.WebError += (_, error) => _errors.Enqueue(error.Error);
-        page.Dialog += (_, dialog) => _errors.Enqueue($"a script of the store ran: {dialog.Message}");
+        page.Dialog += (_, dialog) =>
+        {
+            if (dialog.Type != DialogType.BeforeUnload)
+            {
+                _errors.Enqueue($"a script of the store ran: {dialog.Message}");
+            }
+        };
         page.Console += (_, message) =>
         {
             // The browser logs each request that fails, and many tests make one fail on purpose.
@@ -48,6 +56,23 @@ internal sealed class ConsolePage : IAsyncDisposable
         await Button(button).ClickAsync();
         await Button("Allow changes").ClickAsync();
     }
+
+    /// <summary>Fills in the sign-in form, and waits until the user is signed in.</summary>
+    public async Task SignInAsync(string user, string password)
+    {
+        await Page.GetByLabel("User", new() { Exact = true }).FillAsync(user);
+        await Page.GetByLabel("Password").FillAsync(password);
+        await Button("Sign in").ClickAsync();
+        await Assertions.Expect(Button("Sign out " + user)).ToBeVisibleAsync();
+    }
+
+    /// <summary>Advances the page's date, so that every poll is due, until an element appears or disappears.</summary>
+    public Task PollUntilAsync(ILocator element, bool isShown = true) =>
+        Poll.UntilAsync($"{element}", TimeSpan.FromSeconds(30), async () =>
+        {
+            await Page.Clock.SetFixedTimeAsync(DateTime.Now + (_ahead += TimeSpan.FromSeconds(15)));
+            return await element.CountAsync() > 0 == isShown;
+        });
 
     /// <summary>Closes the tab; throws when the page had an error.</summary>
     public async ValueTask DisposeAsync()

@@ -111,10 +111,7 @@ public sealed class DailyWorkPageTests(Chromium browser, DailyWorkPageTests.Serv
     {
         ConsolePage console = await browser.OpenAsync(server.Url);
         await console.GoAsync(view);
-        await console.Page.GetByLabel("User", new() { Exact = true }).FillAsync(user);
-        await console.Page.GetByLabel("Password").FillAsync(password);
-        await console.Button("Sign in").ClickAsync();
-        await Expect(console.Button("Sign out " + user)).ToBeVisibleAsync();
+        await console.SignInAsync(user, password);
         return console;
     }
 

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Microsoft.Playwright;
 using Netcd.Client;
+using Netcd.Client.Concurrency;
 using Netcd.Testing;
 using Netcd.TestSupport;
 using static Microsoft.Playwright.Assertions;
@@ -28,6 +30,75 @@ public sealed class LivePageTests(Chromium browser)
         await console.Text("orders/1").First.ClickAsync();
         await Expect(console.Page.Locator(".diff .old")).ToContainTextAsync("new");
         await Expect(console.Page.Locator(".diff .new")).ToContainTextAsync("paid");
+    }
+
+    [ExtendedFact]
+    public async Task Changes_wait_for_a_page_that_rests_before_the_first_one()
+    {
+        await using InMemoryEtcd etcd = await InMemoryEtcd.StartAsync(options: new() { OpenPorts = true });
+        await using EtcdClient client = etcd.CreateClient(new() { RequestTimeout = null });
+        await using ConsolePage console = await browser.OpenAsync(etcd.Members[0].Url!);
+        (string Prefix, Func<Task> Pause, Func<Task> Resume)[] rests =
+        [
+            ("paused/", () => console.Button("Pause").ClickAsync(), () => console.Button("Resume").ClickAsync()),
+            ("hidden/", () => ShowAsync("hidden"), () => ShowAsync("visible")),
+            ("cut/", CutAsync, () => console.Page.UnrouteAllAsync()),
+        ];
+        foreach ((string prefix, Func<Task> rest, Func<Task> resume) in rests)
+        {
+            await console.GoAsync("/live?prefix=" + prefix);
+            await Expect(console.Text("Waiting for the next change")).ToBeVisibleAsync();
+            await rest();
+            await client.PutAsync(prefix + "1", "v");
+            await resume();
+            await Expect(console.Text(prefix + "1")).ToBeVisibleAsync();
+        }
+
+        // The stream resumes at the last revision that it has seen, which must not show twice.
+        await console.Button("Pause").ClickAsync();
+        await client.PutAsync("cut/2", "v");
+        await console.Button("Resume").ClickAsync();
+        await Expect(console.Page.Locator(".events .name")).ToHaveTextAsync(["cut/2", "cut/1"]);
+
+        Task ShowAsync(string state) => console.Page.EvaluateAsync(
+            """
+            (value) => {
+              Object.defineProperty(document, 'visibilityState', { value, configurable: true });
+              document.dispatchEvent(new Event('visibilitychange'));
+              return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+            }
+            """,
+            state);
+
+        async Task CutAsync()
+        {
+            await console.Page.RouteAsync("**/api/watch*", static route => route.AbortAsync());
+            await etcd.Members[0].KillAsync();
+            await etcd.Members[0].RestartAsync();
+            await client.GetAsync("k");
+        }
+    }
+
+    [ExtendedFact]
+    public async Task The_time_that_a_lock_is_held_leaves_out_the_wait_for_it()
+    {
+        await using InMemoryEtcd etcd = await InMemoryEtcd.StartAsync(options: new() { OpenPorts = true });
+        await using EtcdClient client = etcd.CreateClient(new() { RequestTimeout = null });
+        HeldLock first = await client.LockAsync("job");
+        Task<HeldLock> waiting = client.LockAsync("job");
+        await using ConsolePage console = await browser.OpenAsync(etcd.Members[0].Url!);
+        await console.GoAsync("/live/locks");
+        ILocator heldFor = console.Page.Locator("td[data-title='Held for']");
+        await console.PollUntilAsync(heldFor.Filter(new() { HasTextRegex = new(@"^([5-9]|\d\d) s") }));
+
+        var sinceRelease = Stopwatch.StartNew();
+        await first.DisposeAsync();
+        await using HeldLock second = await waiting;
+        await console.PollUntilAsync(console.Text($"{second.Key}".Split('/')[1]));
+
+        // A member records the time of a revision to about a second.
+        int seconds = int.Parse((await heldFor.InnerTextAsync()).Split(' ')[0]);
+        Assert.InRange(seconds, 0, sinceRelease.Elapsed.TotalSeconds + 2);
     }
 
     [ExtendedFact]

@@ -321,7 +321,7 @@ export function answer(method, call, query, body) {
         isComplete: true,
         keys: [...store]
           .filter(([k, c]) => !current(k) && k.startsWith(plain(query.get('prefix')).toString()) && c.length > 0)
-          .map(([k, c]) => ({ key: base64(k), deletedAt: c.at(-1).revision, at: Date.now() - 900_000, lastValue: c.at(-2)?.value?.toString('base64') ?? null })),
+          .map(([k, c]) => ({ key: base64(k), deletedAt: c.at(-1).revision, deletionSize: 1, lease: null, at: Date.now() - 900_000, lastValue: c.at(-2)?.value?.toString('base64') ?? null })),
       });
   }
   const isOpen = scenario !== 'login' || user !== null;

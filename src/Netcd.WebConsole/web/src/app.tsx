@@ -1,5 +1,6 @@
-import { useEffect } from 'preact/hooks';
+import { useEffect, useErrorBoundary } from 'preact/hooks';
 import { lastAnswer, signedOut, silentSince } from './api/client';
+import { decide, isUnlocked } from './api/permission';
 import { DeletedView } from './history/deleted';
 import { HistoryView } from './history/history';
 import { KeysView } from './keys/keys';
@@ -13,8 +14,8 @@ import { Failure, Loading, Toasts } from './parts/notice';
 import { SignIn } from './sign-in';
 import { now, useFeed } from './state/clock';
 import { loadOverview, overview, overviewError } from './state/overview';
-import { keyAt, link, place } from './state/route';
-import { isUnlocked, loadSession, locked, mayWrite, session, sessionError, signOut } from './state/session';
+import { isCutOff, keyAt, link, place } from './state/route';
+import { isLeaving, loadSession, mayWrite, session, sessionError, signOut } from './state/session';
 import { type Theme, theme } from './state/theme';
 import { UsersView } from './users/users';
 
@@ -32,7 +33,8 @@ export function App() {
   const first = path.split('/')[0];
   const view = VIEWS.find((v) => v.path === first);
   const state = overview.value?.state;
-  const key = keyAt(place.value.query, 'key');
+  const isSignedIn = session.value?.needsLogin === false;
+  const key = isSignedIn ? keyAt(place.value.query, 'key') : null;
   const title = `${state === 'down' ? 'DOWN · ' : state === 'degraded' ? 'Degraded · ' : ''}${key ? printable(key) : (view?.title ?? 'Not found')} · netcd`;
   useEffect(() => void (document.title = title), [title]);
 
@@ -44,43 +46,54 @@ export function App() {
       <Header current={first!} />
       <Silence />
       <div id="content" tabIndex={-1} class={silentSince.value === null ? undefined : 'stale'}>
-        {first === '' ? (
+        {isLeaving.value ? (
+          <main class="page">
+            <Loading what="the console" lines={8} />
+          </main>
+        ) : first === '' ? (
           <OverviewView /> // tells how the cluster is even when it is too ill to say who looks
         ) : !session.value ? (
           <main class="page">{sessionError.value ? <Failure error={sessionError.value} retry={loadSession} /> : <Loading what="the console" lines={8} />}</main>
-        ) : session.value.needsLogin || signedOut.value ? (
+        ) : !isSignedIn ? (
           <SignIn />
         ) : (
           <View name={first!} path={path} />
         )}
       </div>
       <AskUnlock />
-      <Toasts />
+      {isSignedIn && <Toasts />}
     </>
   );
 }
 
 function View({ name, path }: { name: string; path: string }) {
+  const [error, reset] = useErrorBoundary((cause) => console.error(cause));
+  useEffect(() => void (error && reset()), [place.value]);
+  if (error || isCutOff(place.value.query)) {
+    return <DeadEnd title={error ? 'This page cannot be shown' : 'This link is incomplete'} />;
+  }
   switch (name) {
     case 'keys':
       return <KeysView />;
     case 'history':
-      return place.value.query.has('key') || place.value.query.has('key64') ? <HistoryView /> : <DeletedView />;
+      return keyAt(place.value.query, 'key') ? <HistoryView /> : <DeletedView />;
     case 'live':
       return <LiveView part={path.split('/')[1] ?? ''} />;
     case 'users':
       return <UsersView />;
     default:
-      return (
-        <main class="page">
-          <h1>Page not found</h1>
-          <p>
-            <a href={link('')}>Go to the overview</a>
-          </p>
-        </main>
-      );
+      return <DeadEnd title="Page not found" />;
   }
 }
+
+const DeadEnd = ({ title }: { title: string }) => (
+  <main class="page">
+    <h1>{title}</h1>
+    <p>
+      <a href={link('')}>Go to the overview</a>
+    </p>
+  </main>
+);
 
 function Header({ current }: { current: string }) {
   return (
@@ -144,25 +157,16 @@ function Lock() {
 }
 
 function AskUnlock() {
-  const run = locked.value;
-  const close = () => (locked.value = null);
-  return run ? (
+  const respond = decide.value;
+  const close = () => respond?.(false);
+  return respond ? (
     <Dialog title="Allow changes?" close={close}>
       <p>This tab is read-only. If you allow changes, it can write and delete keys until you lock it again at the top of the page.</p>
       <footer>
         <button type="button" onClick={close}>
           Stay read-only
         </button>
-        <button
-          type="button"
-          class="primary"
-          autofocus
-          onClick={() => {
-            isUnlocked.value = true;
-            close();
-            run();
-          }}
-        >
+        <button type="button" class="primary" autofocus onClick={() => respond(true)}>
           Allow changes
         </button>
       </footer>

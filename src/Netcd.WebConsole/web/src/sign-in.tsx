@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { ApiError, explain } from './api/client';
 import { Failure } from './parts/notice';
-import { signIn } from './state/session';
+import { isSignOutUnconfirmed, signIn } from './state/session';
 
 export function SignIn() {
   const [error, setError] = useState<ApiError | null>(null);
@@ -23,6 +23,11 @@ export function SignIn() {
       <form onSubmit={submit}>
         <h1>Sign in</h1>
         <p>Sign in with an etcd user.</p>
+        {isSignOutUnconfirmed.value && (
+          <p class="notice warn" role="status">
+            The member did not confirm the sign-out. This browser can no longer use that session.
+          </p>
+        )}
         {error && <Failure error={error} />}
         <label>
           User

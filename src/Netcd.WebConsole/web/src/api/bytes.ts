@@ -23,12 +23,6 @@ export function toBase64(bytes: Uint8Array): string {
 /** The form for queries. */
 export const toUrl = (base64: string): string => base64.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
 
-/** The form of answers, which is what the page compares keys by. */
-export function fromUrl(base64url: string): string {
-  const plain = base64url.replaceAll('-', '+').replaceAll('_', '/');
-  return plain + '='.repeat((4 - (plain.length % 4)) % 4);
-}
-
 export const textToBase64 = (text: string): string => toBase64(encoder.encode(text));
 
 /** The text that the bytes are in UTF-8; null: they are none. */

@@ -1,6 +1,7 @@
 import { batch, signal } from '@preact/signals';
 import { toUrl } from './bytes';
 import { credentials } from './credentials';
+import { mayChange } from './permission';
 
 /** An answer that says no: what happened, and what to do. */
 export class ApiError extends Error {
@@ -21,6 +22,9 @@ export const silentSince = signal<number | null>(null);
 
 /** Set when a call says that nobody is signed in any more. */
 export const signedOut = signal(false);
+
+/** Counts this tab's attempts to change keys, so that views can read them again. */
+export const writes = signal(0);
 
 const TIMEOUT = 15_000;
 
@@ -76,11 +80,22 @@ async function call<T>(method: string, url: string, body?: unknown, signal?: Abo
   throw new ApiError(response.status, told.code ?? 'unavailable', told.error ?? `The server responded with status ${response.status}.`, told.remedy ?? null, answer);
 }
 
+/** Every request that may change keys goes through here, so a read-only tab cannot send one. */
+async function change<T>(method: string, name: string, query?: Query, body?: unknown): Promise<T> {
+  if (name === 'session' || name === 'decode') {
+    return call<T>(method, address(name), body);
+  }
+  if (!(await mayChange())) {
+    throw new ApiError(403, 'readOnly', 'This tab is read-only, so nothing was changed.', null);
+  }
+  return call<T>(method, address(name, query), body).finally(() => writes.value++);
+}
+
 export const get = <T>(name: string, query?: Query, signal?: AbortSignal): Promise<T> => call<T>('GET', address(name, query), undefined, signal);
-export const put = <T>(name: string, body: unknown): Promise<T> => call<T>('PUT', address(name), body);
+export const put = <T>(name: string, body: unknown): Promise<T> => change<T>('PUT', name, {}, body);
 export const post = <T>(name: string, body: unknown, query?: Query): Promise<T> =>
-  call<T>('POST', address(name, query), body);
-export const remove = <T>(name: string, query?: Query): Promise<T> => call<T>('DELETE', address(name, query));
+  change<T>('POST', name, query, body);
+export const remove = <T>(name: string, query?: Query): Promise<T> => change<T>('DELETE', name, query);
 
 /** What people are told about a failure. */
 export function explain(error: unknown): ApiError {

@@ -3,6 +3,7 @@
 
 const KEY = 'netcd-console-key';
 const PROOF = 'netcd-console-proof';
+const SIGN_IN = 'netcd-console-sign-in';
 
 /** Moves the key that `etcdctl console` puts into the address to the storage, so that copied links lack it. */
 export function takeKeyFromAddress(): void {
@@ -13,14 +14,29 @@ export function takeKeyFromAddress(): void {
   }
 }
 
-/** Returns the random value to which the server binds this browser's sign-ins. */
-function proof(): string {
-  let value = localStorage.getItem(PROOF);
-  if (!value) {
-    value = crypto.getRandomValues(new Uint32Array(8)).join('-');
-    localStorage.setItem(PROOF, value);
-  }
+export const randomId = (): string => crypto.getRandomValues(new Uint32Array(8)).join('-');
+
+/** Replaces the random value to which the server binds this browser's sign-ins, which makes them all unusable. */
+export function replaceProof(): string {
+  const value = randomId();
+  localStorage.setItem(PROOF, value);
   return value;
+}
+
+const proof = (): string => localStorage.getItem(PROOF) || replaceProof();
+
+/** Notifies this browser's other tabs, which share the new sign-in. */
+export const announceSignIn = (): void => localStorage.setItem(SIGN_IN, randomId());
+
+/** Listens for the sign-ins and sign-outs of other tabs. */
+export function followOtherTabs(onSignIn: () => void, onSignOut: () => void): void {
+  addEventListener('storage', ({ key, oldValue }) => {
+    if (key === SIGN_IN) {
+      onSignIn();
+    } else if (key === PROOF && oldValue !== null) {
+      onSignOut();
+    }
+  });
 }
 
 /** Returns the headers that every API call needs. */

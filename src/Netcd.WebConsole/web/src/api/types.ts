@@ -110,6 +110,7 @@ export interface Found {
   matches: { key: string; modRevision: number }[];
   scanned: number;
   next: string | null;
+  isLocal: boolean;
 }
 
 export interface KeyValue {
@@ -143,7 +144,15 @@ export interface History {
 
 export interface Deleted {
   compactedAt: number;
-  keys: { key: string; deletedAt: number; lastValue: string | null; at: number | null; isTerminating?: boolean }[];
+  keys: {
+    key: string;
+    deletedAt: number;
+    deletionSize: number;
+    lastValue: string | null;
+    lease: string | null;
+    at: number | null;
+    isTerminating?: boolean;
+  }[];
   isComplete: boolean;
 }
 

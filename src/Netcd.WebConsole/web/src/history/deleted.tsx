@@ -12,6 +12,9 @@ import { go, keyAt, link, place } from '../state/route';
 import { mayWrite, whenUnlocked } from '../state/session';
 import { RestoreDeletion } from './restore-deletion';
 
+/** The keys listed for one deletion. A larger one would push all earlier deletions off the page. */
+const PER_DELETION = 25;
+
 function byRevision(keys: Deleted['keys']): [number, Deleted['keys']][] {
   const revisions = new Set(keys.map((gone) => gone.deletedAt));
   return [...revisions].map((revision) => [revision, keys.filter((gone) => gone.deletedAt === revision)]);
@@ -20,6 +23,7 @@ function byRevision(keys: Deleted['keys']): [number, Deleted['keys']][] {
 /** Keys that are gone and can still be brought back. */
 export function DeletedView() {
   const prefix = keyAt(place.value.query, 'prefix') ?? '';
+  const before = place.value.query.get('before');
   const [known, setKnown] = useState<Deleted | null>(null);
   const [error, setError] = useState<ApiError | null>(null);
   const [back, setBack] = useState<Deleted['keys'][0] | null>(null);
@@ -27,13 +31,17 @@ export function DeletedView() {
   const deletions = byRevision(known?.keys ?? []);
   const load = async () => {
     try {
-      setKnown(await get<Deleted>('deleted', { prefix: keyed(prefix), limit: 200 }));
+      setKnown(await get<Deleted>('deleted', { prefix: keyed(prefix), before, perDeletion: PER_DELETION }));
       setError(null);
     } catch (e) {
       setError(explain(e));
     }
   };
-  useFeed(60_000, load, [prefix]);
+  useFeed(60_000, load, [prefix, before]);
+
+  // The list may have ended within its last deletion, so the next page repeats that one, unless it is the only one.
+  const last = deletions.at(-1)?.[0];
+  const earlier = last && String(deletions.length > 1 ? last + 1 : last);
   return (
     <main class="page deleted">
       <header class="page-title">
@@ -68,20 +76,22 @@ export function DeletedView() {
           {known.compactedAt > 0
             ? `Keys deleted up to revision ${count(known.compactedAt)} were compacted. ` +
               'Get them from a backup with etcdctl export --from and etcdctl import.'
-            : 'Nothing has been deleted.'}
+            : before
+              ? 'Nothing was deleted earlier.'
+              : 'Nothing has been deleted.'}
         </Empty>
       )}
       {deletions.map(([revision, keys], index) => {
         const first = keys[0]!;
-        const mayHaveMore = !known!.isComplete && index === deletions.length - 1;
-        const isSingle = keys.length === 1 && !mayHaveMore && first.lastValue !== null;
+        const isCut = keys.length === PER_DELETION || (!known!.isComplete && index === deletions.length - 1);
+        const size = isCut ? first.deletionSize : keys.length;
+        const isSingle = size === 1 && first.lastValue !== null;
         const restore = () => (isSingle ? setBack(first) : setRestoring(revision));
         return (
           <section key={revision} class={`panel deletion${error ? ' stale' : ''}`}>
             <header>
               <h2>
-                {mayHaveMore && 'At least '}
-                {plural(keys.length, 'key')} deleted at revision {count(revision)}
+                {plural(size, 'key')} deleted at revision {count(revision)}
                 {first.at !== null && `, around ${time(first.at)}`}
               </h2>
               {mayWrite.value && revision > known!.compactedAt && (
@@ -106,10 +116,15 @@ export function DeletedView() {
                 </li>
               ))}
             </ul>
+            {size > keys.length && <p class="hint">Enter a prefix to see the other keys of this deletion.</p>}
           </section>
         );
       })}
-      {known && !known.isComplete && <p class="hint">There may be more. Enter a prefix to narrow the list.</p>}
+      {known && !known.isComplete && (
+        <p class="hint">
+          There may be more. {earlier && <a href={link('history', { prefix, before: earlier })}>Earlier deletions</a>}
+        </p>
+      )}
       {restoring !== null && (
         <RestoreDeletion
           prefix={prefix}
@@ -125,7 +140,7 @@ export function DeletedView() {
         <WriteDialog
           title="Restore this key?"
           current={null}
-          next={{ key: back.key, value: back.lastValue!, lease: null }}
+          next={{ key: back.key, value: back.lastValue!, lease: back.lease, isRestore: true }}
           close={() => setBack(null)}
           done={() => {
             setBack(null);

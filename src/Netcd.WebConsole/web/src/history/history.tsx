@@ -13,6 +13,10 @@ import { useFeed } from '../state/clock';
 import { keyAt, link, place } from '../state/route';
 import { mayWrite, whenUnlocked } from '../state/session';
 
+/** An existing key keeps its present lease, and a deleted one gets back the lease that it had. */
+const leaseFor = (restored: Change, current: KeyValue | null) =>
+  current ? { lease: current.lease?.id ?? null } : { lease: restored.lease, isRestore: true };
+
 /** Every revision of one key that the cluster still has, each with what it changed. */
 export function HistoryView() {
   const { query } = place.value;
@@ -32,7 +36,7 @@ export function HistoryView() {
       setError(explain(e));
     }
   };
-  useFeed(60_000, load, [key]);
+  useFeed(known?.history.isLocal ? 15_000 : 60_000, load, [key]);
 
   const changes = known?.history.changes ?? [];
   const index = Math.max(
@@ -105,7 +109,7 @@ export function HistoryView() {
         <WriteDialog
           title={`Restore the value of revision ${count(restored.revision)}?`}
           current={known!.current}
-          next={{ key, value: restored.value ?? '', lease: known!.current?.lease?.id ?? null }}
+          next={{ key, value: restored.value ?? '', ...leaseFor(restored, known!.current) }}
           close={() => setRestored(null)}
           done={() => {
             setRestored(null);

@@ -1,20 +1,20 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { sizeOf } from '../api/bytes';
 import { ApiError, explain, get, keyed, remove } from '../api/client';
 import type { KeyValue } from '../api/types';
 import { CopyButton } from '../parts/copy';
 import { Dialog } from '../parts/dialog';
+import { Diff } from '../parts/diff';
 import { bytes, count, plural, span, time } from '../parts/format';
 import { LocalData } from '../parts/freshness';
 import { Icon } from '../parts/icon';
-import { KeyName, printable } from '../parts/name';
+import { KeyName, printable, typed } from '../parts/name';
 import { Empty, Failure, Loading, tell } from '../parts/notice';
 import { now, useFeed } from '../state/clock';
 import { link } from '../state/route';
 import { mayWrite, whenUnlocked } from '../state/session';
 import { Editor, hasDraft } from './editor';
-import { refresh } from './tree';
 import { Value } from './value';
 import { putBack } from './write';
 
@@ -37,8 +37,8 @@ export function KeyDetail({ name }: { name: string }) {
       setError(explain(e));
     }
   }
-  const isSmall = !shown || sizeOf(shown.value) <= SMALL;
-  useFeed(15_000, async () => (!shown || (isSmall && mode === 'look') ? load() : undefined), [isSmall, mode]);
+  const isPolled = !shown || shown.isLocal || sizeOf(shown.value) <= SMALL;
+  useFeed(15_000, async () => (!shown || (isPolled && mode === 'look') ? load() : undefined), [isPolled, mode]);
 
   const title = (
     <header class="key-title">
@@ -48,7 +48,7 @@ export function KeyDetail({ name }: { name: string }) {
       <h1>
         <KeyName of={name} />
       </h1>
-      <CopyButton text={printable(name)} label="Copy the name" />
+      <CopyButton text={typed(name)} label="Copy the name" />
     </header>
   );
   if (error && (!shown || error.status === 404)) {
@@ -149,30 +149,49 @@ const Fact = ({ title, children }: { title: string; children: ComponentChildren 
 
 function DeleteDialog({ of, close, done }: { of: KeyValue; close: () => void; done: () => Promise<void> }) {
   const [error, setError] = useState<ApiError | null>(null);
-  useEffect(() => setError(null), [of]);
+  const [newer, setNewer] = useState<KeyValue | null>(null);
   const press = async () => {
+    const reviewed = newer ?? of;
+    setError(null);
     try {
-      await remove('key', { key: keyed(of.key), ifRevision: of.modRevision });
-      tell(`Deleted ${printable(of.key)}.`, { label: 'Undo', run: () => void putBack(of, done) });
-      close();
-      await Promise.all([done(), refresh()]);
+      await remove('key', { key: keyed(of.key), ifRevision: reviewed.modRevision });
+      tell(`Deleted ${printable(of.key)}.`, { label: 'Undo', run: () => void putBack(reviewed, done) });
     } catch (e) {
-      setError(explain(e));
+      const failure = explain(e);
+      if (failure.code !== 'conflict') {
+        return setError(failure);
+      }
+      const { current } = failure.body as { current: KeyValue | null };
+      if (current) {
+        return setNewer(current);
+      }
+      tell('Another client has already deleted this key.');
     }
+    close();
+    await done();
   };
   return (
-    <Dialog title="Delete this key?" close={close}>
+    <Dialog title="Delete this key?" close={close} wide={newer !== null}>
       <p>
         <KeyName of={of.key} class="strong" />
       </p>
       <p>Watchers are notified immediately. You can restore it until the next compaction.</p>
+      {newer && (
+        <>
+          <div class="notice warn" role="alert">
+            <Icon name="warning" />
+            <strong>This key changed at revision {count(newer.modRevision)}, so it was not deleted.</strong>
+          </div>
+          <Diff before={of.value} after={newer.value} label="What changed" />
+        </>
+      )}
       {error && <Failure error={error} />}
       <footer>
         <button type="button" onClick={close}>
           Cancel
         </button>
         <button type="button" class="danger" onClick={press}>
-          Delete
+          {newer ? 'Delete anyway' : 'Delete'}
         </button>
       </footer>
     </Dialog>

@@ -3,6 +3,7 @@ import { fromBase64, textToBase64, toBase64 } from '../api/bytes';
 import type { KeyValue } from '../api/types';
 import { bytes } from '../parts/format';
 import { tell } from '../parts/notice';
+import { protectEdits, useProtectedEdits } from '../state/unsaved';
 import { contentOf, indent, isJson } from './forms';
 import { WriteDialog } from './write';
 
@@ -18,6 +19,7 @@ const LONG = 100_000;
 
 /** Unfinished changes by key: who looks at something else meanwhile finds them again. */
 const drafts = new Map<string, { start: KeyValue; text: string }>();
+protectEdits(() => drafts.size > 0);
 
 export const hasDraft = (key: string): boolean => drafts.has(key);
 
@@ -39,6 +41,7 @@ export function Editor({ of, close }: Props) {
   const [lease, setLease] = useState(of.lease?.id ?? '');
   const [next, setNext] = useState<string | null>(null);
   const [hint, setHint] = useState('');
+  useProtectedEdits(file !== null || lease !== (of.lease?.id ?? ''));
 
   const end = (isWritten: boolean) => {
     drafts.delete(of.key);

@@ -8,13 +8,12 @@ import { bytes, count, plural } from '../parts/format';
 import { Loaded, LocalData } from '../parts/freshness';
 import { Icon } from '../parts/icon';
 import { kindOf } from '../parts/kubernetes';
-import { glimpse, KeyName, printable, printableText } from '../parts/name';
+import { glimpse, KeyName, printableText, typed } from '../parts/name';
 import { isSecret } from '../parts/secret';
 import { usePolled } from '../state/polled';
 import { link } from '../state/route';
 import { mayWrite, whenUnlocked } from '../state/session';
 import { DeletePrefix, ExportButton } from './prefix-actions';
-import { refresh } from './tree';
 
 const PAGE = 50;
 
@@ -30,7 +29,6 @@ export function FolderDetail({ prefix, create }: { prefix: string; create: () =>
     setDeleting(false);
     setPages([]);
     setDeletions(deletions + 1);
-    void refresh();
   };
   return (
     <>
@@ -41,7 +39,7 @@ export function FolderDetail({ prefix, create }: { prefix: string; create: () =>
         <h1>
           <KeyName of={prefix} />
         </h1>
-        <CopyButton text={printable(prefix)} label="Copy the name" />
+        <CopyButton text={typed(prefix)} label="Copy the name" />
       </header>
       <div class="actions folder">
         {mayWrite.value && (

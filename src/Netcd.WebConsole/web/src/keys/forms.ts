@@ -13,6 +13,9 @@ export interface Content {
   json: object | undefined;
 }
 
+/** Control characters that texts do not contain. A small binary number is valid UTF-8, but consists mostly of these. */
+const BINARY = /[\0-\x06\x0e-\x1a\x1c-\x1f]/;
+
 const LONG_NUMBER = /\d{16}/;
 
 /** Integers of 64 bits, such as ids, keep their last digits. */
@@ -32,7 +35,8 @@ function parse(text: string): object | undefined {
 export const isJson = (text: string): boolean => parse(text) !== undefined;
 
 export function contentOf(bytes: Uint8Array<ArrayBuffer>): Content {
-  const text = textOf(bytes);
+  const decoded = textOf(bytes);
+  const text = decoded !== null && BINARY.test(decoded) ? null : decoded;
   return { bytes, text, json: text === null ? undefined : parse(text) };
 }
 

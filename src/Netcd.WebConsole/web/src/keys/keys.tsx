@@ -1,15 +1,17 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { fromBase64, toBase64 } from '../api/bytes';
+import { writes } from '../api/client';
 import { LocalData } from '../parts/freshness';
 import { Icon } from '../parts/icon';
-import { Empty } from '../parts/notice';
+import { Empty, Failure } from '../parts/notice';
+import { useFeed } from '../state/clock';
 import { go, keyAt, link, place } from '../state/route';
 import { mayWrite, whenUnlocked } from '../state/session';
 import { KeyDetail } from './detail';
 import { FolderDetail } from './folder';
 import { NewKey } from './new-key';
 import { SearchResults } from './search';
-import { isLocal, isPartial, refresh, reveal } from './tree';
+import { isLocal, isPartial, refresh, refreshError, reveal } from './tree';
 import { TreeView } from './tree-view';
 
 /** The folder that holds a key, as base64. */
@@ -26,6 +28,7 @@ export function KeysView() {
   const input = useRef<HTMLInputElement>(null);
   const [isNew, setNew] = useState(false);
 
+  useFeed(15_000, refresh, [writes.value]);
   useEffect(() => void reveal(key ?? prefix ?? ''), [key, prefix]);
   useEffect(() => {
     const press = (event: KeyboardEvent) => {
@@ -77,7 +80,8 @@ export function KeysView() {
           </button>
         </div>
         {isPartial.value && <p class="hint">The tree shows only some of your keys. Search finds the others.</p>}
-        {isLocal.value && !key && !prefix && <LocalData />}
+        {isLocal.value && !key && !prefix && !text && <LocalData />}
+        {refreshError.value && !text && <Failure error={refreshError.value} retry={refresh} />}
         {text ? <SearchResults text={text} selected={key} /> : <TreeView selected={key ? 'k' + key : prefix ? 'f' + prefix : null} />}
       </section>
       <section class="main" aria-label="Key">

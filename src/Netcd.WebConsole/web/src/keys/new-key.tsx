@@ -1,14 +1,21 @@
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { fromBase64, textOf, textToBase64 } from '../api/bytes';
 import { ApiError, explain, put } from '../api/client';
 import { Dialog } from '../parts/dialog';
 import { Failure, tell } from '../parts/notice';
 import { go, link } from '../state/route';
+import { useProtectedEdits } from '../state/unsaved';
 import { refresh } from './tree';
 
 /** Makes a key, which must not exist yet. */
 export function NewKey({ prefix, close }: { prefix: string; close: () => void }) {
   const [error, setError] = useState<ApiError | null>(null);
+  const [isEdited, setEdited] = useState(false);
+  const name = useRef<HTMLInputElement>(null);
+  useProtectedEdits(isEdited);
+
+  // A browser puts the cursor before a default value, but the name continues the prefix.
+  useLayoutEffect(() => name.current?.setSelectionRange(name.current.value.length, name.current.value.length), []);
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
@@ -26,11 +33,11 @@ export function NewKey({ prefix, close }: { prefix: string; close: () => void })
   };
   return (
     <Dialog title="New key" close={close}>
-      <form class="stacked" onSubmit={submit}>
+      <form class="stacked" onSubmit={submit} onInput={() => setEdited(true)}>
         {error && <Failure error={error} />}
         <label>
           Name
-          <input name="key" defaultValue={textOf(fromBase64(prefix)) ?? ''} required autofocus autocapitalize="off" autocomplete="off" spellcheck={false} dir="auto" />
+          <input ref={name} name="key" defaultValue={textOf(fromBase64(prefix)) ?? ''} required autofocus autocapitalize="off" autocomplete="off" spellcheck={false} dir="auto" />
         </label>
         <label>
           Value

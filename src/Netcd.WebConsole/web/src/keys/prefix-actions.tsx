@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { fromBase64, textOf } from '../api/bytes';
 import { type ApiError, explain, get, keyed, remove } from '../api/client';
 import type { ExportPage, Level } from '../api/types';
 import { Dialog } from '../parts/dialog';
@@ -100,7 +101,7 @@ export function DeletePrefix({ prefix, close, done }: Props) {
           <button type="button" onClick={close}>
             Cancel
           </button>
-          <button type="submit" class="danger" disabled={!level || typed !== printable(prefix)}>
+          <button type="submit" class="danger" disabled={!level || ![printable(prefix), textOf(fromBase64(prefix))].includes(typed)}>
             Delete {level && plural(level.total, 'key')}
           </button>
         </footer>

@@ -1,4 +1,4 @@
-import { computed, signal } from '@preact/signals';
+import { batch, computed, signal } from '@preact/signals';
 import { fromBase64, sizeOf, toBase64 } from '../api/bytes';
 import { ApiError, explain, get, keyed } from '../api/client';
 import type { Folder, Leaf, Level } from '../api/types';
@@ -12,6 +12,8 @@ interface Branch {
   next: string | null;
   isLoading: boolean;
   error: ApiError | null;
+  isLocal?: boolean;
+  isPartial?: boolean;
 }
 
 /** A line of the tree as it is shown. */
@@ -22,13 +24,17 @@ export type Row = { id: string; depth: number; parent: string; position: number;
 /** The first page is small: in a level of folders each costs the server a count. */
 const FIRST_PAGE = 50;
 const PAGE = 100;
+const LARGEST_PAGE = 1_000;
 const DEEPEST_CHAIN = 12;
 const SLASH = 47;
 
 const branches = signal<ReadonlyMap<string, Branch>>(new Map());
 const open = signal<ReadonlySet<string>>(new Set(['']));
 const pending = new Map<string, Promise<void>>();
-let generation = 0;
+let latestRefresh = 0;
+
+/** Identifies the state of the cluster that the whole tree was last read from. */
+let refreshedAt: string | null = null;
 
 export const rows = computed(() => {
   const found: Row[] = [];
@@ -66,20 +72,40 @@ function set(prefix: string, branch: Branch): void {
 }
 
 /** Whether a loaded part of the tree came from one member's local data. */
-export const isLocal = signal(false);
+export const isLocal = computed(() => [...branches.value.values()].some((branch) => branch.isLocal));
 
 /** Whether the server has left entries out of the tree. */
-export const isPartial = signal(false);
+export const isPartial = computed(() => [...branches.value.values()].some((branch) => branch.isPartial));
 
-async function ask(prefix: string, after?: string | null): Promise<Level> {
-  const query = { prefix: keyed(prefix), after: keyed(after), limit: after ? PAGE : FIRST_PAGE };
-  const level = await get<Level>('keys', query);
-  isLocal.value ||= level.isLocal;
-  isPartial.value ||= level.isComplete === false;
-  return level;
+/** The reason why the tree could not be read again. */
+export const refreshError = signal<ApiError | null>(null);
+
+const ask = (prefix: string, limit: number, after?: string | null): Promise<Level> =>
+  get<Level>('keys', { prefix: keyed(prefix), after: keyed(after), limit });
+
+const EMPTY: Branch = { entries: [], next: null, isLoading: false, error: null };
+
+const extend = (branch: Branch, level: Level): Branch => ({
+  ...EMPTY,
+  entries: [...branch.entries, ...level.entries],
+  next: level.next,
+  isLocal: branch.isLocal || level.isLocal,
+  isPartial: branch.isPartial || level.isComplete === false,
+});
+
+/** Extends a level's only folder through the folders that hold nothing else. Returns the last one with its contents. */
+async function followChain({ entries, next }: Branch): Promise<Map<string, Branch>> {
+  const only = entries[0];
+  for (let i = 0; i < DEEPEST_CHAIN && entries.length === 1 && only?.isPrefix && !next; i++) {
+    const below = await ask(only.key, FIRST_PAGE);
+    const inner = below.entries[0];
+    if (below.entries.length !== 1 || !inner?.isPrefix || below.next) {
+      return new Map([[only.key, extend(EMPTY, below)]]);
+    }
+    only.key = inner.key;
+  }
+  return new Map();
 }
-
-const toBranch = (level: Level): Branch => ({ entries: level.entries, next: level.next, isLoading: false, error: null });
 
 /** Loads a level, or its next page. A folder that holds nothing but one folder is shown in one line with it. */
 export function load(prefix: string): Promise<void> {
@@ -96,38 +122,17 @@ export function load(prefix: string): Promise<void> {
   return started;
 }
 
-async function read(prefix: string, known: Branch | undefined): Promise<void> {
-  const mine = generation;
-  const before = known ?? { entries: [], next: null, isLoading: true, error: null };
+async function read(prefix: string, before = EMPTY): Promise<void> {
   set(prefix, { ...before, isLoading: true, error: null });
   try {
-    const level = await ask(prefix, before.next);
-    const chain = new Map<string, Branch>();
-    const only = level.entries[0];
-    if (!known?.next && level.entries.length === 1 && only?.isPrefix && !level.next) {
-      for (let i = 0; i < DEEPEST_CHAIN; i++) {
-        const below = await ask(only.key);
-        const inner = below.entries[0];
-        if (below.entries.length !== 1 || !inner?.isPrefix || below.next) {
-          chain.set(only.key, toBranch(below));
-          break;
-        }
-        only.key = inner.key;
-      }
-    }
-    if (mine !== generation) {
-      return;
-    }
+    const branch = extend(before, await ask(prefix, before.next ? PAGE : FIRST_PAGE, before.next));
+    const chain = await followChain(branch);
     const { early } = branches.value.get(prefix) ?? {};
-    const isHere = level.entries.some((e) => e.key === early?.key);
-    branches.value = new Map([...branches.value, ...chain, [prefix, { ...toBranch(level), entries: [...before.entries, ...level.entries], early: isHere ? undefined : early }]]);
-    if (chain.size > 0) {
-      open.value = new Set([...open.value, ...chain.keys()]);
-    }
+    const isHere = branch.entries.some((e) => e.key === early?.key);
+    branches.value = new Map([...branches.value, ...chain, [prefix, { ...branch, early: isHere ? undefined : early }]]);
+    open.value = new Set([...open.value, ...chain.keys()]);
   } catch (error) {
-    if (mine === generation) {
-      set(prefix, { ...before, isLoading: false, error: explain(error) });
-    }
+    set(prefix, { ...before, isLoading: false, error: explain(error) });
   }
 }
 
@@ -150,6 +155,14 @@ const isWithin = (key: Uint8Array, entry: Folder | Leaf): boolean => {
 /** Loads the first page of a level. */
 const begin = (prefix: string): Promise<void> => (branches.value.get(prefix)?.entries.length ? Promise.resolve() : load(prefix));
 
+async function lookUp(prefix: string, key: Uint8Array): Promise<Folder | Leaf | undefined> {
+  const slash = key.indexOf(SLASH, sizeOf(prefix));
+  const name = slash < 0 ? key : key.subarray(0, slash + 1);
+  // Sorts just before the name, and behind all others that do.
+  const before = new Uint8Array([...name.subarray(0, -1), Math.max(0, name.at(-1)! - 1), ...new Array<number>(8).fill(255)]);
+  return (await ask(prefix, 1, toBase64(before))).entries.find((e) => isWithin(key, e));
+}
+
 /** The entry of a level that is or holds a key. Where its page is not loaded, it is asked for by name. */
 async function find(prefix: string, key: Uint8Array): Promise<Folder | Leaf | undefined> {
   await begin(prefix);
@@ -158,12 +171,7 @@ async function find(prefix: string, key: Uint8Array): Promise<Folder | Leaf | un
   if (found || !branch?.next) {
     return found;
   }
-  const slash = key.indexOf(SLASH, sizeOf(prefix));
-  const name = slash < 0 ? key : key.subarray(0, slash + 1);
-  // Sorts just before the name, and behind all others that do.
-  const before = new Uint8Array([...name.subarray(0, -1), Math.max(0, name.at(-1)! - 1), ...new Array<number>(8).fill(255)]);
-  const level = await get<Level>('keys', { prefix: keyed(prefix), after: keyed(toBase64(before)), limit: 1 }).catch(() => null);
-  const early = level?.entries.find((e) => isWithin(key, e));
+  const early = await lookUp(prefix, key).catch(() => undefined);
   const now = branches.value.get(prefix);
   if (early && now) {
     set(prefix, { ...now, early });
@@ -186,13 +194,71 @@ export async function reveal(key: string): Promise<void> {
   }
 }
 
-/** Forgets what is loaded and reads the open levels again. */
+/** Reads as many entries of a level as were loaded before. */
+async function reread(prefix: string, old = EMPTY): Promise<Branch> {
+  let branch = EMPTY;
+  do {
+    const missing = old.entries.length - branch.entries.length;
+    branch = extend(branch, await ask(prefix, Math.min(LARGEST_PAGE, Math.max(FIRST_PAGE, missing)), branch.next));
+  } while (branch.next && branch.entries.length < old.entries.length);
+  const key = old.early && fromBase64(old.early.key);
+  const isBeyond = key && branch.next && !branch.entries.some((e) => isWithin(key, e));
+  return { ...branch, early: isBeyond ? await lookUp(prefix, key) : undefined };
+}
+
+const foldersOf = ({ early, entries }: Branch) => [...(early ? [early] : []), ...entries].filter((e) => e.isPrefix);
+
+/** Reads the open levels. A folder that a change has split off a chain opens if a folder within it was open. */
+async function rereadOpen(before: ReadonlyMap<string, Branch>): Promise<Map<string, Branch>> {
+  const listed = new Set([...before.values()].flatMap(foldersOf).map((folder) => folder.key));
+  const fresh = new Map<string, Branch>();
+  const levels = [''];
+  for (const prefix of levels) {
+    const branch = await reread(prefix, before.get(prefix));
+    const chain = await followChain(branch);
+    const opens = (folder: Folder) =>
+      listed.has(folder.key)
+        ? open.value.has(folder.key)
+        : chain.has(folder.key) || [...open.value].some((key) => isWithin(fromBase64(key), folder));
+    fresh.set(prefix, branch);
+    levels.push(...foldersOf(branch).flatMap((folder) => (opens(folder) ? [folder.key] : [])));
+  }
+  return fresh;
+}
+
+/** Brings the tree up to date, and keeps it in view meanwhile. If no key has changed, that takes one small request. */
 export async function refresh(): Promise<void> {
-  generation++;
-  isLocal.value = false;
-  isPartial.value = false;
-  const wanted = [...open.value].sort((a, b) => a.length - b.length);
-  branches.value = new Map();
-  pending.clear();
-  await Promise.all(wanted.map(load));
+  if (branches.value.size === 0) {
+    return;
+  }
+  const mine = ++latestRefresh;
+  try {
+    await Promise.all(pending.values());
+    const before = branches.value;
+    const root = await ask('', 1);
+    const state = `${root.revision} ${root.total} ${root.isLocal}`;
+    const isCurrent = state === refreshedAt && isLocal.value === root.isLocal;
+    const fresh = isCurrent ? null : await rereadOpen(before);
+    if (mine === latestRefresh) {
+      refreshError.value = null;
+      if (fresh) {
+        replace(before, fresh);
+        refreshedAt = state;
+      }
+    }
+  } catch (error) {
+    if (mine === latestRefresh) {
+      refreshError.value = explain(error);
+    }
+  }
+}
+
+/** Replaces the levels, except for those that the user has opened, closed or paged since they were read. */
+function replace(before: ReadonlyMap<string, Branch>, fresh: ReadonlyMap<string, Branch>): void {
+  const newer = [...branches.value].filter(([prefix, branch]) => branch !== before.get(prefix));
+  batch(() => {
+    branches.value = new Map([...fresh, ...newer]);
+    open.value = new Set([...open.value, ...[...fresh.keys()].filter((prefix) => !before.has(prefix))]);
+  });
+  rows.value.filter((row) => row.kind === 'loading').forEach((row) => void load(row.parent));
 }

@@ -9,12 +9,13 @@ import { Icon } from '../parts/icon';
 import { KeyName, printable } from '../parts/name';
 import { Failure, tell } from '../parts/notice';
 import { contentOf } from './forms';
-import { refresh } from './tree';
 
 export interface Proposal {
   key: string;
   value: string;
   lease: string | null;
+  /** Whether this recreates a deleted key. The server then refuses a lock and a lease that has ended. */
+  isRestore?: boolean;
 }
 
 interface Props {
@@ -29,13 +30,15 @@ interface Props {
 const holdsJson = (value: string): boolean => contentOf(fromBase64(value)).json !== undefined;
 
 /** Shows what a write changes and does it, provided that nobody has changed the key meanwhile; then it shows the new difference. */
-export function WriteDialog({ current, next, title, close, done }: Props) {
+export function WriteDialog({ current, next: proposed, title, close, done }: Props) {
+  const [dropsLease, setDropsLease] = useState(false);
+  const next = dropsLease ? { ...proposed, lease: null } : proposed;
   const [against, setAgainst] = useState(current);
   const [isOvertaken, setOvertaken] = useState(false);
   const [error, setError] = useState<ApiError | null>(null);
   const [isBusy, setBusy] = useState(false);
   const breaksJson = useMemo(() => holdsJson(against?.value ?? '') && !holdsJson(next.value), [against, next.value]);
-  const isRisky = isOvertaken || breaksJson;
+  const isRisky = isOvertaken || breaksJson || dropsLease;
 
   const write = async () => {
     setBusy(true);
@@ -44,9 +47,6 @@ export function WriteDialog({ current, next, title, close, done }: Props) {
       const { revision } = await put<{ revision: number }>('key', { ...next, ifRevision: against?.modRevision ?? 0 });
       tell(`Saved at revision ${count(revision)}.`);
       done();
-      if (!current) {
-        void refresh();
-      }
     } catch (e) {
       const failure = explain(e);
       if (failure.code === 'conflict') {
@@ -54,6 +54,7 @@ export function WriteDialog({ current, next, title, close, done }: Props) {
         setOvertaken(true);
       } else {
         setError(failure);
+        setDropsLease(dropsLease || failure.code === 'leaseExpired');
       }
     } finally {
       setBusy(false);
@@ -97,7 +98,7 @@ export function WriteDialog({ current, next, title, close, done }: Props) {
           Back
         </button>
         <button type="button" class={isRisky ? 'danger' : 'primary'} disabled={isBusy} onClick={write}>
-          {isOvertaken ? 'Overwrite' : 'Write'}
+          {isOvertaken ? 'Overwrite' : dropsLease ? 'Restore without a lease' : 'Write'}
         </button>
       </footer>
     </Dialog>
@@ -107,9 +108,9 @@ export function WriteDialog({ current, next, title, close, done }: Props) {
 /** Undoes a deletion, unless somebody has made the key anew. */
 export async function putBack(old: KeyValue, done: () => Promise<void>): Promise<void> {
   try {
-    await put('key', { key: old.key, value: old.value, ifRevision: 0, lease: old.lease?.id ?? null });
+    await put('key', { key: old.key, value: old.value, ifRevision: 0, lease: old.lease?.id ?? null, isRestore: true });
     tell(`Restored ${printable(old.key)}.`);
-    await Promise.all([done(), refresh()]);
+    await done();
   } catch (e) {
     const failure = explain(e);
     tell(`Could not restore ${printable(old.key)}: ${failure.message}`);

@@ -33,7 +33,10 @@ function useChanges(prefix: string, isPaused: boolean) {
   const [seen, setSeen] = useState<{ events: Seen[]; total: number }>({ events: [], total: 0 });
   const [error, setError] = useState<ApiError | null>(null);
   const [isCut, setCut] = useState(false);
-  const next = useRef<number | null>(null);
+  const [isStarted, setStarted] = useState(false);
+
+  // A stream can end within a transaction, so the next one starts at the last revision and skips the keys seen there.
+  const position = useRef<{ revision: number; keys: Set<string> } | null>(null);
   const [isVisible, setVisible] = useState(document.visibilityState === 'visible');
 
   useEffect(() => {
@@ -42,12 +45,16 @@ function useChanges(prefix: string, isPaused: boolean) {
     return () => document.removeEventListener('visibilitychange', look);
   }, []);
   useEffect(() => {
-    next.current = null;
+    position.current = null;
+    setStarted(false);
     setSeen({ events: [], total: 0 });
     setCut(false);
   }, [prefix]);
+
+  // The stream rests only once it has a revision to resume from.
+  const isResting = isStarted && (isPaused || !isVisible);
   useEffect(() => {
-    if (isPaused || !isVisible) {
+    if (isResting) {
       return;
     }
     const stop = new AbortController();
@@ -60,15 +67,26 @@ function useChanges(prefix: string, isPaused: boolean) {
       setSeen((old) => ({ events: newest([...fresh, ...old.events]), total: old.total + fresh.length }));
     };
     const take = (event: string, data: string) => {
-      if (event === 'compacted') {
-        next.current = null;
+      if (event === 'open') {
+        position.current ??= { revision: (JSON.parse(data) as { from: number }).from, keys: new Set() };
+        setStarted(true);
+      } else if (event === 'compacted') {
+        position.current = { revision: (JSON.parse(data) as { compactedAt: number }).compactedAt, keys: new Set() };
         setCut(true);
       } else if (event === 'ended') {
         const told = JSON.parse(data) as { error: string; remedy: string | null; code: string };
         throw new ApiError(0, told.code, told.error, told.remedy);
       } else if (event === 'change') {
         const change = JSON.parse(data) as WatchEvent;
-        next.current = change.revision + 1;
+        if (change.revision > position.current!.revision) {
+          position.current = { revision: change.revision, keys: new Set() };
+        }
+        if (change.revision === position.current!.revision) {
+          if (position.current!.keys.has(change.key)) {
+            return;
+          }
+          position.current!.keys.add(change.key);
+        }
         waiting.push({ ...change, at: Date.now() });
         frame ||= requestAnimationFrame(show);
       }
@@ -77,7 +95,7 @@ function useChanges(prefix: string, isPaused: boolean) {
       while (!stop.signal.aborted) {
         try {
           setError(null);
-          await listen('watch', { prefix: keyed(prefix), from: next.current }, stop.signal, take);
+          await listen('watch', { prefix: keyed(prefix), from: position.current?.revision }, stop.signal, take);
         } catch (e) {
           if (!stop.signal.aborted) {
             setError(e instanceof ApiError ? e : new ApiError(0, 'unavailable', 'The connection to this member was lost.', 'The page reconnects automatically.'));
@@ -98,15 +116,15 @@ function useChanges(prefix: string, isPaused: boolean) {
         show();
       }
     };
-  }, [prefix, isPaused, isVisible]);
-  return { ...seen, error, isCut };
+  }, [prefix, isResting]);
+  return { ...seen, error, isCut, isStarted };
 }
 
 export function Changes() {
   const prefix = keyAt(place.value.query, 'prefix') ?? '';
   const [isPaused, setPaused] = useState(false);
   const [open, setOpen] = useState<string | null>(null);
-  const { events, total, error, isCut } = useChanges(prefix, isPaused);
+  const { events, total, error, isCut, isStarted } = useChanges(prefix, isPaused);
   const timer = useRef(0);
   const filter = (text: string) => {
     clearTimeout(timer.current);
@@ -135,7 +153,7 @@ export function Changes() {
       {error && <Failure error={error} />}
       {isCut && <p class="hint">Some changes were compacted before the page could read them.</p>}
       {events.length === 0 ? (
-        <Empty icon="live" title={isPaused ? 'Paused' : 'Waiting for the next change'}>
+        <Empty icon="live" title={isPaused ? 'Paused' : isStarted ? 'Waiting for the next change' : 'Connecting…'}>
           Each write and deletion appears here as it happens.
         </Empty>
       ) : (

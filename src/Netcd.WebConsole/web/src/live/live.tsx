@@ -1,6 +1,7 @@
 import type { Live } from '../api/types';
 import { count, plural, span } from '../parts/format';
 import { Loaded, LocalData } from '../parts/freshness';
+import { Name } from '../parts/name';
 import { Empty } from '../parts/notice';
 import { usePolled } from '../state/polled';
 import { keyAt, link, place } from '../state/route';
@@ -99,11 +100,11 @@ const Locks = ({ of }: { of: Live['locks'] }) =>
           title: 'Name',
           of: (l) => (
             <a href={link('keys', { key: l.key })}>
-              <bdi dir="auto">{l.name}</bdi>
+              <Name of={l.name} />
             </a>
           ),
         },
-        { title: 'Held by', of: (l) => <bdi dir="auto">{l.holder || <code>{l.lease}</code>}</bdi> },
+        { title: 'Held by', of: (l) => (l.holder ? <Name of={l.holder} /> : <code>{l.lease}</code>) },
         { title: 'Held for', of: (l) => (l.heldMs === null ? null : span(l.heldMs)), isFigure: true },
         { title: 'Expires in', of: (l) => <span title="Unless renewed">{span(l.ttl * 1_000)}</span>, isFigure: true },
         { title: 'Waiting', of: (l) => count(l.waiting), isFigure: true },

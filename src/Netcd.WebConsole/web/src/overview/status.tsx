@@ -50,13 +50,14 @@ function Next({ of: { next, risks } }: { of: Overview }) {
   );
 }
 
-const isUp = (member: Member): boolean => member.state !== 'down' && member.state !== 'unknown';
+const isUp = (member: Member): boolean => member.state === 'ok' || member.state === 'slow';
 
 /** A box for each voting member; the line stands behind those that must answer. */
 function Votes({ of }: { of: Overview }) {
   const voters = of.members.filter((m) => !m.isLearner).sort((a, b) => Number(isUp(b)) - Number(isUp(a)));
   const quorum = Math.floor(voters.length / 2) + 1;
   const alive = voters.filter(isUp).length;
+  const faulty = voters.filter((m) => m.state === 'faulty').length;
   const text = `${alive} of ${plural(voters.length, 'voting member')} up. The quorum is ${quorum}.`;
   return (
     <div class="votes" role="img" aria-label={text} title={text}>
@@ -64,7 +65,7 @@ function Votes({ of }: { of: Overview }) {
         <span key={m.id} class={`vote ${m.state}${i === quorum - 1 && voters.length > 1 ? ' last' : ''}`} />
       ))}
       <span class="legend">
-        {alive} of {voters.length} up · quorum {quorum}
+        {alive} of {voters.length} up{faulty > 0 && ` · ${faulty} faulty`} · quorum {quorum}
       </span>
     </div>
   );

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { visible } from './name';
 
 export type Language = 'json' | 'yaml' | 'hex' | 'text';
 
@@ -15,10 +16,14 @@ const GRAMMARS: { [language in Language]: RegExp | null } = {
 
 const KINDS = ['', 'name', 'string', 'atom'];
 
+/** Marks the spaces at the end of a line, which could not be seen otherwise. */
+const plain = (text: string): ComponentChildren[] =>
+  text.split(/((?<! ) +$)/m).map((part, i) => (i % 2 === 1 ? <span class="escape">{part}</span> : visible(part)));
+
 function coloured(text: string, language: Language): ComponentChildren[] {
   const grammar = GRAMMARS[language];
   if (!grammar) {
-    return [text];
+    return language === 'text' ? plain(text) : [text];
   }
   const out: ComponentChildren[] = [];
   let at = 0;

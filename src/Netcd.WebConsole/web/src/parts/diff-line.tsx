@@ -1,7 +1,7 @@
 import { diffChars, diffWordsWithSpace } from 'diff';
 import { useMemo, useState } from 'preact/hooks';
 import { count } from './format';
-import { printableText } from './name';
+import { printableText, visible } from './name';
 
 /** A part of a line that is longer than this is shortened until the user expands it. */
 const LONG = 2_000;
@@ -44,7 +44,7 @@ function partsOf(changes: ReturnType<typeof diffChars> | undefined, text: string
 function Piece({ text, isChanged, isMarked, isLong }: Part & { isMarked: boolean; isLong: boolean }) {
   const [isExpanded, setExpanded] = useState(false);
   const kept = isChanged ? LONG / 2 : CONTEXT;
-  const show = (part: string) => (isMarked ? <mark>{printableText(part)}</mark> : part);
+  const show = (part: string) => (isMarked ? <mark>{printableText(part)}</mark> : visible(part));
   if (isExpanded || !isLong || text.length <= 3 * kept) {
     return <>{show(text)}</>;
   }

@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
-import { fromBase64, fromUrl, textOf, textToBase64, toUrl } from '../api/bytes';
+import { fromBase64, textOf, textToBase64, toBase64, toUrl } from '../api/bytes';
+import { visitId } from './visit';
 
 // Every view has a URL: the address alone says what is shown, so that back, reload and a link in a chat work.
 
@@ -12,10 +13,19 @@ export interface Place {
 }
 
 function read(): Place {
+  // The address of an entry that an earlier user left in the tab's history names that user's keys.
+  if (history.state !== null && history.state !== visitId()) {
+    history.replaceState(null, '', location.pathname);
+  }
   return { path: location.pathname.slice(ROOT.length).replace(/^\/+|\/+$/g, ''), query: new URLSearchParams(location.search) };
 }
 
 export const place = signal<Place>(read());
+
+export const readPlace = (): void => void (place.value = read());
+
+/** Marks the current history entry as one of the current user. */
+export const markEntry = (): void => history.replaceState(visitId(), '');
 
 export type Params = Record<string, string | null | undefined>;
 
@@ -37,11 +47,17 @@ export function link(path: string, params: Params = {}): string {
   return `${ROOT}${path ? '/' + path : ''}${search ? '?' + search : ''}`;
 }
 
+const isBase64 = (text: string): boolean => /^([\w+/-]{4})*([\w+/-]{2}(==)?|[\w+/-]{3}=?)?$/.test(text);
+
+/** Returns whether the address has a key that cannot be decoded, as in a link that was cut off. */
+export const isCutOff = (query: URLSearchParams): boolean =>
+  ['key64', 'prefix64'].some((name) => !isBase64(query.get(name) ?? ''));
+
 /** The key that the address names, as base64; null: none. */
 export function keyAt(query: URLSearchParams, name: 'key' | 'prefix'): string | null {
   const raw = query.get(name + '64');
   if (raw !== null) {
-    return fromUrl(raw);
+    return isBase64(raw) ? toBase64(fromBase64(raw)) || null : null;
   }
   const text = query.get(name);
   return text ? textToBase64(text) : null;
@@ -52,16 +68,16 @@ export function go(url: string, replace = false): void {
     return;
   }
   if (replace) {
-    history.replaceState(null, '', url);
+    history.replaceState(visitId(), '', url);
   } else {
-    history.pushState(null, '', url);
+    history.pushState(visitId(), '', url);
   }
-  place.value = read();
+  readPlace();
 }
 
 /** Lets links within the console change the view without loading the page again. */
 export function followLinks(): void {
-  addEventListener('popstate', () => (place.value = read()));
+  addEventListener('popstate', readPlace);
   document.addEventListener('click', (event) => {
     if (event.defaultPrevented || event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) {
       return;

@@ -1,7 +1,7 @@
 import type { Permission, Users } from '../api/types';
 import { Table } from '../live/table';
 import { Loaded } from '../parts/freshness';
-import { KeyName } from '../parts/name';
+import { KeyName, Name } from '../parts/name';
 import { Empty } from '../parts/notice';
 import { usePolled } from '../state/polled';
 import { session } from '../state/session';
@@ -52,7 +52,7 @@ const Lists = ({ of: { users, roles, isComplete } }: { of: Users }) => (
       rows={users}
       id={(user) => user.name}
       columns={[
-        { title: 'User', of: (user) => <bdi>{user.name}</bdi> },
+        { title: 'User', of: (user) => <Name of={user.name} /> },
         { title: 'Roles', of: (user) => <bdi>{user.roles.join(', ') || 'None'}</bdi>, isWide: true },
       ]}
     />
@@ -61,7 +61,7 @@ const Lists = ({ of: { users, roles, isComplete } }: { of: Users }) => (
       rows={roles}
       id={(role) => role.name}
       columns={[
-        { title: 'Role', of: (role) => <bdi>{role.name}</bdi> },
+        { title: 'Role', of: (role) => <Name of={role.name} /> },
         { title: 'Permissions', of: (role) => <Permissions of={role} />, isWide: true },
       ]}
     />
