@@ -1,4 +1,6 @@
-namespace Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.ApplicationModel;
+
+namespace Netcd.Extensions.Aspire;
 
 /// <summary>
 /// Replaces a <see cref="NetcdResource"/> when the application is published. The two share their annotations, so

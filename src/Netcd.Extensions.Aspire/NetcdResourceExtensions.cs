@@ -1,5 +1,6 @@
 using System.Reflection;
 using Aspire.Hosting.ApplicationModel;
+using Netcd.Extensions.Aspire;
 
 namespace Aspire.Hosting;
 

@@ -74,7 +74,7 @@ internal sealed class RecordedMember
     {
         long before = Machine.Member!.Store.CurrentRevision;
         byte[] request = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = value }.ToByteArray();
-        Machine.Process!.After(TimeSpan.Zero, () => _ = Machine.Member.Kv.PutAsync(default, request, origin: default));
+        Machine.Process!.After(TimeSpan.Zero, () => _ = Machine.Member.Kv.PutAsync(default, new(request), default));
         Until(() => Machine.Member.Store.CurrentRevision > before);
     }
 
@@ -83,7 +83,8 @@ internal sealed class RecordedMember
         byte[] request = new CompactionRequest { Revision = Machine.Member!.Store.CurrentRevision, Physical = true }
             .ToByteArray();
         Task? compacting = null;
-        Machine.Process!.After(TimeSpan.Zero, () => compacting = Machine.Member.Kv.CompactAsync(default, request).AsTask());
+        Machine.Process!.After(
+            TimeSpan.Zero, () => compacting = Machine.Member.Kv.CompactAsync(default, new(request)).AsTask());
         Until(() => compacting is { IsCompletedSuccessfully: true });
     }
 

@@ -122,7 +122,7 @@ public sealed class RecorderTests
     {
         long before = _cluster.Truth.Newest;
         byte[] request = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(new byte[bytes]) }.ToByteArray();
-        Machine.Process!.After(TimeSpan.Zero, () => _ = Machine.Member!.Kv.PutAsync(default, request, origin: default));
+        Machine.Process!.After(TimeSpan.Zero, () => _ = Machine.Member!.Kv.PutAsync(default, new(request), default));
         Until(() => Machine.Member!.Store.CurrentRevision > before);
     }
 }

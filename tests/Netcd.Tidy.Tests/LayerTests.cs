@@ -100,7 +100,7 @@ public sealed class LayerTests
             .Where(static type => type.Namespace != string.Join('.', [RootOf(type.Project), .. type.Directories]))
             .Select(static type => type.FullName);
 
-        Assert.Equal("", string.Join(", ", misplaced));
+        Assert.Empty(misplaced);
 
         static string RootOf(string project) =>
             project == "Netcd.Rpc.Server" ? "Netcd.Rpc" : project.StartsWith('e') ? "Netcd.E" + project[1..] : project;

@@ -16,7 +16,7 @@ public sealed class PublicSurfaceTests
         "EtcdClient", "EtcdClientExtensions", "EtcdKeys", "EtcdException", "RpcException", "LeaseLostException",
         "WatchCanceledException", "WatchCompactedException", "InMemoryEtcd", "EtcdServer", "LocalDisk", "NullLog",
         "MemberStartException", "MemberFaultedException", "MemberRestartException", "BootstrapException",
-        "IncompatibleClusterException",
+        "IncompatibleClusterException", "Condition", "Operation",
     ];
 
     private static IEnumerable<TypeDefinition> Public =>
@@ -40,7 +40,7 @@ public sealed class PublicSurfaceTests
             }
         }
 
-        Assert.Equal("", string.Join(", ", unreached.Keys));
+        Assert.Empty(unreached.Keys);
     }
 
     [Fact]

@@ -13,16 +13,14 @@ public sealed partial class TypeSizeTests
         // It is the Raft state machine, which is checked step by step against the traces of etcd's library.
         ["RaftNode"] = 1700,
 
-        // It has no state, and its methods are a released API.
+        // It has no state, and its methods are a documented API.
         ["RaftCodec"] = 900,
 
-        // Its methods are a released API, and they all work on the one published state of the keys.
+        // Its methods all work on the one published state of the keys.
         ["MvccStore"] = 1000,
 
         // Lookups, inserts and pruning follow one locking protocol over the nodes of one tree.
         ["KeyIndex"] = 900,
-
-        // The frames of a connection share its windows and streams, and they are handled on the hottest path.
     };
 
     [Fact]

@@ -7,7 +7,6 @@ using Netcd.Core.Replication.Proposals;
 using Netcd.Core.Replication.Snapshots;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Mvcc;
-using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 
@@ -77,24 +76,6 @@ internal sealed partial class EtcdMember
             Fingerprints = shared.Fingerprints,
             FirstElection = new SoleVoterElection(Raft, MemberId, files.CommitIndex),
         };
-    }
-
-    private SnapshotTaker NewSnapshotTaker(MemoryLogTrimmer memoryLog)
-    {
-        BootstrappedMember files = _environment.Files;
-        return new SnapshotTaker(
-            Backend,
-            files.V2,
-            _walLoop,
-            files.Snapshots,
-            memoryLog,
-            (files.SnapshotTerm, files.SnapshotIndex),
-            new SnapshotTakerOptions(
-                _environment.Options.SnapshotCount is > 0 and var count ? count : Membership.Release.SnapshotCount,
-                _environment.World.BytesOf(MemoryPlan.RecentEntries, _environment.Options.SnapshotBytes)),
-            _environment.Log,
-            State,
-            Tasks);
     }
 
     private SnapshotInstaller NewInstaller(SnapshotTaker snapshots) => new(Backend, _environment.Files.Snapshots, _environment.Metrics, _environment.Log)

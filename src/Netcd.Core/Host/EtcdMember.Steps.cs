@@ -157,7 +157,7 @@ internal sealed partial class EtcdMember
         {
             DropsFirstEntry = () => foreign.HasUnrepeatable,
         };
-        _snapshots = NewSnapshotTaker(memoryLog);
+        _snapshots = new StoreFactory(_environment).NewSnapshotTaker(_walLoop, memoryLog);
         _applyLoop = NewApplyLoop(applier, confChanges, _snapshots, foreign, memoryLog, shared);
         _applyLoop.Start();
         _purger = new FilePurger(options, files, _snapshots, Tasks, world, log);

@@ -2,14 +2,17 @@ using Netcd.Core.Api;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Duties;
 using Netcd.Core.Membership;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Replication.Snapshots;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Leases;
 using Netcd.Core.State.Mvcc;
 using Netcd.Core.State.Watch;
+using Netcd.Primitives;
 
 namespace Netcd.Core.Host;
 
-/// <summary>Creates a member's leases, keys and watches from its settings.</summary>
+/// <summary>Creates a member's leases, keys, watches and snapshots from its settings.</summary>
 internal sealed class StoreFactory(MemberEnvironment environment)
 {
     private BootstrappedMember Files => environment.Files;
@@ -50,6 +53,17 @@ internal sealed class StoreFactory(MemberEnvironment environment)
         }
 
         return MvccStore.Open(environment.World, Files.Backend, settings, lessor, environment.Metrics, environment.Log);
+    }
+
+    public SnapshotTaker NewSnapshotTaker(WalLoop wal, MemoryLogTrimmer memoryLog)
+    {
+        MemberOptions options = environment.Options;
+        var limits = new SnapshotTakerOptions(
+            options.SnapshotCount > 0 ? options.SnapshotCount : Files.Membership.Release.SnapshotCount,
+            environment.World.BytesOf(MemoryPlan.RecentEntries, options.SnapshotBytes));
+        return new SnapshotTaker(
+            Files.Backend, Files.V2, wal, Files.Snapshots, memoryLog, (Files.SnapshotTerm, Files.SnapshotIndex), limits,
+            environment.Log, environment.State, environment.Tasks);
     }
 
     public WatchHub NewWatchHub(MvccStore store, HeaderSource header, Action<Exception> onFault)

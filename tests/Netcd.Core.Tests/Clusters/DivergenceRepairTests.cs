@@ -63,6 +63,21 @@ public sealed class DivergenceRepairTests
     }
 
     [Fact]
+    public void The_initial_corruption_check_lets_a_member_start_that_is_being_repaired()
+    {
+        Spoil("only here");
+        WaitForVerdict();
+        _wrong.Stop();
+        _wrong.ChecksAtStart = true;
+        _wrong.Start();
+        _cluster.Run(() => _wrong.Member is not null);
+
+        Assert.True(_wrong.Member!.IsRepairing);
+        Assert.Null(_wrong.DifferenceAtStart);
+        Assert.True(_wrong.Log.Has("skipping the initial corruption check"));
+    }
+
+    [Fact]
     public void The_flag_ends_a_repair_that_has_begun()
     {
         Spoil("only here");
