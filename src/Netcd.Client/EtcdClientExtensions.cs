@@ -62,7 +62,8 @@ public static partial class EtcdClientExtensions
     /// </param>
     /// <param name="cancellation">Cancels the call. The write may still take effect.</param>
     /// <returns>Whether the value was stored.</returns>
-    public static async Task<bool> TryPutAsync(this IEtcdClient etcd, EtcdBytes key, EtcdBytes value, long ifRevision, CancellationToken cancellation = default)
+    public static async Task<bool> TryPutAsync(
+        this IEtcdClient etcd, EtcdBytes key, EtcdBytes value, long ifRevision, CancellationToken cancellation = default)
     {
         var put = new PutRequest { Key = key, Value = value, IgnoreLease = ifRevision != 0 };
         EtcdTransaction write = new EtcdTransaction().IfRevision(key, ifRevision).Then(Operation.Of(put));

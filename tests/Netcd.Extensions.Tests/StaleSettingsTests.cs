@@ -11,7 +11,7 @@ using Netcd.TestSupport;
 
 namespace Netcd.Extensions.Tests;
 
-/// <summary>Settings and mirrors are those of the right keys and are current, or the log and the check say so.</summary>
+/// <summary>Settings and mirrors show the right keys and are current, or the log and the check say so.</summary>
 public sealed class StaleSettingsTests : IAsyncLifetime
 {
     private readonly TempFolder _folder = new();

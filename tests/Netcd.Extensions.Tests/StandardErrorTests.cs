@@ -20,7 +20,10 @@ public sealed class StandardErrorTests
         {
             using var settings = new ConfigurationManager();
             settings.AddEtcd("away/", options =>
-                (options.Client, options.Optional, options.StartTimeout) = (() => cluster.CreateClient(), true, default));
+            {
+                options.Client = () => cluster.CreateClient();
+                (options.Optional, options.StartTimeout) = (true, TimeSpan.Zero);
+            });
         }
         finally
         {

@@ -30,7 +30,8 @@ public readonly record struct KeyRange(EtcdBytes Start, EtcdBytes End)
     public static KeyRange One(EtcdBytes key) => new(key, default);
 
     /// <summary>Returns the range of keys that start with a prefix. An empty prefix selects all keys.</summary>
-    public static KeyRange Prefix(EtcdBytes prefix) => prefix.Length == 0 ? From(prefix) : new(prefix, PrefixEnd(prefix));
+    public static KeyRange Prefix(EtcdBytes prefix) =>
+        prefix.Length == 0 ? From(prefix) : new(prefix, PrefixEnd(prefix));
 
     /// <summary>
     /// Returns the range of this key and all later ones in byte order. An empty key selects all keys.

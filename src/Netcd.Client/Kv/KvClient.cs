@@ -144,7 +144,8 @@ public sealed class KvClient
     /// <param name="cancellation">Cancels the call. The write may still take effect.</param>
     /// <exception cref="Netcd.Rpc.RpcException">The call failed.</exception>
     /// <exception cref="ArgumentException">The prefix is empty, and the client has no namespace.</exception>
-    public Task<DeleteRangeResponse> DeleteAsync(KeyRange range, bool returnPrevious = false, CancellationToken cancellation = default)
+    public Task<DeleteRangeResponse> DeleteAsync(
+        KeyRange range, bool returnPrevious = false, CancellationToken cancellation = default)
     {
         _keys.RefuseEmptyPrefix(range.Start);
         var request = new DeleteRangeRequest { Key = range.Start, RangeEnd = range.End, PrevKv = returnPrevious };

@@ -60,7 +60,7 @@ public sealed class DivergencePageTests(Chromium browser)
             cancellation);
     }
 
-    /// <summary>Changes the stored value under valid checksums. A recent repair keeps the member from another.</summary>
+    /// <summary>Changes the stored value under valid checksums. The record of a repair prevents another.</summary>
     private static void Falsify(string data)
     {
         var disk = new LocalDisk();

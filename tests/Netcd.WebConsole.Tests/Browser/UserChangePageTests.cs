@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.Extensions.Time.Testing;
-using Microsoft.Playwright;
 using Netcd.Client;
 using Netcd.Protocol.Auth;
 using Netcd.Testing;

@@ -37,7 +37,17 @@ export function NewKey({ prefix, close }: { prefix: string; close: () => void })
         {error && <Failure error={error} />}
         <label>
           Name
-          <input ref={name} name="key" defaultValue={textOf(fromBase64(prefix)) ?? ''} required autofocus autocapitalize="off" autocomplete="off" spellcheck={false} dir="auto" />
+          <input
+            ref={name}
+            name="key"
+            defaultValue={textOf(fromBase64(prefix)) ?? ''}
+            required
+            autofocus
+            autocapitalize="off"
+            autocomplete="off"
+            spellcheck={false}
+            dir="auto"
+          />
         </label>
         <label>
           Value

@@ -59,6 +59,7 @@ export function DeletePrefix({ prefix, close, done }: Props) {
   const [level, setLevel] = useState<Level | null>(null);
   const [error, setError] = useState<ApiError | null>(null);
   const [typed, setTyped] = useState('');
+  const isConfirmed = typed === printable(prefix) || typed === textOf(fromBase64(prefix));
   const review = () =>
     get<Level>('keys', { prefix: keyed(prefix), limit: 1 }).then(setLevel, (e) => setError(explain(e)));
   useEffect(() => void review(), []);
@@ -101,7 +102,7 @@ export function DeletePrefix({ prefix, close, done }: Props) {
           <button type="button" onClick={close}>
             Cancel
           </button>
-          <button type="submit" class="danger" disabled={!level || ![printable(prefix), textOf(fromBase64(prefix))].includes(typed)}>
+          <button type="submit" class="danger" disabled={!level || !isConfirmed}>
             Delete {level && plural(level.total, 'key')}
           </button>
         </footer>

@@ -159,7 +159,8 @@ async function lookUp(prefix: string, key: Uint8Array): Promise<Folder | Leaf | 
   const slash = key.indexOf(SLASH, sizeOf(prefix));
   const name = slash < 0 ? key : key.subarray(0, slash + 1);
   // Sorts just before the name, and behind all others that do.
-  const before = new Uint8Array([...name.subarray(0, -1), Math.max(0, name.at(-1)! - 1), ...new Array<number>(8).fill(255)]);
+  const last = Math.max(0, name.at(-1)! - 1);
+  const before = new Uint8Array([...name.subarray(0, -1), last, ...new Array<number>(8).fill(255)]);
   return (await ask(prefix, 1, toBase64(before))).entries.find((e) => isWithin(key, e));
 }
 
