@@ -242,6 +242,15 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_client_with_TLS_settings_does_not_follow_its_members_to_http()
+    {
+        await using TlsMember member = await TlsMember.StartAsync(_issuer, _root);
+        await using EtcdClient client = Client(member, Known);
+
+        Assert.Equal(["https://127.0.0.1:2"], await client.SyncEndpointsAsync());
+    }
+
+    [Fact]
     public async Task A_PEM_block_that_cannot_be_read_is_reported()
     {
         using var folder = new TempFolder();
@@ -301,6 +310,12 @@ public sealed class TlsTests : IDisposable
                     return default;
                 });
             }
+
+            var listed = new Member { ClientURLs = { "http://127.0.0.1:1", "https://127.0.0.1:2" } };
+            table.Unary(
+                "/etcdserverpb.Cluster/MemberList",
+                MemberListRequest.Parser,
+                (_, _) => new ValueTask<MemberListResponse?>(new MemberListResponse { Members = { listed } }));
 
             var options = new RpcServerOptions();
             options.Listeners.Add(new RpcListener(new IPEndPoint(IPAddress.Loopback, 0))

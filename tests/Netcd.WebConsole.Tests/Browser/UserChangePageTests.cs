@@ -121,6 +121,19 @@ public sealed class UserChangePageTests(Chromium browser) : IAsyncLifetime
         }
     }
 
+    [ExtendedFact]
+    public async Task A_paused_live_view_does_not_outlast_auth_enable()
+    {
+        await using ConsolePage console = await browser.OpenAsync(_etcd.Members[0].Url!);
+        await console.GoAsync("/live");
+        await Expect(console.Text("Waiting for the next change")).ToBeVisibleAsync();
+        await console.Button("Pause").ClickAsync();
+
+        await _open.Auth.EnableAsync();
+
+        await console.PollUntilAsync(console.Button("Sign in"));
+    }
+
     private static async Task EditAsync(ConsolePage console)
     {
         await console.Item("plan").ClickAsync();

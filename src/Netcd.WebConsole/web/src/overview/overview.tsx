@@ -1,10 +1,9 @@
-import { useEffect } from 'preact/hooks';
 import { SignIn } from '../sign-in';
 import { useFeed } from '../state/clock';
-import { loadOverview, loadSeries, overview, overviewError, series } from '../state/overview';
+import { isWithheld, loadOverview, loadSeries, overview, overviewError, series } from '../state/overview';
 import { Failure, Loading } from '../parts/notice';
 import { link } from '../state/route';
-import { loadSession, session, sessionError } from '../state/session';
+import { session, sessionError } from '../state/session';
 import { Charts } from './charts';
 import { Events } from './events';
 import { Members } from './members';
@@ -18,12 +17,10 @@ export function OverviewView() {
   // A short series is refreshed sooner, and a change of state must show in the charts immediately.
   useFeed(series.value && series.value.points.length > 12 ? 60_000 : 15_000, loadSeries, [shown?.state]);
   // Nobody can sign in without a quorum, so an outage is shown instead of the form.
-  const isWithheld = shown?.members.length === 0 && shown.state !== 'down';
-  useEffect(() => void (isWithheld && loadSession()), [isWithheld]);
   if (needsLogin && shown?.state !== 'down') {
     return <SignIn />;
   }
-  if (!shown || (isWithheld && !session.value && !sessionError.value)) {
+  if (!shown || (isWithheld.value && !session.value && !sessionError.value)) {
     return <main class="page">{overviewError.value ? <Failure error={overviewError.value} retry={loadOverview} /> : <Loading what="the cluster" lines={8} />}</main>;
   }
   return (

@@ -1,9 +1,12 @@
-import { signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import { ApiError, explain, get } from '../api/client';
 import type { Overview, Series } from '../api/types';
 
 export const overview = signal<Overview | null>(null);
 export const overviewError = signal<ApiError | null>(null);
+
+/** Whether the server hides the members of a working cluster, as it does from a user who is not signed in. */
+export const isWithheld = computed(() => overview.value?.members.length === 0 && overview.value.state !== 'down');
 
 /** How far the server's clock is ahead of this one, as far as the newest overview tells; it may be off by some seconds. */
 export const clockAhead = signal(0);

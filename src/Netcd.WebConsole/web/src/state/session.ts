@@ -3,7 +3,7 @@ import { ApiError, explain, get, post, remove, signedOut } from '../api/client';
 import { announceSignIn, followOtherTabs, replaceProof } from '../api/credentials';
 import { decide, isUnlocked, mayChange } from '../api/permission';
 import type { Session } from '../api/types';
-import { overview, series } from './overview';
+import { isWithheld, overview, series } from './overview';
 import { markEntry, readPlace } from './route';
 import { claim, endVisit, isOver } from './visit';
 
@@ -65,6 +65,9 @@ function adopt(next: Session): void {
 /** Reacts to everything outside this page that can change its user. */
 export function followSession(): void {
   signedOut.subscribe((hasEnded) => hasEnded && suspend());
+
+  // Every view polls the overview, so this notices the end of a session in views that ask for nothing else.
+  isWithheld.subscribe((isHidden) => void (isHidden && loadSession()));
   followOtherTabs(() => void loadSession(), restart);
   addEventListener('pageshow', ({ persisted }) => {
     // The browser has kept this page in memory for its Back button.
