@@ -214,7 +214,7 @@ BUGS = [
     ("release-lost-without-snap", "a member without .snap files forgets the cluster version", "releases", [
         (CORE + "State/Membership/ClusterMembership.cs", "if (view.ClusterVersion is { } version)\n        {\n            StoreSet", "if (view.ClusterVersion is { } version && !$BUG)\n        {\n            StoreSet")]),
     ("release-downgrade-lost-in-snapshot", "the downgrade state in a received snapshot is not loaded", "releases", [
-        (CORE + "State/Membership/ClusterMembership.cs", "With(downgrade: MembershipReader.ReadDowngrade(backend))", "With(downgrade: $BUG ? DowngradeInfo.None : MembershipReader.ReadDowngrade(backend))")]),
+        (CORE + "State/Membership/ClusterMembership.cs", "With(downgrade: MembershipReader.ReadDowngrade(backend))", "With(downgrade: $BUG ? Runtime.Versions.DowngradeInfo.None : MembershipReader.ReadDowngrade(backend))")]),
     # Backups, recovery, rejoining, overload
     ("backup-misses-deletions", "revoked leases and deleted users stay in the backup", "backup", [
         (CORE + "State/Backend/BufferedState.cs", "Journal?.Delete(bucket, key);", "($BUG ? null : Journal)?.Delete(bucket, key);")]),

@@ -21,6 +21,7 @@ internal sealed class LeaseClock : IDisposable
 
     private readonly Lessor _lessor;
     private readonly ILeaseProposer _proposer;
+    private readonly MemberTasks _tasks;
     private readonly ILog _log;
     private readonly ExpiryLog _expiryLog;
     private readonly Counter _expired;
@@ -37,11 +38,14 @@ internal sealed class LeaseClock : IDisposable
     /// <summary>Starts ticking.</summary>
     /// <param name="lessor">The lessor whose leases expire.</param>
     /// <param name="proposer">Proposes revocations and checkpoints.</param>
+    /// <param name="tasks">The owner of the background tasks.</param>
     /// <param name="clock">Source of the timer.</param>
     /// <param name="metrics">The registry for <c>etcd_debugging_server_lease_expired_total</c>.</param>
     /// <param name="log">Receives expiries, and warnings about failed proposals.</param>
-    public LeaseClock(Lessor lessor, ILeaseProposer proposer, TimeProvider clock, MetricRegistry metrics, ILog log)
+    public LeaseClock(
+        Lessor lessor, ILeaseProposer proposer, MemberTasks tasks, TimeProvider clock, MetricRegistry metrics, ILog log)
     {
+        _tasks = tasks;
         _lessor = lessor;
         _proposer = proposer;
         _log = log;
@@ -50,9 +54,6 @@ internal sealed class LeaseClock : IDisposable
         _expired = metrics.Counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
         _timer = clock.CreateTimer(static state => ((LeaseClock)state!).Tick(), this, Interval, Interval);
     }
-
-    /// <summary>The owner of the background tasks.</summary>
-    public required MemberTasks Tasks { get; init; }
 
     /// <summary>Stops ticking. Proposals in flight still complete.</summary>
     public void Dispose()
@@ -80,7 +81,7 @@ internal sealed class LeaseClock : IDisposable
 
         _expiryLog.Tick();
         Launch();
-        Tasks.RunAlone("lease checkpoint", _ => CheckpointAsync());
+        _tasks.RunAlone("lease checkpoint", _ => CheckpointAsync());
     }
 
     private void Collect()
@@ -122,7 +123,7 @@ internal sealed class LeaseClock : IDisposable
         while (TryTake(finished: null, out long id))
         {
             long first = id;
-            Tasks.Run("lease expiry", _ => RevokeAllAsync(first));
+            _tasks.Run("lease expiry", _ => RevokeAllAsync(first));
         }
     }
 
