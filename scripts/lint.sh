@@ -45,9 +45,13 @@ lint_python() {
 
 # go vet needs whole packages.
 lint_go() {
-  local packages
+  local package packages go
   mapfile -t packages < <(dirname "${@/#/./}" | sort -u)
-  install_debian_packages && ! gofmt -d "$@" | grep . && debian_go vet "${packages[@]}"
+  install_debian_packages && ! gofmt -d "$@" | grep . || return
+  for package in "${packages[@]}"; do
+    if grep -q etcd/client/v3 "$package"/*.go; then go=go_with_client; else go=debian_go; fi
+    "$go" vet "$package" || return
+  done
 }
 
 lint_javascript() {

@@ -16,8 +16,8 @@
 #   workloads  runs fresh generated workloads beside etcd (needs what scripts/test-extended.sh needs)
 #   clusters   runs the long forms of the cluster and kill tests (needs what scripts/test-extended.sh needs)
 #   locks      lets the services, the .NET client and etcd's Go client contend for a lock, with 30 fresh seeds
-#   failover   combines each fault of one member with our clients, both proxies, etcd's Go client, a JSON client and a
-#              real API server (needs root)
+#   failover   compares what real clients and API servers see in each outage on netcd and on etcd, and combines each
+#              fault of one member with our clients and both proxies (needs root)
 #   drills     causes mishaps in real clusters, and recovers by following the advice that netcd prints
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
@@ -123,10 +123,10 @@ soak_locks() {
 
 # An MSBuild process that stayed behind in the namespace would have no network.
 soak_failover() {
-  prepare_interop_tests && locked install_debian_packages nftables &&
+  prepare_interop_tests && locked install_debian_packages nftables && prepare_kubernetes &&
     NETCD_MEMBER_FAULTS=all MSBUILDDISABLENODEREUSE=1 unshare --net sh -c 'ip link set lo up && exec "$@"' sh \
       tests/run-extended.sh tests/Netcd.Interop.Tests --filter Tests.Failover. &&
-    prepare_kubernetes && UPSTREAM=$NETCD_REAL_ETCD/3.5.30 tests/chart/sick_member.py
+    UPSTREAM=$NETCD_REAL_ETCD/3.5.30 tests/chart/sick_member.py
 }
 
 soak_drills() {

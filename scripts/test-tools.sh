@@ -20,7 +20,7 @@ readonly debian_packages=(
   chromium-headless-shell curl dnsmasq-base etcd-discovery fonts-dejavu-core fonts-liberation gcc git gpg gpg-agent
   haproxy iproute2 jq libc6-dev nginx openssl procps prometheus python3-etcd python3-etcd3 python3-etcd3gw
   python3-grpcio python3-protobuf rpm systemd golang-go golang-golang-x-net-dev golang-etcd-server-dev strace
-  default-jre-headless gnutls-bin libnss3-tools python3-fusepy
+  default-jre-headless gnutls-bin libnss3-tools python3-fusepy patroni
 )
 
 # require PROGRAM ADVICE
@@ -80,6 +80,24 @@ install_current_go() {
   export NETCD_GO=$test_tools/go-nocgo-1.26.3/bin/go
 }
 
+# go_with_client ARGUMENT ...: runs the current Go with version 3.5 of etcd's client, from the packages of Debian 13.
+go_with_client() {
+  local root=$test_tools/go-client-3.5
+  install_current_go || return
+  [[ -d $root ]] || (
+    state=$(mktemp -d)
+    trap 'rm -rf "$state"' EXIT
+    # shellcheck source=/dev/null
+    source scripts/debian.sh
+    use_debian "$state" trixie && cd "$state" && apt-get -qq download golang-etcd-server-dev \
+      golang-google-{grpc,genproto,protobuf}-dev golang-golang-x-{net,sys,text}-dev \
+      golang-go.uber-{atomic,multierr,zap}-dev \
+      golang-github-{gogo-protobuf,golang-protobuf-1-5,coreos-go-semver,coreos-go-systemd}-dev &&
+      printf '%s\n' ./*.deb | xargs -I {} dpkg-deb -x {} files && mv files/usr/share/gocode "$root"
+  ) || return
+  GO111MODULE=off GOPATH=$root CGO_ENABLED=0 "$NETCD_GO" "$@"
+}
+
 # Debian 12 has neither OpenSSL 4 nor the FIPS provider. The provider of Debian 13 also works with older libraries.
 install_other_openssl() {
   install_conda_package openssl 4.0.1 || return
@@ -97,9 +115,10 @@ install_other_openssl() {
 install_test_tools() {
   install_debian_packages || return
   install_npm_packages tests/Netcd.Interop.Tests/Classic/Clients || return
+  install_npm_packages tests/Netcd.Interop.Tests/Failover/clients || return
   dotnet tool restore >/dev/null || return
   install_helm || return
-  install_current_go || return
+  go_with_client version >/dev/null || return
   install_other_openssl || return
 
   export IMAGE_PACKAGES=$test_tools/image-packages

@@ -164,7 +164,7 @@ public sealed class ServerLifeTests
         await client.SendAsync(RawHttp2Client.Headers(1, RawHttp2Client.Post(Path)));
         await Soon.In(started.Task);
 
-        server.Server.RefuseHttp2(true);
+        server.Server.LimitGrpc(GrpcAccess.None);
         while (await client.ReceiveAsync() is { Type: not Http2Frame.Headers })
         {
         }

@@ -36,7 +36,7 @@ public sealed class TlsTests
     public async Task Probe_that_offers_both_protocols_is_served_while_gRPC_is_refused()
     {
         await using TestServer server = await StartAsync();
-        server.Server.RefuseHttp2(true);
+        server.Server.LimitGrpc(GrpcAccess.None);
         using var http = new HttpClient(new SocketsHttpHandler { SslOptions = Trusting });
         http.DefaultRequestVersion = HttpVersion.Version20;
         using RpcChannel channel = server.NewChannel(new RpcChannelOptions { Tls = Trusting });
@@ -47,11 +47,21 @@ public sealed class TlsTests
     }
 
     [Fact]
+    public async Task Our_own_client_is_recognized_through_TLS()
+    {
+        await using TestServer server = await StartAsync();
+        server.Server.LimitGrpc(GrpcAccess.NetcdOnly);
+        using RpcChannel channel = server.NewChannel(new RpcChannelOptions { Tls = Trusting });
+
+        Assert.Null(await Record.ExceptionAsync(() => Soon.In(channel.UnaryAsync(Path, default))));
+    }
+
+    [Fact]
     public async Task Listener_without_gRPC_serves_HTTP2_while_gRPC_is_refused()
     {
         await using TestServer server = await TestServer.StartAsync(
             new RpcListener(new IPEndPoint(IPAddress.Loopback, 0)) { Plain = new Page() });
-        server.Server.RefuseHttp2(true);
+        server.Server.LimitGrpc(GrpcAccess.None);
         using var http = new HttpClient { DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact };
         http.DefaultRequestVersion = HttpVersion.Version20;
 

@@ -54,7 +54,7 @@ public sealed class PublicSurfaceTests
     private static IEnumerable<TypeReference> SignaturesOf(TypeDefinition type) => Product.WithNested(type)
         .Where(static part => part.IsPublic || part.IsNestedPublic)
         .SelectMany(static part => part.Methods.Where(static method => method.IsPublic)
-            .SelectMany(static method => method.Parameters.Select(static p => p.ParameterType).Append(method.ReturnType))
+            .SelectMany(static m => m.Parameters.Select(static p => p.ParameterType).Append(m.ReturnType))
             .Concat(part.Fields.Where(static field => field.IsPublic).Select(static field => field.FieldType))
             .Concat(part.Interfaces.Select(static implemented => implemented.InterfaceType))
             .Append(part.BaseType));

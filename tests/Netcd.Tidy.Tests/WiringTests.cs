@@ -9,7 +9,7 @@ public sealed class WiringTests
     private static IEnumerable<TypeDefinition> Core =>
         Product.Types.Where(static type => SourceType.Of(type)?.Project == "Netcd.Core");
 
-    /// <summary>A second method for a request would let tests and the simulator skip a check that clients pass.</summary>
+    /// <summary>A second method for a request would let the simulator skip a check that clients pass.</summary>
     [Fact]
     public void Product_code_calls_every_method_of_the_request_api()
     {
@@ -29,7 +29,7 @@ public sealed class WiringTests
         Assert.Equal("", string.Join('\n', dead.Where(method => !called.Contains(method))));
     }
 
-    /// <summary>With such a default, a part that was left unconnected would still run, and do the wrong thing.</summary>
+    /// <summary>With such a default, an unconnected part would still run, and do the wrong thing.</summary>
     [Fact]
     public void No_settable_property_of_a_core_class_has_a_delegate_or_service_as_its_default()
     {

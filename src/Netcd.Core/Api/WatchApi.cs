@@ -37,6 +37,9 @@ internal sealed class WatchApi
     /// </summary>
     public WatchStream Open() => _hub.OpenStream();
 
+    /// <inheritdoc cref="WatchHub.ReportProgress()"/>
+    public void ReportProgress() => _hub.ReportProgress();
+
     /// <summary>Opens a stream and starts a single watcher on it.</summary>
     /// <returns>
     /// An error if the caller cannot be identified. A missing read permission is reported on the stream instead.

@@ -18,6 +18,8 @@ internal sealed class MemberConditions(
 
     public bool IsCutOff => search.HasFailed;
 
+    public TimeSpan WithoutLeader => search.WithoutLeader;
+
     public bool IsLearner => environment.Files.Membership.IsLocalLearner;
 
     public bool KnowsDispute => divergent.IsUndecided;

@@ -141,9 +141,6 @@ internal sealed partial class RpcCall : IStreamHandler
     public void AddAdmissionTime(TimeSpan wait) =>
         AdmittedTimestamp += (long)(wait.TotalSeconds * _settings.Clock.TimestampFrequency);
 
-    /// <inheritdoc cref="Http2Connection.AskToReconnect"/>
-    internal void AskToReconnect() => _connection.AskToReconnect();
-
     /// <summary>The client has left: there is nobody to answer.</summary>
     void IStreamHandler.ClientLeft() => _lifetime.Cancel();
 

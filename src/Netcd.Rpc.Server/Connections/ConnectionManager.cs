@@ -12,7 +12,7 @@ internal sealed class ConnectionManager : IDisposable
     private readonly ITimer _timer;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isStopping;
-    private Func<IHttpConnection, bool>? _isRefused;
+    private Action<IHttpConnection>? _screen;
 
     public ConnectionManager(TimeProvider clock)
     {
@@ -25,11 +25,11 @@ internal sealed class ConnectionManager : IDisposable
     public async Task RunAsync(IHttpConnection connection)
     {
         bool isStopping;
-        bool isRefused;
+        Action<IHttpConnection>? screen;
         lock (_lock)
         {
             isStopping = _isStopping;
-            isRefused = _isRefused?.Invoke(connection) == true;
+            screen = _screen;
             if (_open.Add(connection) && _open.Count == 1)
             {
                 _timer.Change(Interval, Interval);
@@ -38,11 +38,8 @@ internal sealed class ConnectionManager : IDisposable
 
         try
         {
-            if (isRefused)
-            {
-                connection.Abort();
-            }
-            else if (isStopping)
+            screen?.Invoke(connection);
+            if (isStopping)
             {
                 connection.Drain();
             }
@@ -78,18 +75,14 @@ internal sealed class ConnectionManager : IDisposable
         return _ended.Task;
     }
 
-    /// <summary>Closes the connections that match, now and as they arrive. Null accepts all again.</summary>
-    public void Refuse(Func<IHttpConnection, bool>? isRefused, RpcStatus status)
+    /// <summary>Passes each new connection to an action before it runs. Null ends that.</summary>
+    /// <returns>The connections that are open already.</returns>
+    public IHttpConnection[] Screen(Action<IHttpConnection>? screen)
     {
         lock (_lock)
         {
-            _isRefused = isRefused;
-        }
-
-        foreach (IHttpConnection connection in isRefused is null ? [] : Snapshot().Where(isRefused))
-        {
-            connection.Drain();
-            connection.EndCalls(status);
+            _screen = screen;
+            return [.. _open];
         }
     }
 

@@ -36,6 +36,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     private long _endedCallsAt;
     private int _isFlushQueued;
     private bool _isClosed;
+    private volatile bool _isOfNetcd;
 
     /// <summary>Creates a connection; <see cref="RunAsync"/> serves it.</summary>
     /// <param name="transport">Read by one task and written by another one at the same time; closed with the connection.</param>
@@ -78,6 +79,12 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     public X509Certificate2? ClientCertificate { get; }
 
     public bool IsTls { get; }
+
+    /// <summary>Whether the client has sent the <see cref="Wire.ClientMark"/>.</summary>
+    public bool IsOfNetcd => _isOfNetcd;
+
+    /// <summary>Whether a client without that mark is disconnected unanswered. Set it before the connection runs.</summary>
+    public bool RequiresNetcd { get; set; }
 
     /// <summary>The client's address as text; <c>@</c> for a connection without one, as in Go.</summary>
     public string Peer => field ??= RemoteEndPoint?.ToString() ?? "@";
@@ -194,6 +201,18 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     /// <summary>Lets the output leave although the dispatcher is not open for all requests.</summary>
     public void ReleaseOutput() => _output.Release();
 
+    /// <summary>Takes note of the client's SETTINGS, which are its first frame.</summary>
+    /// <exception cref="IOException">The connection is refused.</exception>
+    public void OnSettings(bool isOfNetcd)
+    {
+        _isOfNetcd |= isOfNetcd;
+        if (RequiresNetcd)
+        {
+            RequiresNetcd = false;
+            _ = isOfNetcd ? ReleaseWhenOpenAsync() : throw new IOException("only netcd's clients are accepted");
+        }
+    }
+
     /// <summary>Sends what waits, on a pool thread.</summary>
     public void Execute()
     {
@@ -205,7 +224,11 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     {
         // A client of gRPC sends its calls where SETTINGS have arrived, so it gets none before there is somebody to answer, and goes to
         // other servers meanwhile; HTTP clients send their requests without waiting for SETTINGS.
-        if (!Dispatcher.Opened.IsCompletedSuccessfully)
+        if (RequiresNetcd)
+        {
+            _output.Hold();
+        }
+        else if (!Dispatcher.Opened.IsCompletedSuccessfully)
         {
             _output.Hold();
             _ = ReleaseWhenOpenAsync();

@@ -233,6 +233,7 @@ internal sealed class RequestReceiver(
 
     private void TakeSettings(ReadOnlySpan<byte> payload)
     {
+        bool isOfNetcd = false;
         lock (gate)
         {
             for (; payload.Length > 0; payload = payload[FrameReader.SettingSize..])
@@ -254,6 +255,9 @@ internal sealed class RequestReceiver(
                         bool isValid = value is >= FrameReader.MaxFrame and < 1 << 24;
                         FrameReader.Require(isValid, Http2Error.ProtocolError, "SETTINGS");
                         break;
+                    case Setting.NetcdClient:
+                        isOfNetcd = true;
+                        break;
                     default:
                         break;
                 }
@@ -261,6 +265,8 @@ internal sealed class RequestReceiver(
 
             frames.AcknowledgeSettings();
         }
+
+        connection.OnSettings(isOfNetcd);
     }
 
     private void TakePing(ReadOnlySpan<byte> payload)

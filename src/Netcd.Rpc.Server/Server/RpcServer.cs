@@ -23,7 +23,7 @@ internal sealed class RpcServer : IAsyncDisposable
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _stopping;
-    private volatile bool _refusesGrpc;
+    private volatile GrpcAccess _access;
 
     /// <summary>Creates a server. Nothing is bound before <see cref="StartAsync"/>.</summary>
     /// <param name="options">Settings; tables of its listeners are frozen when it opens.</param>
@@ -61,8 +61,8 @@ internal sealed class RpcServer : IAsyncDisposable
 
     internal DateHeader Date { get; }
 
-    /// <summary>Whether <see cref="RefuseHttp2"/> is in effect.</summary>
-    internal bool RefusesGrpc => _refusesGrpc;
+    /// <summary>The last argument of <see cref="LimitGrpc"/>.</summary>
+    internal GrpcAccess Access => _access;
 
     /// <summary>
     /// Binds the addresses, so that conflicts show before anything else happens. Connections are refused until
@@ -170,18 +170,40 @@ internal sealed class RpcServer : IAsyncDisposable
         new(_listeners.Single(p => p.Listener == listener).Dial(remote));
 
     /// <summary>
-    /// Starts or stops refusing HTTP/2 on the listeners that serve gRPC. While it is refused, open calls end with
-    /// <see cref="RpcServerOptions.ShutdownStatus"/> and new connections are closed before the handshake completes, so
-    /// gRPC clients choose another endpoint. HTTP/1.1 and in-process connections keep working, and a TLS client that
-    /// offers both versions, as probes and scrapers do, gets HTTP/1.1. Thread-safe.
+    /// Sets who may use HTTP/2 on the listeners that serve gRPC. The connections of other clients are closed, new ones
+    /// before the handshake completes, so those clients choose another endpoint. HTTP/1.1 and in-process connections
+    /// keep working, and a TLS client that offers both versions, as probes and scrapers do, gets HTTP/1.1. Thread-safe.
     /// </summary>
-    public void RefuseHttp2(bool refuses)
+    public void LimitGrpc(GrpcAccess access)
     {
-        _refusesGrpc = refuses;
-        Connections.Refuse(refuses ? MayCarryGrpc : null, _options.ShutdownStatus);
+        _access = access;
+        foreach (IHttpConnection open in Connections.Screen(access == GrpcAccess.All ? null : ScreenNew))
+        {
+            if (access == GrpcAccess.None && OfGrpc(open) is { } refused)
+            {
+                refused.Drain();
+                refused.EndCalls(_options.ShutdownStatus);
+            }
+            else if (access == GrpcAccess.NetcdOnly && OfGrpc(open) is { IsOfNetcd: false } foreign)
+            {
+                foreign.AskToReconnect();
+            }
+        }
 
-        static bool MayCarryGrpc(IHttpConnection connection) =>
-            connection is Http2.Http2Connection { Dispatcher: StreamDispatcher { ServesGrpc: true } };
+        void ScreenNew(IHttpConnection connection)
+        {
+            if (access == GrpcAccess.None)
+            {
+                OfGrpc(connection)?.Abort();
+            }
+            else
+            {
+                OfGrpc(connection)?.RequiresNetcd = true;
+            }
+        }
+
+        static Http2.Http2Connection? OfGrpc(IHttpConnection connection) =>
+            connection is Http2.Http2Connection { Dispatcher: StreamDispatcher { ServesGrpc: true } } grpc ? grpc : null;
     }
 
     /// <summary>Stops without waiting for open calls.</summary>

@@ -269,7 +269,7 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
         bool isPassed = false;
         try
         {
-            if (!await _handshake.RunAsync(socket, ssl, server.RefusesGrpc, waited, _stop.Token))
+            if (!await _handshake.RunAsync(socket, ssl, server.Access != GrpcAccess.All, waited, _stop.Token))
             {
                 return false;
             }

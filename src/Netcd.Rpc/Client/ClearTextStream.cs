@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Netcd.Rpc.Wire;
 
 namespace Netcd.Rpc.Client;
 
@@ -8,9 +9,16 @@ internal sealed class ClearTextStream(Socket socket, Connector owner) : NetworkS
     private const byte Alert = 0x15;
 
     private bool _hasAnswer;
+    private bool _hasWritten;
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _hasAnswer ? base.ReadAsync(buffer, cancellationToken) : FirstAsync(buffer, cancellationToken);
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        (buffer, _hasWritten) = (_hasWritten ? buffer : ClientMark.AddTo(buffer), true);
+        return base.WriteAsync(buffer, cancellationToken);
+    }
 
     protected override void Dispose(bool disposing)
     {

@@ -6,6 +6,9 @@ namespace Netcd.Rpc.Client;
 /// <summary>Settings of a <see cref="RpcChannel"/>.</summary>
 internal sealed class RpcChannelOptions
 {
+    /// <summary>The name by which members recognize a client that repeats the calls which they refuse.</summary>
+    public const string DefaultUserAgent = "grpc-netcd/1.0";
+
     /// <summary>TLS settings; null: clear text, unless <see cref="NextTls"/> is set.</summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
@@ -16,7 +19,7 @@ internal sealed class RpcChannelOptions
     public string? Authority { get; init; }
 
     /// <summary>Value of the header <c>user-agent</c>.</summary>
-    public string UserAgent { get; init; } = "grpc-netcd/1.0";
+    public string UserAgent { get; init; } = DefaultUserAgent;
 
     /// <summary>Largest response message in bytes. Default: none, as in etcd's client.</summary>
     public int MaxReceiveMessageSize { get; init; } = int.MaxValue;

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Wire;
 
 namespace Netcd.Rpc.Client;
 
@@ -11,6 +12,7 @@ namespace Netcd.Rpc.Client;
 internal sealed class TlsStream(Stream below, Connector owner, X509Certificate? certificate) : SslStream(below)
 {
     private bool _hasAnswer;
+    private bool _hasWritten;
 
     private string Hint => certificate switch
     {
@@ -24,6 +26,12 @@ internal sealed class TlsStream(Stream below, Connector owner, X509Certificate? 
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _hasAnswer ? base.ReadAsync(buffer, cancellationToken) : FirstAsync(buffer, cancellationToken);
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        (buffer, _hasWritten) = (_hasWritten ? buffer : ClientMark.AddTo(buffer), true);
+        return base.WriteAsync(buffer, cancellationToken);
+    }
 
     /// <summary>The server does not speak TLS.</summary>
     public static HandshakeException ClearText(Exception e) => new("the server speaks clear text, not TLS: use http://", isLasting: true, e);

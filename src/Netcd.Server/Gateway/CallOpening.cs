@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
@@ -34,7 +35,7 @@ internal sealed class CallOpening(ResourcePool pool, Flow flow, IGatewayPeer pee
         {
             _request = new JsonToProto(await ReadAsync() ?? "{}"u8.ToArray()).Encode(route.Request);
         }
-        catch (GatewayException e)
+        catch (Exception e) when (e is GatewayException || (e is BadHttpRequestException && peer is GatewaySocket))
         {
             Dispose();
             return new RpcStatus(RpcStatusCode.InvalidArgument, e.Message);

@@ -1,6 +1,7 @@
 using System.Net.WebSockets;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Netcd.Rpc.Http;
 
@@ -71,7 +72,7 @@ internal sealed class GatewaySocket : IGatewayPeer, IDisposable
             message.Write(_buffer, 0, part.Count);
             if (message.Length > MaxMessageBytes)
             {
-                throw new GatewayException("message too large");
+                throw new BadHttpRequestException("message too large", StatusCodes.Status413PayloadTooLarge);
             }
 
             if (part.EndOfMessage)

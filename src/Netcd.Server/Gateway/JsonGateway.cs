@@ -1,6 +1,9 @@
 using System.Buffers;
+using System.Net.WebSockets;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Netcd.Core.Runtime.Scheduling;
+using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
@@ -36,15 +39,8 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         return [new(Prefix, gateway), new(OldPrefix, gateway)];
     }
 
-    /// <summary>Fails a call as the gateway would, for a server that has none yet.</summary>
-    /// <returns>Null if the request is not a call of the gateway.</returns>
-    public static Task? TryRefuse(HttpExchange exchange, in RpcStatus status) => RouteOf(exchange.Path) switch
-    {
-        null => null,
-        { GivesStream: true } => new HttpPeer(exchange)
-            .WriteErrorLineAsync(GatewayErrors.HttpStatusOf(status.Code), GatewayErrors.Line(status)).AsTask(),
-        _ => WriteErrorAsync(new HttpPeer(exchange), status).AsTask(),
-    };
+    /// <summary>Returns whether a path belongs to a call of the gateway.</summary>
+    public static bool IsCall(string path) => RouteOf(path) is not null;
 
     /// <inheritdoc/>
     public async ValueTask HandleAsync(HttpExchange exchange)
@@ -128,12 +124,12 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         await call.WhenOpenedAsync();
         byte[] request = opening.Finish();
         AbandonedCallTimer? timer = null;
-        Task sending = Task.CompletedTask;
+        Task<RpcStatus?> sending = Task.FromResult<RpcStatus?>(null);
         try
         {
             if (route.TakesStream)
             {
-                sending = SendAllAsync(route, peer, call, cancellation.Token);
+                sending = SendAllAsync(route, peer, call, cancellation);
             }
             else
             {
@@ -145,10 +141,10 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
             }
 
             await (route.GivesStream
-                ? AnswerLinesAsync(route, peer, call, flow)
+                ? AnswerLinesAsync(route, peer, call, flow, sending)
                 : AnswerAsync(route, peer, call, flow, timer, turn));
         }
-        catch (EndOfStreamException)
+        catch (Exception e) when (e is EndOfStreamException || IsOwnFault(e))
         {
             peer.Abort();
         }
@@ -175,22 +171,38 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
     }
 
     /// <summary>Passes the client's requests on until it has sent all, or one that is none; the answers go on after that.</summary>
-    private static async Task SendAllAsync(GatewayRoute route, IGatewayPeer peer, RpcClientStream call, CancellationToken cancellation)
+    /// <returns>The error for a request that could not be read, for which the call has been canceled.</returns>
+    private static async Task<RpcStatus?> SendAllAsync(
+        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, CancellationTokenSource cancellation)
     {
         try
         {
-            while (await peer.ReadAsync(cancellation) is { } json)
+            while (await peer.ReadAsync(cancellation.Token) is { } json)
             {
                 await call.WriteAsync(new JsonToProto(json).Encode(route.Request));
             }
         }
-        catch (Exception e) when (e is GatewayException or RpcException or OperationCanceledException or IOException)
+        catch (BadHttpRequestException e)
+        {
+            await cancellation.CancelAsync();
+            return new RpcStatus(CodeOf(e), e.Message);
+        }
+        catch (Exception e) when (
+            e is GatewayException or RpcException or OperationCanceledException or IOException or WebSocketException)
         {
             // A request that is none ends the client's side, as in etcd; a call that is over tells its reader.
         }
 
         call.CompleteWrites();
+        return null;
     }
+
+    private static RpcStatusCode CodeOf(BadHttpRequestException refusal) => refusal.StatusCode switch
+    {
+        StatusCodes.Status413PayloadTooLarge or StatusCodes.Status429TooManyRequests => RpcStatusCode.ResourceExhausted,
+        StatusCodes.Status503ServiceUnavailable => RpcStatusCode.Unavailable,
+        _ => RpcStatusCode.InvalidArgument,
+    };
 
     private async Task AnswerAsync(
         GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, AbandonedCallTimer? timer,
@@ -205,7 +217,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
                 await TryConvertAsync(route, peer, call, flow, json, timer, turn);
             }
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException)
+        catch (Exception e) when (e is RpcException or OperationCanceledException && !IsOwnFault(e))
         {
             if (peer is HttpPeer http && long.TryParse((e as RpcException)?.Trailers.FirstOrDefault(static t => t.Key == Overload.PushbackTrailer).Value, out long milliseconds))
             {
@@ -219,7 +231,8 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         await peer.WriteAnswerAsync(json.WrittenMemory);
     }
 
-    private async Task AnswerLinesAsync(GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow)
+    private async Task AnswerLinesAsync(
+        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, Task<RpcStatus?> sending)
     {
         var json = new ArrayBufferWriter<byte>();
         bool hasStarted = false;
@@ -241,9 +254,9 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
 
             await peer.CompleteAsync();
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException)
+        catch (Exception e) when (e is RpcException or OperationCanceledException && !IsOwnFault(e))
         {
-            RpcStatus status = StatusOf(e);
+            RpcStatus status = (e is OperationCanceledException ? await sending : null) ?? StatusOf(e);
             byte[] line = GatewayErrors.Line(status);
             await (hasStarted ? peer.WriteLineAsync(line) : peer.WriteErrorLineAsync(GatewayErrors.HttpStatusOf(status.Code), line));
         }
@@ -280,6 +293,9 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
             throw new EndOfStreamException("a large response could not be completed", e);
         }
     }
+
+    /// <summary>Such a call loses its connection, because some clients try another member after no error code.</summary>
+    private static bool IsOwnFault(Exception e) => e is RpcException && MemberRefusals.IsOwnFault(e.Message);
 
     private static RpcStatus StatusOf(Exception e) => (e as RpcException)?.Status ?? new(RpcStatusCode.Canceled, "context canceled");
 

@@ -1,6 +1,7 @@
 using Netcd.Core.Api;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Protocol.Errors;
+using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
 using Netcd.Server.Calls;
@@ -10,22 +11,23 @@ namespace Netcd.Server.Grpc;
 
 /// <summary>
 /// Refuses the calls that this member cannot serve at present, and ends those that are open. That is the case while it
-/// is a learner, has a fault of its own, or has been without a leader for two election timeouts. A call whose metadata
-/// <c>hasleader</c> asks for a leader is refused after one election timeout. Thread-safe.
+/// is a learner or has a fault of its own. Without a leader, it ends only the calls whose metadata <c>hasleader</c>
+/// asks for one, as etcd does. Thread-safe.
 /// </summary>
 internal sealed class MemberGuard : RpcInterceptor, IDisposable
 {
-    // Without a leader, the checks are this much more frequent, because a lease renewal may be waiting to move.
-    private const int FasterWithoutLeader = 4;
+    // etcd ends such calls three to five election timeouts after its last contact with a leader. A watch must not end
+    // earlier than that, and a lease stream not later, because its leases expire unless it moves to another member.
+    private const int TimeoutsOfLeaseStream = 3;
+    private const int TimeoutsOfOtherCalls = 4;
 
     private readonly ClusterApi _cluster;
     private readonly MemberFitness _fitness;
     private readonly CallErrors _errors;
-    private readonly TimeSpan _interval;
+    private readonly TimeSpan _electionTimeout;
     private readonly ITimer _timer;
     private readonly Lock _checking = new();
     private readonly OpenCalls<RpcCall> _open = new();
-    private bool _isFaster;
     private bool _isDisposed;
 
     /// <summary>Starts the periodic checks.</summary>
@@ -35,12 +37,11 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
     /// <param name="clock">The source of the timer.</param>
     public MemberGuard(ClusterApi cluster, MemberFitness fitness, TimeSpan electionTimeout, TimeProvider clock)
     {
-        (_cluster, _fitness, _interval) = (cluster, fitness, electionTimeout);
+        (_cluster, _fitness, _electionTimeout) = (cluster, fitness, electionTimeout);
         _errors = new CallErrors(cluster.Release);
         Admission = new CallAdmission(cluster, fitness, clock);
         _timer = TimerThread.ForPolling(clock).CreateTimer(
-            static state => ((MemberGuard)state!).Check(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _timer.Change(_interval, _interval);
+            static state => ((MemberGuard)state!).Check(), this, electionTimeout, electionTimeout);
     }
 
     /// <summary>Raised at each check with the current decision. Two calls never overlap.</summary>
@@ -59,10 +60,6 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
         if (_fitness.Conditions.IsLearner && !IsServedByLearner(call.Method))
         {
             _errors.Fail(call, EtcdError.NotSupportedForLearner);
-        }
-        else if (!_cluster.HasLeader && !_cluster.IsBetweenLeaders && CallKinds.RequiresLeader(call))
-        {
-            Admission.ReportNoLeader(call);
         }
         else if (MayWaitForever(call.Method))
         {
@@ -89,16 +86,18 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
         }
     }
 
-    /// <summary>Extends an admission check, so that a call first waits for a running election or is refused.</summary>
+    /// <summary>Puts <see cref="CallAdmission"/> before another admission check.</summary>
     /// <param name="next">The check that follows.</param>
     /// <param name="awaitsLogin">Returns whether a call has the token of a login that is not applied yet.</param>
     internal Func<RpcCall, ValueTask> Before(Func<RpcCall, ValueTask> next, Func<RpcCall, bool> awaitsLogin) =>
         call => Admission.IsOpen ? next(call)
             : !_cluster.HasLeader && awaitsLogin(call) ? AdmitAsync(call, ClientCalls.Keys, next)
+            : RequestScreen.Covers(call.Method) ? next(call)
             : AdmitAsync(call, CallKinds.Of(call.Method), next);
 
-    /// <summary>Applies the decision to the open calls. Call it when the status or a condition changes.</summary>
-    internal void Check()
+    /// <summary>Applies the current decision. Call it when the status or a condition changes.</summary>
+    /// <param name="endsCalls">False leaves the open calls to the next periodic check.</param>
+    internal void Check(bool endsCalls = true)
     {
         lock (_checking)
         {
@@ -107,18 +106,11 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
                 return;
             }
 
-            if (_isFaster == _cluster.HasLeader)
-            {
-                _isFaster = !_isFaster;
-                TimeSpan interval = _isFaster ? _interval / FasterWithoutLeader : _interval;
-                _timer.Change(interval, interval);
-            }
-
             ClientService service = _fitness.Service;
             Checked?.Invoke(service);
-            if (service.Refusal is not null)
+            if (endsCalls && !Admission.IsOpen)
             {
-                _open.ForEach(call => Admission.EndIfRefused(call, service));
+                _open.ForEach(call => EndIfRefused(call, service));
             }
         }
     }
@@ -129,6 +121,21 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
 
     private static bool MayWaitForever(RpcMethod method) => method.Kind != RpcMethodKind.Unary
         || method.Path is "/v3lockpb.Lock/Lock" or "/v3electionpb.Election/Campaign";
+
+    private void EndIfRefused(RpcCall call, ClientService service)
+    {
+        int timeouts = call.Method.Path == CallKinds.KeepAlive ? TimeoutsOfLeaseStream : TimeoutsOfOtherCalls;
+        if (service.Refusal is { } reason && !service.Serves(CallKinds.Of(call.Method)))
+        {
+            // A lock or a campaign has written its key, so its error must not say that nothing happened.
+            bool isStream = call.Method.Kind != RpcMethodKind.Unary;
+            call.Abort(RpcStatusCode.Unavailable, isStream ? reason : EtcdError.Stopped.Message());
+        }
+        else if (_fitness.Conditions.WithoutLeader >= timeouts * _electionTimeout && CallKinds.RequiresLeader(call))
+        {
+            _errors.Abort(call, EtcdError.NoLeader);
+        }
+    }
 
     private async ValueTask AdmitAsync(RpcCall call, ClientCalls kind, Func<RpcCall, ValueTask> next)
     {

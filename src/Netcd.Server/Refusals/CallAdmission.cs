@@ -1,24 +1,16 @@
 using Netcd.Core.Api;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Protocol.Errors;
-using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Server.Calls;
 
 namespace Netcd.Server.Refusals;
 
-/// <summary>Lets a call pass, holds it during an election, or refuses it. Thread-safe.</summary>
-/// <remarks>
-/// A call waits here instead of in Raft's queue, because only a call that was not proposed may be sent elsewhere.
-/// </remarks>
+/// <summary>Decides whether a new call reaches its handler. Thread-safe.</summary>
 internal sealed class CallAdmission(ClusterApi cluster, MemberFitness fitness, TimeProvider clock)
 {
-    // A watch that was admitted without a leader gets this long for past events, and must then try elsewhere again.
-    private static readonly TimeSpan WatchTurn = TimeSpan.FromMilliseconds(500);
-
     private readonly CallErrors _errors = new(cluster.Release);
-
-    public CallRefusals Refusals { get; } = new(clock);
+    private readonly CallRefusals _refusals = new(clock);
 
     /// <summary>Whether every call may pass.</summary>
     public bool IsOpen => cluster.HasLeader && fitness.Service.Refusal is null;
@@ -27,40 +19,45 @@ internal sealed class CallAdmission(ClusterApi cluster, MemberFitness fitness, T
     /// <returns>False if the call has failed.</returns>
     public bool CheckOwnFault(RpcCall call, ClientCalls kind)
     {
-        if (fitness.Service is { Refusal: { } reason, IsOnlyCutOff: false } service && !service.Serves(kind))
+        if (fitness.Service is { Refusal: { } reason } service && !service.Serves(kind))
         {
-            Refusals.Refuse(call, reason);
+            CallRefusals.Refuse(call, reason);
             return false;
         }
 
         return true;
     }
 
-    /// <summary>Waits for a running election if the call needs a leader, and refuses it if none is elected.</summary>
+    /// <summary>Treats a call as etcd would, unless its client can find a missing leader elsewhere.</summary>
+    /// <param name="call">A call whose handler has not run.</param>
+    /// <param name="kind">What the call needs.</param>
+    /// <param name="requestHash">Tells the call from others of its method, or is 0 if the request is unknown.</param>
     /// <returns>False if the call has failed.</returns>
-    public async ValueTask<bool> AdmitAsync(RpcCall call, ClientCalls kind)
+    public async ValueTask<bool> AdmitAsync(RpcCall call, ClientCalls kind, int requestHash = 0)
     {
+        bool isUnary = call.Method.Kind == RpcMethodKind.Unary;
         if (CallKinds.RequiresLeader(call))
         {
+            // A netcd member gives up on its leader earlier than etcd does, which must not make this error earlier.
             await cluster.WaitForElectionAsync();
             if (!cluster.HasLeader && !cluster.IsBetweenLeaders)
             {
-                ReportNoLeader(call);
+                if (!isUnary || !CallRefusals.IsOfGoClient(call) || !_refusals.TrySendElsewhere(call, requestHash))
+                {
+                    _errors.Fail(call, EtcdError.NoLeader);
+                }
+
                 return false;
             }
         }
-
-        ClientService service = fitness.Service;
-        if (kind == ClientCalls.Logins && service.LogsInLocally)
+        else if (NeedsLeader(kind) && CallRefusals.IsRepeated(call))
         {
-            // The other members may not know such a token, so a client that also uses them must log in there.
-            return !CallRefusals.IsOfGoClient(call) || !Refusals.TryRefuse(call, service.Refusal!);
-        }
-
-        bool needsLeader = (kind & ClientCalls.WithoutLeader) == 0;
-        if (needsLeader && !await cluster.Search.WaitAsync() && !await LastChanceAsync(call))
-        {
-            return RefuseWithoutLeader(call, kind);
+            // A unary call waits for a running election here, because it may be refused only before it is proposed.
+            bool isCutOff = isUnary ? !await cluster.Search.WaitAsync() : fitness.Conditions.IsCutOff;
+            if (isCutOff && _refusals.TrySendElsewhere(call, requestHash))
+            {
+                return false;
+            }
         }
 
         if (call.IsOver)
@@ -73,66 +70,6 @@ internal sealed class CallAdmission(ClusterApi cluster, MemberFitness fitness, T
         return CheckOwnFault(call, kind);
     }
 
-    /// <summary>
-    /// Fails a call that asks for a leader. The Go client gives up on etcd's error, so it is first sent elsewhere,
-    /// except for a lease stream, which it takes elsewhere after any error.
-    /// </summary>
-    public void ReportNoLeader(RpcCall call)
-    {
-        bool movesOn = call.Method.Path == CallKinds.KeepAlive;
-        if (movesOn || !CallRefusals.IsOfGoClient(call) || !Refusals.TryRefuse(call, MemberRefusals.NoLeader))
-        {
-            _errors.Fail(call, EtcdError.NoLeader);
-        }
-    }
-
-    /// <summary>Ends an open call that this member can no longer serve, so that it is resumed elsewhere.</summary>
-    public void EndIfRefused(RpcCall call, ClientService service)
-    {
-        bool isStream = call.Method.Kind != RpcMethodKind.Unary;
-        bool isServed = service.Serves(CallKinds.Of(call.Method));
-        if (!service.IsOnlyCutOff)
-        {
-            if (!isServed)
-            {
-                // A lock or a campaign has written its key, so its error must not say that nothing happened.
-                call.Abort(RpcStatusCode.Unavailable, isStream ? service.Refusal! : EtcdError.Stopped.Message());
-            }
-        }
-        else if (clock.GetElapsedTime(call.StartTimestamp) >= WatchTurn)
-        {
-            if (isStream && !isServed && (!CallKinds.RequiresLeader(call) || CallRefusals.IsOfGoClient(call)))
-            {
-                call.Abort(RpcStatusCode.Unavailable, MemberRefusals.NoLeader);
-            }
-            else if (CallKinds.RequiresLeader(call))
-            {
-                _errors.Abort(call, EtcdError.NoLeader);
-            }
-        }
-    }
-
-    /// <summary>If it is the quorum that is lost, the Go client must not use up its attempts immediately.</summary>
-    private async ValueTask<bool> LastChanceAsync(RpcCall call)
-    {
-        if (call.Method.Kind == RpcMethodKind.Unary && CallRefusals.IsOfGoClient(call))
-        {
-            await Task.Delay(CallRefusals.Pause, clock);
-        }
-
-        return cluster.HasLeader;
-    }
-
-    /// <returns>True for a watch that has nowhere else to go. It gets the past events, as in etcd.</returns>
-    private bool RefuseWithoutLeader(RpcCall call, ClientCalls kind)
-    {
-        string reason = fitness.Service.Refusal ?? MemberRefusals.NoLeader;
-        if (call.Method.Path == CallKinds.Watch)
-        {
-            return !Refusals.TryRefuse(call, reason) && CheckOwnFault(call, kind);
-        }
-
-        Refusals.Refuse(call, reason);
-        return false;
-    }
+    private bool NeedsLeader(ClientCalls kind) =>
+        (kind & ClientCalls.WithoutLeader) == 0 && !(kind == ClientCalls.Logins && fitness.Service.LogsInLocally);
 }

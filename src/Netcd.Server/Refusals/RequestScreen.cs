@@ -21,6 +21,9 @@ internal sealed class RequestScreen(CallAdmission admission, KvApi kv)
         ("/etcdserverpb.KV/Compact", InternalRequestKind.Compaction),
     ];
 
+    /// <summary>Returns whether the calls of a method are admitted here, once their request has arrived.</summary>
+    public static bool Covers(RpcMethod method) => Array.Exists(Methods, each => each.Path == method.Path);
+
     /// <summary>Puts the check in front of the handlers, which must have been registered.</summary>
     public void Install(RpcServiceTable table)
     {
@@ -38,7 +41,9 @@ internal sealed class RequestScreen(CallAdmission admission, KvApi kv)
         InternalRequestKind entry,
         Func<RpcCall, ReadOnlySequence<byte>, ValueTask> handler)
     {
-        if (!await admission.AdmitAsync(call, CallKinds.Of(call.Method, request)))
+        var hash = default(HashCode);
+        hash.AddBytes(CallKinds.SpanOf(request));
+        if (!await admission.AdmitAsync(call, CallKinds.Of(call.Method, request), hash.ToHashCode()))
         {
             return;
         }
@@ -49,7 +54,7 @@ internal sealed class RequestScreen(CallAdmission admission, KvApi kv)
             await DiskWait.LeaveServingThread();
             if (kv.NeedsIntactMember(entry, CallKinds.SpanOf(request)))
             {
-                admission.Refusals.Refuse(call, MemberRefusals.Repairing);
+                CallRefusals.Refuse(call, MemberRefusals.Repairing);
                 return;
             }
         }

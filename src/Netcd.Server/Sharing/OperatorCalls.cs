@@ -69,7 +69,8 @@ internal sealed class OperatorCalls(ClusterApi cluster, LocalReports local, Peer
     private static MemberReport ReportOf(HttpStatusCode status, byte[] body) => status switch
     {
         HttpStatusCode.OK => MemberReport.Parser.ParseFrom(body),
-        HttpStatusCode.NotFound => new() { IsUnsupported = true, Problem = "it runs etcd or an older release of netcd" },
+        HttpStatusCode.NotFound =>
+            new() { IsUnsupported = true, Problem = "it runs etcd or an older release of netcd" },
         HttpStatusCode.ServiceUnavailable => new() { Problem = "it is starting" },
         _ => new()
         {

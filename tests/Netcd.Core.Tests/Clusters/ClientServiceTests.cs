@@ -8,7 +8,7 @@ using Netcd.Protocol.Rpc;
 
 namespace Netcd.Core.Tests.Clusters;
 
-/// <summary>A member refuses calls once it knows that it has no leader, but not during an election.</summary>
+/// <summary>A member tells a lasting lack of a leader from an election, and both from a fault of its own.</summary>
 public sealed class ClientServiceTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -18,14 +18,14 @@ public sealed class ClientServiceTests
     [InlineData(2, false)]
     [InlineData(3, false)]
     [InlineData(4, false)]
-    public void No_member_refuses_calls_during_an_election(int seed, bool isFast)
+    public void No_member_counts_as_cut_off_during_an_election(int seed, bool isFast)
     {
         TestCluster cluster = new TestCluster(seed, 3, o => o with { FastFailover = isFast }).Start();
         cluster.RunFor(Second);
         cluster.Leader!.Kill();
 
         Assert.False(cluster.Schedule.TryRun(
-            () => cluster.Running.Any(static member => member.Member!.Fitness.Service.Refusal is not null),
+            () => cluster.Running.Any(static member => member.Member!.Fitness.Conditions.IsCutOff),
             10 * Second));
         Assert.NotNull(cluster.Leader);
     }
@@ -33,7 +33,7 @@ public sealed class ClientServiceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_member_without_a_quorum_serves_what_etcd_does_until_it_has_a_leader(bool hasPreVote)
+    public void A_member_without_a_quorum_is_cut_off_but_has_no_fault_of_its_own(bool hasPreVote)
     {
         TestCluster cluster = new TestCluster(5, 3, o => o with { PreVote = hasPreVote }).Start();
         TestMember alone = cluster.Leader!;
@@ -41,13 +41,16 @@ public sealed class ClientServiceTests
         Array.ForEach(others, static member => member.Stop());
         cluster.Run(() => !alone.Member!.Members.HasLeader);
 
-        Assert.Null(alone.Member!.Fitness.Service.Refusal);
+        MemberFitness fitness = alone.Member!.Fitness;
+        Assert.False(fitness.Conditions.IsCutOff);
         Assert.False(cluster.Do(async () => await alone.Member.Members.Search.WaitAsync()));
-        Assert.Equal(new(ClientCalls.WithoutLeader, MemberRefusals.NoLeader), alone.Member.Fitness.Service);
+        Assert.True(fitness.Conditions.IsCutOff);
+        Assert.InRange(fitness.Conditions.WithoutLeader, 2 * Second, 4 * Second);
+        Assert.Equal(new(ClientCalls.All, null), fitness.Service);
 
         others[0].Start();
         cluster.Run(() => alone.Member.Members.HasLeader);
-        Assert.Equal(new(ClientCalls.All, null), alone.Member.Fitness.Service);
+        Assert.Equal((false, TimeSpan.Zero), (fitness.Conditions.IsCutOff, fitness.Conditions.WithoutLeader));
     }
 
     [Fact]
@@ -81,5 +84,5 @@ public sealed class ClientServiceTests
         Enum.GetValues<MemberStatus>().Select(StatusRules.Of),
         static rules => Assert.Equal(
             rules.IsReady || rules.Keys == KeyService.OnceReady,
-            ClientService.Of(rules, isCutOff: false, isStalled: false) is { Calls: ClientCalls.All, Refusal: null }));
+            ClientService.Of(rules, isStalled: false) is { Calls: ClientCalls.All, Refusal: null }));
 }

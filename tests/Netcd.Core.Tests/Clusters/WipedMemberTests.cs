@@ -108,7 +108,8 @@ public sealed class WipedMemberTests
             TestMember added = cluster.Add(name, Rejoining);
             added.Options = added.Options with { InitialCluster = members, IsNewCluster = false };
             cluster.RunFor(Elections);
-            cluster.Do(async () => await first.Member!.Members.ProposeAdditionAsync([added.Url], isLearner: false, out _));
+            cluster.Do(async () =>
+                await first.Member!.Members.ProposeAdditionAsync([added.Url], isLearner: false, out _));
             Serve(cluster, added);
         }
 

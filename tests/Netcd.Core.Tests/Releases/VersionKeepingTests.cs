@@ -71,7 +71,9 @@ public sealed class VersionKeepingTests
         cluster.Run(() => only.Member!.Storage.Current == EtcdRelease.V36.Line);
 
         cluster.Restart(only, only.Options with { Release = null, IgnoresV2Keys = false });
-        Assert.Equal(EtcdError.None, cluster.Do(async () => await only.Member!.Maintenance.DowngradeAsync(DowngradeAction.Enable, "3.5")));
+        Assert.Equal(
+            EtcdError.None,
+            cluster.Do(async () => await only.Member!.Maintenance.DowngradeAsync(DowngradeAction.Enable, "3.5")));
         cluster.Run(() => only.Member!.Storage.Current == EtcdRelease.V35.Line);
         cluster.Restart(only, only.Options with { ServesV2 = true });
         Assert.False(only.Member!.V2.Get("/1/k", recursive: false).Failed);

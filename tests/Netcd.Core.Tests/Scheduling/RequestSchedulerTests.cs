@@ -76,7 +76,8 @@ public sealed class RequestSchedulerTests
     public void Hashes_and_conversions_use_at_most_16_processors(int visible, int used)
     {
         var scheduler =
-            new RequestScheduler(new StepWorld { ProcessorCount = visible }, true, 1, () => 1, new(), TestTasks.Create());
+            new RequestScheduler(
+                new StepWorld { ProcessorCount = visible }, true, 1, () => 1, new(), TestTasks.Create());
 
         Assert.Equal(used, scheduler.Hashes.Capacity);
         Assert.Equal(used * Create().Conversions.Capacity, scheduler.Conversions.Capacity);
@@ -175,7 +176,7 @@ public sealed class RequestSchedulerTests
     public void Memory_plan_fits_into_the_heap_and_follows_its_limit()
     {
         var world = new StepWorld { AvailableMemory = Heap };
-        ResourcePool pool = new RequestScheduler(world, true, 1, () => 1, new MetricRegistry(), TestTasks.Create()).Uploads;
+        ResourcePool pool = new RequestScheduler(world, true, 1, () => 1, new(), TestTasks.Create()).Uploads;
         long before = pool.Capacity;
 
         world.AvailableMemory *= 4;

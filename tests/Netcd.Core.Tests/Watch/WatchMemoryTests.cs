@@ -11,7 +11,8 @@ public sealed class WatchMemoryTests : IDisposable
     private const int Revisions = 40;
     private const int HistoryLimit = 200_000;
 
-    private readonly WatchFixture _watches = new(WatchFixture.Options with { MaxRevisionsPerScan = 2 }, memory: 16 * HistoryLimit);
+    private readonly WatchFixture _watches =
+        new(WatchFixture.Options with { MaxRevisionsPerScan = 2 }, memory: 16 * HistoryLimit);
 
     public WatchMemoryTests()
     {

@@ -36,5 +36,8 @@ internal sealed class OperationLog
     /// <param name="Started">When it began.</param>
     /// <param name="Succeeded">Whether it succeeded.</param>
     /// <param name="Detail">The hexadecimal ID of the member that responded, or the error.</param>
-    internal sealed record Operation(string Name, DateTimeOffset Started, bool Succeeded, string Detail);
+    internal sealed record Operation(string Name, DateTimeOffset Started, bool Succeeded, string Detail)
+    {
+        public DateTimeOffset Ended { get; } = DateTimeOffset.UtcNow;
+    }
 }

@@ -3,7 +3,7 @@ using Netcd.TestSupport;
 
 namespace Netcd.Interop.Tests.Failover;
 
-/// <summary>A member that sends clients elsewhere still serves an operator who uses upstream's etcdctl.</summary>
+/// <summary>What an operator can still do at a member that has no leader, or that has a fault of its own.</summary>
 public sealed class OperatorAtSickMemberTests
 {
     private const string Patient = "--command-timeout=1m";
@@ -28,13 +28,8 @@ public sealed class OperatorAtSickMemberTests
                 await http.GetAsync("/v2/keys/k?wait=true", HttpCompletionOption.ResponseHeadersRead);
             await other.Process.KillAsync();
 
-            await Assert.ThrowsAsync<HttpRequestException>(() => Soon.Async(v2Watch.Content.ReadAsStringAsync()));
-
-            // HttpClient would repeat a request without a body on a new connection.
-            using var form = new FormUrlEncodedContent([new("value", "lost")]);
-            using HttpResponseMessage first = await http.PutAsync("/v2/keys/k", form);
-            Assert.Contains("\"errorCode\":300", await first.Content.ReadAsStringAsync());
-            await Assert.ThrowsAsync<HttpRequestException>(() => http.PutAsync("/v2/keys/k", form));
+            using HttpResponseMessage timedOut = await http.PutAsync("/v2/keys/other?value=lost", null);
+            Assert.Contains("\"errorCode\":300", await timedOut.Content.ReadAsStringAsync());
             Assert.Contains("before", await http.GetStringAsync("/v2/keys/k"));
             Assert.Equal("k\nbefore\n", ctl.Run("get", "k", "--consistency=s", Patient).StdoutText);
             Assert.Contains("no leader", ctl.Run("endpoint", "status", Patient).StdoutText);
@@ -51,13 +46,15 @@ public sealed class OperatorAtSickMemberTests
             await other.RestartAsync();
             await write;
             Assert.Equal(2, (await client.Kv.GetAsync("k")).Kvs[0].Version);
+            (await http.PutAsync("/v2/keys/k?value=after", null)).EnsureSuccessStatusCode();
+            Assert.Contains("after", await Soon.Async(v2Watch.Content.ReadAsStringAsync()));
         });
     }
 
     [ExtendedTheory]
     [InlineData("directory was deleted")]
     [InlineData("different keys")]
-    public async Task A_login_goes_to_another_member_unless_the_sick_one_is_the_only_endpoint(string fault)
+    public async Task A_member_with_a_fault_looks_dead_to_all_but_our_own_tools(string fault)
     {
         await using SickCluster cluster = await SickCluster.StartAsync();
         await cluster.Processes.RunAsync(async () =>
@@ -67,14 +64,18 @@ public sealed class OperatorAtSickMemberTests
                 : Task.Run(cluster.DeleteDirectory));
             await cluster.ShowsAsync("/readyz", fault);
             string[] login = [$"--user=root:{SickCluster.Password}", "--dial-timeout=1m", Patient];
-            var alone = new Ctl(RealEtcd.V35.Etcdctl, cluster.Victim.Process.Endpoint);
+            var alone = new Ctl(NetcdServer.Tools.Etcdctl, cluster.Victim.Process.Endpoint);
             var all = new Ctl(RealEtcd.V35.Etcdctl, string.Join(',', cluster.Urls));
             using var folder = new TempFolder();
 
             Assert.Equal(0, alone.Run(["snapshot", "save", folder["db"], .. login]).ExitCode);
+            Assert.Equal(0, alone.Run(["endpoint", "status", .. login]).ExitCode);
             Assert.Contains(fault, alone.Run(["get", "marked", .. login]).StderrText);
-            var older = new Ctl(RealEtcd.V34.Etcdctl, cluster.Victim.Process.Endpoint);
-            Assert.Equal(0, older.Run(["snapshot", "save", folder["older.db"], .. login]).ExitCode);
+            var upstream = new Ctl(RealEtcd.V35.Etcdctl, cluster.Victim.Process.Endpoint);
+            Assert.NotEqual(0, upstream.Run("endpoint", "status", "--command-timeout=1s").ExitCode);
+            using var http = new HttpClient { BaseAddress = new Uri(cluster.Victim.Process.ClientUrl) };
+            using var put = new StringContent("""{"key":"aw=="}""");
+            await Assert.ThrowsAsync<HttpRequestException>(() => http.PostAsync("/v3/kv/put", put));
             for (int i = 0; i < 6; i++)
             {
                 Assert.Equal(0, all.Run(["put", "k", "v", .. login]).ExitCode);

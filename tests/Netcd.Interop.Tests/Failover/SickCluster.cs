@@ -3,7 +3,7 @@ using Netcd.Client;
 
 namespace Netcd.Interop.Tests.Failover;
 
-/// <summary>Three members with a root password, and the ways to make the first of them sick.</summary>
+/// <summary>A cluster, and the ways to make its first member sick or to leave it without a leader.</summary>
 internal sealed class SickCluster : IAsyncDisposable
 {
     public const string Password = "secret";
@@ -25,20 +25,29 @@ internal sealed class SickCluster : IAsyncDisposable
 
     private string Database => Victim.Process.DataDirectory + "/member/snap/db";
 
-    public static async Task<SickCluster> StartAsync(bool victimLeads = false, params string[] flags)
+    /// <summary>Starts three members of netcd with a root password.</summary>
+    public static async Task<SickCluster> StartAsync()
+    {
+        SickCluster cluster = await StartAsync(NetcdServer.Tools, members: 3, victimLeads: false);
+        await using EtcdClient client = ClientOf(cluster.Victim, password: "");
+        await client.Auth.AddUserAsync("root", Password);
+        await client.Auth.GrantRoleAsync("root", "root");
+        await client.Auth.EnableAsync();
+        return cluster;
+    }
+
+    /// <summary>Starts a cluster without authentication.</summary>
+    public static async Task<SickCluster> StartAsync(Toolset kind, int members, bool victimLeads)
     {
         ProcessCluster processes = await ProcessCluster.StartAsync(new ClusterOptions
         {
-            Kinds = [NetcdServer.Tools, NetcdServer.Tools, NetcdServer.Tools],
+            Kinds = [.. Enumerable.Repeat(kind, members)],
             HasRelays = true,
-            Arguments = _ => ["--bcrypt-cost=4", .. flags],
+            Arguments = static _ => ["--bcrypt-cost=4"],
         });
         await processes.MoveLeaderAsync(processes.Members[victimLeads ? 0 : 1]);
         await using EtcdClient client = ClientOf(processes.Members[0], password: "");
         await client.Kv.PutAsync("marked", Marker);
-        await client.Auth.AddUserAsync("root", Password);
-        await client.Auth.GrantRoleAsync("root", "root");
-        await client.Auth.EnableAsync();
         return new(processes);
     }
 
@@ -65,10 +74,23 @@ internal sealed class SickCluster : IAsyncDisposable
             }
         });
 
-    public Task CutOffAsync()
+    /// <summary>Cuts the first members off from all their peers for a while. Their clients still reach them.</summary>
+    public async Task CutOffAsync(int members, int seconds)
     {
-        Processes.Network.Isolate(Victim.Name);
-        return Task.CompletedTask;
+        Processes.Members.Take(members).ToList().ForEach(member => Processes.Network.Isolate(member.Name));
+        await Task.Delay(TimeSpan.FromSeconds(seconds));
+        Processes.Network.Heal();
+    }
+
+    /// <summary>Restarts the members one after another, the victim last.</summary>
+    public async Task RestartEachAsync()
+    {
+        foreach (ClusterMember member in Processes.Members.Reverse())
+        {
+            await member.Process.TerminateAsync();
+            await member.RestartAsync();
+            await Processes.HealthyAsync();
+        }
     }
 
     /// <summary>Stops the victim, changes its files and starts it, without waiting for it to become ready.</summary>

@@ -1,79 +1,19 @@
 using System.Text.RegularExpressions;
 using Netcd.Client;
-using Netcd.Core.Host;
 using Netcd.Interop.Tests.Clients;
 using Netcd.TestSupport;
 
 namespace Netcd.Interop.Tests.Failover;
 
-/// <summary>
-/// Puts one member of three into each status and condition, while etcd's Go client and a client like Patroni's use all
-/// three. CI runs three rows, and <c>scripts/soak.sh failover</c> runs them all. A frozen member and a learner have no
-/// row, and neither has an alarm, which affects every member.
-/// </summary>
+/// <summary>etcd's Go client uses three members with authentication, of which one cannot serve.</summary>
 public sealed class SickMemberTests
 {
     private const int Successes = 30;
+    private const string Login = $"-password={SickCluster.Password}";
 
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
-    private static readonly string[] QuickRows = ["CutOff", "Divergent", "Repairing"];
+    private static readonly string[] Operations = ["go/put", "go/read", "go/renewal", "go/watch"];
 
-    private static readonly Dictionary<string, Row> Table = new()
-    {
-        ["Unconfirmed"] = new(static c => c.RestartAloneAsync(c.DeleteDirectory), "failed"),
-        ["TakingOver"] = new(
-            static c => c.RestartAloneAsync(static () => { }, $"--take-over-from={c.Processes.Members[1].Id:x},1234"),
-            "is taking over"),
-        ["Starting"] = new(static c => c.RestartAloneAsync(static () => { }), "no leader"),
-        ["Repairing"] = new(static c => c.RestartAloneAsync(c.DestroyDatabase), "is repairing"),
-        ["Serving"] = new(static _ => Task.CompletedTask, "ok"),
-        ["Divergent"] = new(static c => c.RestartAsync(() => c.FalsifyValue(staysOut: true)), "different keys"),
-        ["DataLost"] = new(static c => c.RestartAsync(c.DeleteDirectory), Readiness: null),
-        ["DirectoryLost"] = new(static c => Task.Run(c.DeleteDirectory), "directory was deleted"),
-        ["Removed"] = new(RemoveAsync, Readiness: null),
-        ["Stopping"] = new(static c => c.Victim.Process.TerminateAsync(), Readiness: null),
-        ["CutOff"] = new(static c => c.CutOffAsync(), "no leader"),
-        ["CutOffLeader"] = new(static c => c.CutOffAsync(), "no leader") { VictimLeads = true },
-        ["StalledDisk"] = new(static c => c.HangDiskAsync(), "[-]disk failed"),
-        ["StalledDiskThatRefuses"] = new(StallAndChangeMembersAsync, "disk has stalled"),
-        ["DamagedPage"] = new(
-            static c => c.RestartAsync(c.DamageValue, "--scrub-interval=200ms"), "ok", "replaced the damaged database"),
-        ["DivergentThatRepairs"] = new(
-            static c => c.RestartAsync(() => c.FalsifyValue(staysOut: false)), "ok", "copy of the majority's"),
-    };
-
-    public static TheoryData<string> Rows =>
-        [.. Environment.GetEnvironmentVariable("NETCD_MEMBER_FAULTS") == "all" ? [.. Table.Keys] : QuickRows];
-
-    [Fact]
-    public void Every_status_has_a_row() => Assert.Empty(
-        Enum.GetNames(typeof(EtcdMember).Assembly.GetType("Netcd.Core.Runtime.Lifecycle.MemberStatus")!).Except(Table.Keys));
-
-    [ExtendedTheory]
-    [MemberData(nameof(Rows))]
-    public async Task No_call_fails_from_ten_seconds_after_the_fault(string name)
-    {
-        Row row = Table[name];
-        string[] operations = [.. GoClient.Operations, .. PatroniClient.Operations];
-        await using SickCluster cluster = await SickCluster.StartAsync(row.VictimLeads);
-        await cluster.Processes.RunAsync(async () =>
-        {
-            var log = new OperationLog();
-            await using var go = new GoClient(cluster.Urls, SickCluster.Password, log);
-            await using var patroni = new PatroniClient(cluster.Urls, SickCluster.Password, log);
-            await log.StartedAsync(operations);
-
-            await row.CauseAsync(cluster);
-
-            await log.ExpectSuccessAsync(DateTimeOffset.UtcNow + Grace, Successes, operations);
-            await Soon.Async(cluster.Victim.Process.Log.LineAsync(row.LogLine));
-            await (row.Readiness is { } text
-                ? cluster.ShowsAsync("/readyz", text)
-                : Soon.TrueAsync(() => !cluster.Victim.IsRunning));
-        });
-    }
-
-    /// <summary>Each login of the Go client of 3.4 opens new connections, and uses the first that is ready.</summary>
     [ExtendedTheory]
     [InlineData("CutOff")]
     [InlineData("DirectoryLost")]
@@ -83,12 +23,11 @@ public sealed class SickMemberTests
         await using SickCluster cluster = await SickCluster.StartAsync();
         await cluster.Processes.RunAsync(async () =>
         {
-            await Table[name].CauseAsync(cluster);
-            await cluster.ShowsAsync("/readyz", Table[name].Readiness!);
+            await MakeSickAsync(cluster, name);
 
             var log = new OperationLog();
-            await using var go = new GoClient(cluster.Urls, SickCluster.Password, log, $"-logins={Logins}");
-            await log.ExpectSuccessAsync(DateTimeOffset.MinValue, Logins, "login");
+            await using var go = ClientProgram.Go(log, cluster.Urls, Login, $"-logins={Logins}");
+            await log.ExpectSuccessAsync(DateTimeOffset.MinValue, Logins, "go/login");
         });
     }
 
@@ -102,12 +41,11 @@ public sealed class SickMemberTests
         await using SickCluster cluster = await SickCluster.StartAsync();
         await cluster.Processes.RunAsync(async () =>
         {
-            await Table[name].CauseAsync(cluster);
-            await cluster.ShowsAsync("/readyz", Table[name].Readiness!);
+            await MakeSickAsync(cluster, name);
 
             var log = new OperationLog();
-            await using var go = new GoClient(cluster.Urls, SickCluster.Password, log, $"-renewals={Renewals}");
-            await log.ExpectSuccessAsync(DateTimeOffset.MinValue, Renewals, "renewal");
+            await using var go = ClientProgram.Go(log, cluster.Urls, Login, $"-renewals={Renewals}");
+            await log.ExpectSuccessAsync(DateTimeOffset.MinValue, Renewals, "go/renewal");
         });
     }
 
@@ -119,7 +57,7 @@ public sealed class SickMemberTests
         await cluster.Processes.RunAsync(async () =>
         {
             var log = new OperationLog();
-            await using var go = new GoClient(cluster.Urls, SickCluster.Password, log, $"-puts={Puts}");
+            await using var go = ClientProgram.Go(log, cluster.Urls, Login, $"-puts={Puts}");
             for (int round = 0; round < 4; round++)
             {
                 // The workers wait at the isolated member, so the count grows only if it sends their puts elsewhere.
@@ -157,43 +95,33 @@ public sealed class SickMemberTests
         await cluster.Processes.RunAsync(async () =>
         {
             var log = new OperationLog();
-            await using var go = new GoClient([balancer.Endpoint], SickCluster.Password, log);
-            await log.StartedAsync(GoClient.Operations);
+            await using var go = ClientProgram.Go(log, [balancer.Endpoint], Login);
+            await log.StartedAsync(Operations);
             ClusterMember first = InUse();
             cluster.Processes.Network.Isolate(first.Name);
-            await log.ExpectSuccessAsync(DateTimeOffset.UtcNow + Grace, Successes, GoClient.Operations);
+            await log.ExpectSuccessAsync(DateTimeOffset.UtcNow + Grace, Successes, Operations);
 
             // A frozen member sends nothing, so only HAProxy can close its connections.
             cluster.Processes.Network.Heal();
             InUse().Process.Pause();
-            await log.ExpectSuccessAsync(DateTimeOffset.UtcNow + Grace, Successes, "put", "read", "watch");
+            await log.ExpectSuccessAsync(DateTimeOffset.UtcNow + Grace, Successes, "go/put", "go/read", "go/watch");
 
             ClusterMember InUse() => cluster.Processes.Members.Single(member =>
-                $"{member.Id:x}" == log.All.Last(static c => c is { Name: "put", Succeeded: true }).Detail);
+                $"{member.Id:x}" == log.All.Last(static c => c is { Name: "go/put", Succeeded: true }).Detail);
         });
     }
 
-    private static async Task RemoveAsync(SickCluster cluster)
+    private static async Task MakeSickAsync(SickCluster cluster, string fault)
     {
-        await using EtcdClient client = SickCluster.ClientOf(cluster.Processes.Members[1]);
-        await Poll.UntilAsync("the removal", ProcessCluster.Patience, async () =>
-            await client.Cluster.RemoveAsync(cluster.Victim.Id) is not null);
-    }
+        if (fault == "CutOff")
+        {
+            cluster.Processes.Network.Isolate(cluster.Victim.Name);
+        }
+        else
+        {
+            cluster.DeleteDirectory();
+        }
 
-    /// <summary>A member cannot apply a change of the membership that its disk has not stored.</summary>
-    private static async Task StallAndChangeMembersAsync(SickCluster cluster)
-    {
-        await cluster.HangDiskAsync();
-        await using EtcdClient client = SickCluster.ClientOf(cluster.Processes.Members[1]);
-        var member = (await client.Cluster.ListAsync()).Members[0];
-        await client.Cluster.UpdateAsync(member.ID, [.. member.PeerURLs]);
-    }
-
-    /// <param name="CauseAsync">Causes the fault.</param>
-    /// <param name="Readiness">A text that <c>/readyz</c> shows in the end, or null if the process exits.</param>
-    /// <param name="LogLine">A text in the member's log, which proves a fault that has passed.</param>
-    private sealed record Row(Func<SickCluster, Task> CauseAsync, string? Readiness, string LogLine = "")
-    {
-        public bool VictimLeads { get; init; }
+        await cluster.ShowsAsync("/readyz", fault == "CutOff" ? "no leader" : "directory was deleted");
     }
 }

@@ -50,6 +50,25 @@ public sealed class GatewayTests
     }
 
     [ExtendedFact]
+    public async Task An_oversized_watch_request_is_refused()
+    {
+        await using EtcdProcess netcd = await EtcdProcess.StartAsync(NetcdServer.Path);
+        using var patience = new CancellationTokenSource(Patience);
+        using var http = new HttpClient { DefaultRequestHeaders = { ExpectContinue = true } };
+        using var socket = new ClientWebSocket();
+        await socket.ConnectAsync(new Uri($"ws://{netcd.Endpoint}/v3/watch"), patience.Token);
+
+        using HttpResponseMessage response =
+            await http.PostAsync(netcd.ClientUrl + "/v3/watch", new StringContent(Request(20 << 20)), patience.Token);
+        await SendAsync(socket, Request(2 << 20), patience.Token);
+
+        Assert.Equal(429, (int)response.StatusCode);
+        Assert.Contains("too large", await ReceiveAsync(socket, patience.Token));
+
+        static string Request(int bytes) => $"{{\"create_request\":{{\"key\":\"{new string('A', bytes)}\"}}}}";
+    }
+
+    [ExtendedFact]
     public async Task A_websocket_carries_requests_and_answers_as_messages()
     {
         await using EtcdProcess netcd = await EtcdProcess.StartAsync(NetcdServer.Path);

@@ -76,7 +76,8 @@ public sealed class WideHistoryTests
     [InlineData(EtcdError.FutureRevision, 3, null)]
     [InlineData(EtcdError.FutureRevision, 2, "linearizable")]
     [InlineData(EtcdError.Compacted, 1, "compaction")]
-    internal void An_error_about_a_revision_inside_a_transaction_must_be_true(EtcdError error, long read, string? broken)
+    internal void An_error_about_a_revision_inside_a_transaction_must_be_true(
+        EtcdError error, long read, string? broken)
     {
         PutFirstValue();
         _history.Failed(OperationKind.Txn, new TxnRequest { Success = { ReadAt(read) } }, error, 20, 30);

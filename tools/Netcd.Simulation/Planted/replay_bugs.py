@@ -18,7 +18,13 @@ BUGS: list[Bug] = [
         "entry-skipped",
         "every 100th entry has no effect",
         "replay",
-        [("Netcd.Core/Replication/Apply/EntryApplier.cs", "isEffective: true", "isEffective: !$BUG || entry.Index % 100 != 0")],
+        [
+            (
+                "Netcd.Core/Replication/Apply/EntryApplier.cs",
+                "isEffective: true",
+                "isEffective: !$BUG || entry.Index % 100 != 0",
+            )
+        ],
     ),
 ]
 

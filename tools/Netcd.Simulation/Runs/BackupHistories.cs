@@ -103,7 +103,8 @@ internal sealed class BackupHistories
             AddRecorder();
             Write(_members);
             SimMachine old = _members[0];
-            Call([_members[1]], member => Api.OperateAsync(member, new MemberRemoveRequest { ID = old.MemberId!.Value }));
+            var removal = new MemberRemoveRequest { ID = old.MemberId!.Value };
+            Call([_members[1]], member => Api.OperateAsync(member, removal));
             Retire(old);
             Write(_members);
         }

@@ -19,7 +19,8 @@ internal sealed class StressWorld(bool hasOwnThreads) : PlainWorld, IDisposable
 
     public override void FillSecret(Span<byte> buffer) => Random.NextBytes(buffer);
 
-    public override ILoop CreateLoop(string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) =>
+    public override ILoop CreateLoop(
+        string name, Action turn, Action<Exception> onFault, LoopWaits waits = LoopWaits.Never) =>
         waits == LoopWaits.Long && _threads is not null
             ? new ThreadLoop(name, turn, onFault)
             : new PoolLoop(name, turn, onFault, blocks: waits != LoopWaits.Never, _threads);

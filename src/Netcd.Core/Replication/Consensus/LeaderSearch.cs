@@ -17,10 +17,15 @@ internal sealed class LeaderSearch(RaftLoopOptions options, TimeProvider clock)
 
     private volatile TaskCompletionSource _found = NewSignal();
     private long _beganAt = Never;
+    private long _contactAt = Never;
     private ulong _term;
 
     /// <summary>Whether the member has been without a leader and without an election for too long.</summary>
     public bool HasFailed => Volatile.Read(ref _beganAt) is not Never and var at && clock.GetElapsedTime(at) >= Limit;
+
+    /// <summary>The time since the last contact with a leader, or zero if the member is not searching.</summary>
+    public TimeSpan WithoutLeader =>
+        Volatile.Read(ref _contactAt) is not Never and var at ? clock.GetElapsedTime(at) : TimeSpan.Zero;
 
     // Raft's timers start an election within this time, also after a split vote.
     private TimeSpan Limit => 2 * options.ElectionTimeout;
@@ -28,9 +33,17 @@ internal sealed class LeaderSearch(RaftLoopOptions options, TimeProvider clock)
     /// <summary>Takes the state after a turn, once other threads can see it.</summary>
     /// <param name="view">The leader and the term.</param>
     /// <param name="needsOthers">False for a sole voter and for a member that may not take part in Raft.</param>
-    public void OnTurn(RaftView view, bool needsOthers)
+    /// <param name="silence">The time since the last message from a leader.</param>
+    public void OnTurn(RaftView view, bool needsOthers, TimeSpan silence)
     {
         bool isSearching = view.Leader == RaftId.None && needsOthers;
+        if (isSearching && _beganAt == Never)
+        {
+            // A leader gets no such messages, and steps down after about an election timeout without a quorum.
+            double seconds = Math.Min(silence.TotalSeconds, options.ElectionTimeout.TotalSeconds);
+            Volatile.Write(ref _contactAt, clock.GetTimestamp() - (long)(seconds * clock.TimestampFrequency));
+        }
+
         if (isSearching && (_beganAt == Never || (options.PreVote && view.Term != _term)))
         {
             Volatile.Write(ref _beganAt, clock.GetTimestamp());
@@ -39,6 +52,7 @@ internal sealed class LeaderSearch(RaftLoopOptions options, TimeProvider clock)
         {
             TaskCompletionSource found = _found;
             Volatile.Write(ref _beganAt, Never);
+            Volatile.Write(ref _contactAt, Never);
             _found = NewSignal();
             found.SetResult();
         }

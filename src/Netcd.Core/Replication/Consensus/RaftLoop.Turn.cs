@@ -232,6 +232,7 @@ internal sealed partial class RaftLoop
             _loop.Wake();
         }
 
-        Search.OnTurn(View, needsOthers: View.Leader == RaftId.None && !IsHeld && Membership.HasOtherVoters);
+        bool needsOthers = View.Leader == RaftId.None && !IsHeld && Membership.HasOtherVoters;
+        Search.OnTurn(View, needsOthers, silence: _clock.Now - _election.Detector.HeardAt);
     }
 }

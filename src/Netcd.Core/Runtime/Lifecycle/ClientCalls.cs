@@ -26,7 +26,7 @@ internal enum ClientCalls
     /// <summary>Everything else: writes, linearizable reads, watches, leases, locks and users.</summary>
     Keys = 64,
 
-    /// <summary>What etcd serves while its cluster has no quorum.</summary>
+    /// <summary>The calls that need no leader.</summary>
     WithoutLeader = Rescue | LocalReads | LocalMaintenance | Health,
 
     All = WithoutLeader | Management | Logins | Keys,

@@ -15,6 +15,9 @@ internal interface IMemberConditions
     /// <summary>Whether the member has been without a leader for longer than an election takes.</summary>
     bool IsCutOff { get; }
 
+    /// <summary>The time since a member without a leader last heard from one, and zero for any other member.</summary>
+    TimeSpan WithoutLeader { get; }
+
     /// <summary>Whether the member is a learner.</summary>
     bool IsLearner { get; }
 

@@ -15,7 +15,7 @@ internal sealed class MemberFitness(ulong memberId, MemberState state, IMemberCo
     public IMemberConditions Conditions => conditions;
 
     /// <summary>What the member does for its clients at present.</summary>
-    public ClientService Service => ClientService.Of(Rules, conditions.IsCutOff, conditions.IsHeldUpByDisk);
+    public ClientService Service => ClientService.Of(Rules, conditions.IsHeldUpByDisk);
 
     /// <summary>The state of the database. A member that votes but must not lead reports it as divergent.</summary>
     public DatabaseState Database =>

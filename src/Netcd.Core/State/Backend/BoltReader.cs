@@ -9,7 +9,8 @@ internal sealed class BoltReader(ReadTransaction transaction) : IBackendReader
 {
     /// <inheritdoc/>
     public byte[]? Get(BucketId bucket, ReadOnlySpan<byte> key) =>
-        transaction.TryGetBucket(BucketNames.Of(bucket), out ReadBucket found) && found.TryGet(key, out ReadOnlySpan<byte> value) ? value.ToArray() : null;
+        transaction.TryGetBucket(BucketNames.Of(bucket), out ReadBucket found)
+        && found.TryGet(key, out ReadOnlySpan<byte> value) ? value.ToArray() : null;
 
     /// <inheritdoc/>
     public void ForEach(BucketId bucket, BackendVisitor visit)

@@ -135,6 +135,18 @@ internal sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposa
         _loop.Wake();
     }
 
+    /// <summary>Queues a progress notification for every stream whose watchers are synced.</summary>
+    public void ReportProgress()
+    {
+        WatchStream[] streams;
+        lock (_table.Lock)
+        {
+            streams = [.. _table.Streams];
+        }
+
+        Array.ForEach(streams, _progress.Answer);
+    }
+
     /// <summary>Stops the watch loop and closes every stream.</summary>
     public void Dispose()
     {

@@ -9,4 +9,5 @@ internal enum Setting : ushort
     InitialWindowSize = 4,
     MaxFrameSize = 5,
     MaxHeaderListSize = 6,
+    NetcdClient = Wire.ClientMark.Setting,
 }

@@ -47,8 +47,7 @@ internal sealed class ClientEndpoints
             TimeProvider.System);
         Classic = classic is null
             ? null
-            : new ClassicGuard(
-                audit is null ? classic : new ClassicAudit(classic, audit), member.Members, member.Fitness);
+            : new ClassicGuard(audit is null ? classic : new ClassicAudit(classic, audit), member.Fitness);
         var endpoints = new AccessControl(
             options.Http,
             new PathRouter(

@@ -1,4 +1,5 @@
 using Netcd.Core.Host;
+using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Health;
@@ -159,15 +160,29 @@ internal sealed class ServerApi : IAsyncDisposable
         new RequestScreen(guard.Admission, member.Kv).Install(listeners.Services);
         guard.Checked += service =>
         {
-            if (service.ClosesConnections != listeners.Clients.RefusesGrpc)
+            GrpcAccess access = service.Refusal is null ? GrpcAccess.All
+                : service.ClosesConnections ? GrpcAccess.None
+                : GrpcAccess.NetcdOnly;
+            if (access != listeners.Clients.Access)
             {
-                listeners.Clients.RefuseHttp2(service.ClosesConnections);
+                listeners.Clients.LimitGrpc(access);
             }
 
-            listeners.ClientHttp.Refuse(service.Refusal);
+            listeners.ClientHttp.Refuse(service.Refusal is not null);
             classic?.Apply(service);
         };
-        member.State.Changed += _ => guard.Check();
+        member.State.Changed += rules =>
+        {
+            // A client resumes a watch at the last revision that it has heard of, which for a quiet key has long been
+            // compacted. A member whose keys are still right therefore reports its revision before the watch ends.
+            bool hasRightKeys = rules.Keys == KeyService.SerializableReads;
+            if (hasRightKeys)
+            {
+                member.Watches.ReportProgress();
+            }
+
+            guard.Check(endsCalls: !hasRightKeys);
+        };
         member.Raft.Disk.RefusingChanged += _ => guard.Check();
         guard.Check();
     }

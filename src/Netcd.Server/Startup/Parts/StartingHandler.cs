@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using Netcd.Protocol.Errors;
-using Netcd.Rpc;
 using Netcd.Rpc.Http;
 using Netcd.Server.Gateway;
 using Netcd.Server.Http;
@@ -18,7 +17,7 @@ internal sealed class StartingHandler(IHttpHandler early, IEnumerable<string> pa
 {
     private readonly FrozenSet<string> _paths = paths.ToFrozenSet(StringComparer.Ordinal);
     private readonly Lock _gate = new();
-    private volatile State _state = new(null, null, null, IsClosed: false);
+    private volatile State _state = new(null, null, Refuses: false, IsClosed: false);
 
     /// <summary>Passes all waiting and future requests to the handler.</summary>
     public void Open(IHttpHandler all) => Change(state => state with { All = all });
@@ -26,8 +25,8 @@ internal sealed class StartingHandler(IHttpHandler early, IEnumerable<string> pa
     /// <summary>Serves one path and everything below it, while other requests keep waiting.</summary>
     public void Open(string path, IHttpHandler handler) => Change(state => state with { Part = (path, handler) });
 
-    /// <summary>Refuses requests for keys instead of letting them wait, or with null lets them wait again.</summary>
-    public void Refuse(string? reason) => Change(state => state with { Refusal = reason });
+    /// <summary>Sets whether requests for keys lose their connection instead of waiting.</summary>
+    public void Refuse(bool refuses) => Change(state => state with { Refuses = refuses });
 
     /// <summary>Fails all requests that would wait, because the port will not be opened.</summary>
     public void Close() => Change(static state => state with { IsClosed = true });
@@ -52,20 +51,18 @@ internal sealed class StartingHandler(IHttpHandler early, IEnumerable<string> pa
             return part.HandleAsync(exchange).AsTask();
         }
 
-        if (!isOver && state.Refusal is null)
+        if (!isOver && !state.Refuses)
         {
             return null;
         }
 
-        if (ClassicGuard.IsOfKeys(exchange.Path))
+        if (ClassicGuard.IsOfKeys(exchange.Path) || JsonGateway.IsCall(exchange.Path))
         {
             exchange.Abort();
             return Task.CompletedTask;
         }
 
-        var status = new RpcStatus(RpcStatusCode.Unavailable, state.Refusal ?? EtcdError.Stopped.Message());
-        return JsonGateway.TryRefuse(exchange, status)
-            ?? (isOver ? PlainResponses.Error(exchange, 503, status.Message).AsTask() : null);
+        return isOver ? PlainResponses.Error(exchange, 503, EtcdError.Stopped.Message()).AsTask() : null;
     }
 
     private void Change(Func<State, State> change)
@@ -93,7 +90,7 @@ internal sealed class StartingHandler(IHttpHandler early, IEnumerable<string> pa
     }
 
     private sealed record State(
-        IHttpHandler? All, (string Path, IHttpHandler Handler)? Part, string? Refusal, bool IsClosed)
+        IHttpHandler? All, (string Path, IHttpHandler Handler)? Part, bool Refuses, bool IsClosed)
     {
         public TaskCompletionSource Replaced { get; init; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -15,49 +15,48 @@ import (
 	"sync/atomic"
 	"time"
 
-	"go.etcd.io/etcd/clientv3"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/concurrency"
+	"go.uber.org/zap"
 )
 
 const (
-	timeout  = 5 * time.Second
-	pause    = 50 * time.Millisecond
-	leaseTTL = 10
-	workers  = 8
+	timeout     = 5 * time.Second
+	longTimeout = time.Minute
+	pause       = 100 * time.Millisecond
+	sessionTTL  = 15
+	leaseTTL    = 120
+	workers     = 8
 )
+
+type operation func(context.Context) (uint64, error)
 
 func main() {
 	endpoints := flag.String("endpoints", "", "the members, separated by commas")
-	password := flag.String("password", "", "the password of root")
+	password := flag.String("password", "", "the password of root, if authentication is enabled")
+	lock := flag.String("lock", "", "the name of a lock to wait for")
 	puts := flag.Int64("puts", 0, "the number of keys to put (0 runs all operations until the program is killed)")
-	logins := flag.Int("logins", 0, "the number of new clients that each log in and open a watch")
+	logins := flag.Int("logins", 0, "the number of new clients that each log in and read a key")
 	renewals := flag.Int64("renewals", 0, "the number of renewals, each of which opens a lease stream")
 	flag.Parse()
-	config := clientv3.Config{
-		Endpoints:   strings.Split(*endpoints, ","),
-		DialTimeout: time.Minute,
-		Username:    "root",
-		Password:    *password,
+	config := clientv3.Config{Endpoints: strings.Split(*endpoints, ","), DialTimeout: longTimeout, Logger: zap.NewNop()}
+	if *password != "" {
+		config.Username, config.Password = "root", *password
 	}
 	if *logins > 0 {
 		for i := 0; i < *logins; i++ {
-			attempt("login", func(ctx context.Context) (uint64, error) { return logIn(ctx, config) })
+			attempt("login", timeout, func(ctx context.Context) (uint64, error) { return logIn(ctx, config) })
 		}
 		return
 	}
-	client, err := clientv3.New(config)
-	if err != nil {
-		log.Fatal(err)
-	}
+	client := must(clientv3.New(config))
 	if *puts > 0 {
 		inParallel("put", *puts, func(ctx context.Context, n int64) (uint64, error) {
 			return put(ctx, client, fmt.Sprint("keys/", n))
 		})
 		return
 	}
-	lease, err := client.Grant(context.Background(), leaseTTL)
-	if err != nil {
-		log.Fatal(err)
-	}
+	lease := must(client.Grant(context.Background(), leaseTTL))
 	renew := func(ctx context.Context) (uint64, error) {
 		_, err := client.KeepAliveOnce(ctx, lease.ID)
 		return 0, err
@@ -66,45 +65,64 @@ func main() {
 		inParallel("renewal", *renewals, func(ctx context.Context, _ int64) (uint64, error) { return renew(ctx) })
 		return
 	}
-	go repeat("put", func(ctx context.Context) (uint64, error) { return put(ctx, client, "counter") })
-	go repeat("read", func(ctx context.Context) (uint64, error) {
-		response, err := client.Get(ctx, "counter")
-		if err != nil {
-			return 0, err
-		}
-		return response.Header.MemberId, nil
-	})
-	go repeat("renewal", renew)
-	go repeat("new-watch", func(ctx context.Context) (uint64, error) { return watchOnce(ctx, client) })
 
-	// Each watcher has a stream of its own, so that every member gets some. Those of Kubernetes ask for a leader.
-	for i := 0; i < 6; i++ {
-		go watch(context.Background(), clientv3.NewWatcher(client))
-		go watch(clientv3.WithRequireLeader(context.Background()), clientv3.NewWatcher(client))
-		go keepSession(clientv3.NewLease(client))
+	// The client uses its connected members in turn, so each of them gets one of the streams that are opened in a row.
+	for members := map[uint64]bool{}; len(members) < len(config.Endpoints); {
+		members[must(read(context.Background(), client))] = true
 	}
+	for range config.Endpoints {
+		go watchQuietKey(clientv3.NewWatcher(client).Watch(context.Background(), "quiet"))
+	}
+	for range config.Endpoints {
+		watch("watch", context.Background(), clientv3.NewWatcher(client))
+	}
+	for range config.Endpoints {
+		watch("leader-watch", clientv3.WithRequireLeader(context.Background()), clientv3.NewWatcher(client))
+	}
+	var leases []clientv3.LeaseID
+	for range config.Endpoints {
+		leases = append(leases, must(client.Grant(context.Background(), sessionTTL)).ID)
+	}
+	for _, id := range leases {
+		go keepSession(must(clientv3.NewLease(client).KeepAlive(context.Background(), id)))
+	}
+	if *lock != "" {
+		go waitForLock(must(concurrency.NewSession(client, concurrency.WithTTL(leaseTTL))), *lock)
+	}
+	get := func(ctx context.Context) (uint64, error) { return read(ctx, client) }
+	go repeat("put", timeout, func(ctx context.Context) (uint64, error) { return put(ctx, client, "counter") })
+	go repeat("read", timeout, get)
+	go repeat("patient-read", longTimeout, get)
+	go repeat("renewal", timeout, renew)
 	select {}
 }
 
-func report(operation string, started time.Time, member uint64, err error) {
+func must[T any](value T, err error) T {
 	if err != nil {
-		fmt.Println("FAILED", operation, started.UnixMilli(), err)
+		log.Fatal(err)
+	}
+	return value
+}
+
+func report(name string, started time.Time, member uint64, err error) {
+	if err != nil {
+		fmt.Println("FAILED", "go/"+name, started.UnixMilli(), err)
 	} else {
-		fmt.Printf("ok %s %d %x\n", operation, started.UnixMilli(), member)
+		fmt.Printf("ok go/%s %d %x\n", name, started.UnixMilli(), member)
 	}
 }
 
-func attempt(name string, operation func(context.Context) (uint64, error)) {
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+func attempt(name string, limit time.Duration, do operation) {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	started := time.Now()
-	member, err := operation(ctx)
+	member, err := do(ctx)
 	report(name, started, member, err)
 }
 
-func repeat(name string, operation func(context.Context) (uint64, error)) {
+func repeat(name string, limit time.Duration, do operation) {
 	for range time.Tick(pause) {
-		attempt(name, operation)
+		attempt(name, limit, do)
 	}
 }
 
@@ -116,46 +134,36 @@ func put(ctx context.Context, client *clientv3.Client, key string) (uint64, erro
 	return response.Header.MemberId, nil
 }
 
-// logIn logs in twice: once for the new client, and once for its stream, which asks for a leader.
+func read(ctx context.Context, client *clientv3.Client) (uint64, error) {
+	response, err := client.Get(ctx, "counter")
+	if err != nil {
+		return 0, err
+	}
+	return response.Header.MemberId, nil
+}
+
 func logIn(ctx context.Context, config clientv3.Config) (uint64, error) {
 	client, err := clientv3.New(config)
 	if err != nil {
 		return 0, err
 	}
 	defer client.Close()
-	response := <-client.Watch(clientv3.WithRequireLeader(ctx), "counter", clientv3.WithCreatedNotify())
-	if !response.Created {
-		return 0, fmt.Errorf("no watch: %v", response.Err())
-	}
-	return response.Header.MemberId, nil
+	return read(ctx, client)
 }
 
-// watchOnce opens a new stream, and waits for the next put.
-func watchOnce(ctx context.Context, client *clientv3.Client) (uint64, error) {
-	watcher := clientv3.NewWatcher(client)
-	defer watcher.Close()
-	response := <-watcher.Watch(ctx, "counter")
-	if len(response.Events) == 0 {
-		return 0, fmt.Errorf("no event: %v", response.Err())
-	}
-	return response.Header.MemberId, nil
-}
-
-// watch follows the counter, and fails for as long as the watch is silent or has ended.
-func watch(ctx context.Context, watcher clientv3.Watcher) {
-	responses := watcher.Watch(ctx, "counter")
-	var cause error
-	repeat("watch", func(ctx context.Context) (uint64, error) {
+// watch starts to follow the counter. It fails while the watch is silent, and replaces a watch that has ended.
+func watch(name string, parent context.Context, watcher clientv3.Watcher) {
+	responses := watcher.Watch(parent, "counter")
+	go repeat(name, timeout, func(ctx context.Context) (uint64, error) {
 		for {
 			select {
 			case response, isOpen := <-responses:
-				if response.Err() != nil {
-					cause = response.Err()
-				}
-				if !isOpen || cause != nil {
-					return 0, fmt.Errorf("the watch has ended: %v", cause)
-				}
-				if len(responses) == 0 {
+				if !isOpen || response.Err() != nil {
+					// The time of an error matters, and not since when the watch had been silent.
+					report(name, time.Now(), 0, fmt.Errorf("the watch has ended: %v", response.Err()))
+					time.Sleep(pause)
+					responses = watcher.Watch(parent, "counter")
+				} else if len(responses) == 0 {
 					return response.Header.MemberId, nil
 				}
 			case <-ctx.Done():
@@ -165,22 +173,28 @@ func watch(ctx context.Context, watcher clientv3.Watcher) {
 	})
 }
 
-func keepSession(leases clientv3.Lease) {
-	lease, err := leases.Grant(context.Background(), leaseTTL)
-	if err != nil {
-		log.Fatal(err)
+func watchQuietKey(responses clientv3.WatchChan) {
+	for response := range responses {
+		if len(response.Events) > 0 || response.Err() != nil {
+			report("quiet-watch", time.Now(), response.Header.MemberId, response.Err())
+		}
 	}
-	renewals, err := leases.KeepAlive(context.Background(), lease.ID)
-	if err != nil {
-		log.Fatal(err)
-	}
+}
+
+func waitForLock(session *concurrency.Session, name string) {
+	err := concurrency.NewMutex(session, name).Lock(context.Background())
+	report("waiter", time.Now(), 0, err)
+}
+
+func keepSession(renewals <-chan *clientv3.LeaseKeepAliveResponse) {
 	for range renewals {
+		report("session", time.Now(), 0, nil)
 	}
-	repeat("session", func(context.Context) (uint64, error) { return 0, errors.New("the session is lost") })
+	report("session", time.Now(), 0, errors.New("the session is lost"))
 }
 
 // inParallel attempts an operation once for each number from 1 to count.
-func inParallel(name string, count int64, operation func(context.Context, int64) (uint64, error)) {
+func inParallel(name string, count int64, do func(context.Context, int64) (uint64, error)) {
 	var next int64
 	var running sync.WaitGroup
 	for i := 0; i < workers; i++ {
@@ -188,7 +202,7 @@ func inParallel(name string, count int64, operation func(context.Context, int64)
 		go func() {
 			defer running.Done()
 			for n := atomic.AddInt64(&next, 1); n <= count; n = atomic.AddInt64(&next, 1) {
-				attempt(name, func(ctx context.Context) (uint64, error) { return operation(ctx, n) })
+				attempt(name, timeout, func(ctx context.Context) (uint64, error) { return do(ctx, n) })
 			}
 		}()
 	}

@@ -1,0 +1,102 @@
+using Netcd.Core.Runtime.Lifecycle;
+using Netcd.TestSupport;
+using Xunit.Abstractions;
+
+namespace Netcd.Interop.Tests.Failover;
+
+/// <summary>
+/// Takes real clients through each outage, on netcd and on upstream etcd at the same time, and compares what they see.
+/// CI runs three rows, and <c>scripts/soak.sh failover</c> runs them all.
+/// </summary>
+public sealed class FailoverTableTests(ITestOutputHelper output)
+{
+    // Chance decides which member a watch uses, and whether a call is in flight when a member stops. A cell therefore
+    // counts only if it is worse in every round.
+    private const int Rounds = 5;
+
+    private static readonly string[] QuickRows = ["CutOffFor20s", "QuorumLostFor4s", "DirectoryLost"];
+    private static readonly string[] MovedCalls = ["all go/put", "all go/read", "all go/renewal"];
+
+    /// <summary>For how long the clients are observed after the cause of the outage, and again after that.</summary>
+    private static readonly TimeSpan Observation = TimeSpan.FromSeconds(6);
+
+    /// <summary>After this time, the Go client's calls must succeed elsewhere if only one member is affected.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
+
+    /// <summary>When etcd ends a watch that requires a leader, with an allowance for a busy machine.</summary>
+    private static readonly (TimeSpan Earliest, TimeSpan Latest) NoLeader = (TimeSpan.FromSeconds(3), Grace);
+
+    public static TheoryData<string> Rows =>
+        [.. Environment.GetEnvironmentVariable("NETCD_MEMBER_FAULTS") == "all" ? [.. Outage.Table.Keys] : QuickRows];
+
+    [Fact]
+    public void Every_status_has_a_row() => Assert.Empty(Enum.GetNames<MemberStatus>().Except(Outage.Table.Keys));
+
+    [ExtendedTheory]
+    [MemberData(nameof(Rows))]
+    public async Task No_client_fares_worse_than_on_etcd(string row)
+    {
+        Outage outage = Outage.Table[row];
+        string[]? worse = null;
+        for (int round = 1; round <= Rounds && worse is not []; round++)
+        {
+            var cells = await Task.WhenAll(RunAsync(outage, isControl: false), RunAsync(outage, isControl: true));
+            var (netcd, etcd) = (cells[0], cells[1]);
+            string[] found = [.. netcd.Keys.Where(cell => IsWorse(outage, cell, netcd[cell], etcd[cell]))];
+            foreach (string cell in netcd.Keys.Where(cell => !netcd[cell].IsNone || !etcd[cell].IsNone))
+            {
+                string mark = found.Contains(cell) ? "WORSE" : "";
+                output.WriteLine($"{row} {round} {cell} {mark}\n  netcd: {netcd[cell]}\n  etcd:  {etcd[cell]}");
+            }
+
+            worse = [.. found.Intersect(worse ?? found)];
+        }
+
+        Assert.Empty(worse!);
+    }
+
+    private static bool IsWorse(Outage outage, string cell, Damage netcd, Damage etcd)
+    {
+        if (outage.IsOwnFault && cell.StartsWith("all dotnet-etcd/"))
+        {
+            // This client keeps a member in its rotation while the port is open, and health checks need that port.
+            return false;
+        }
+
+        if (cell.EndsWith("leader-watch") && etcd.HeardNoLeader is not null && netcd.Recovered)
+        {
+            // This error is the purpose of such a watch, but it must come neither too early nor too late.
+            return netcd.HeardNoLeader is { } heard
+                ? heard < NoLeader.Earliest || heard > NoLeader.Latest
+                : netcd.Duration > NoLeader.Latest;
+        }
+
+        return netcd.IsWorseThan(etcd) || (outage.IsOfOneMember && MovedCalls.Contains(cell)
+            && (!netcd.Recovered || netcd.Failures.Any(failure => failure.Started > netcd.Began + Grace)));
+    }
+
+    private static async Task<Dictionary<string, Damage>> RunAsync(Outage outage, bool isControl)
+    {
+        Toolset kind = isControl ? RealEtcd.V35 : NetcdServer.Tools;
+        await using SickCluster cluster = await SickCluster.StartAsync(kind, outage.Members, outage.VictimLeads);
+        await using var clients = new RealClients(cluster);
+        Dictionary<string, Damage> cells = [];
+        await cluster.Processes.RunAsync(async () =>
+        {
+            await clients.StartAsync();
+            await (isControl ? outage.ControlAsync(cluster) : outage.CauseAsync(cluster));
+            await Task.Delay(Observation);
+            await clients.ReleaseWaitersAsync();
+            await Task.Delay(Observation);
+            cells = clients.Judge();
+            if (!isControl)
+            {
+                await Soon.Async(cluster.Victim.Process.Log.LineAsync(outage.LogLine));
+                await (outage.Readiness is { } text
+                    ? cluster.ShowsAsync("/readyz", text)
+                    : Soon.TrueAsync(() => !cluster.Victim.IsRunning));
+            }
+        });
+        return cells;
+    }
+}

@@ -1,0 +1,36 @@
+// Uses a cluster through Node's etcd3, and prints the lines that ClientProgram reads.
+// Usage: node_client.mjs NAME URL,...
+import { setTimeout as pause } from 'node:timers/promises';
+import { Etcd3 } from 'etcd3';
+
+const [name, urls] = process.argv.slice(2);
+const client = new Etcd3({ hosts: urls.split(',') });
+const limit = () => ({ deadline: Date.now() + 5000 });
+
+function report(operation, started, error) {
+  console.log(error ? 'FAILED' : 'ok', `node/${operation}`, `${started}`, `${error?.message}`.replace(/\s+/g, ' '));
+}
+
+async function repeat(operation, call) {
+  for (;;) {
+    const started = Date.now();
+    try {
+      await call();
+      report(operation, started);
+    } catch (error) {
+      report(operation, started, error);
+    }
+    await pause(250);
+  }
+}
+
+const watcher = await client.watch().key('quiet').create();
+watcher.on('put', () => report('quiet-watch', Date.now()));
+watcher.on('error', (error) => report('quiet-watch', Date.now(), error));
+
+const campaign = client.election(`node-${name}`, 60).campaign(name);
+campaign.on('elected', () => report('waiter', Date.now()));
+campaign.on('error', (error) => report('waiter', Date.now(), error));
+
+repeat('put', () => client.put('counter').value('value').options(limit()).exec());
+repeat('read', () => client.get('counter').options(limit()).exec());
