@@ -82,14 +82,6 @@ internal sealed record WatchEventAnswer(long Revision, string Kind, byte[] Key, 
     public void WriteTo(Utf8JsonWriter json) => json.Put("revision", Revision).Put("kind", Kind).Put("key", Key).Put("value", Value).Put("previous", Previous).Put("lease", Lease);
 }
 
-/// <summary>The start of a watch, from which a client can resume it.</summary>
-/// <param name="From">The first revision whose changes are sent.</param>
-internal sealed record WatchStartAnswer(long From) : IAnswer
-{
-    /// <inheritdoc/>
-    public void WriteTo(Utf8JsonWriter json) => json.Put("from", From);
-}
-
 /// <summary>A watch that cannot begin where it was asked to.</summary>
 /// <param name="CompactedAt">Oldest revision that can be watched.</param>
 internal sealed record CompactedAnswer(long CompactedAt) : IAnswer

@@ -36,10 +36,12 @@ internal sealed class WatchFeed(EtcdClient client, CancellationToken signedOut)
             requests.Add(new() { Key = key, RangeEnd = end, PrevKv = true, Fragment = true, StartRevision = from });
         }
 
+        // A client that loses the stream before its first event resumes from here.
+        exchange.SetHeader("X-Netcd-Console-From", $"{from}");
         await exchange.BeginAsync("text/event-stream");
         try
         {
-            await exchange.SendAsync(EventOf("open", new WatchStartAnswer(from)));
+            await exchange.SendAsync(": open\n\n"u8.ToArray());
             await CopyAsync(exchange, requests);
         }
         catch (Exception e) when (signedOut.IsCancellationRequested && e is not IOException)

@@ -16,7 +16,6 @@ async function handle(request, response) {
     response.end('Chosen.\n');
   } else if (url.pathname === '/console/api/watch') {
     response.writeHead(200, { 'Content-Type': 'text/event-stream' });
-    response.write('event: open\ndata: {"from":1}\n\n');
     request.on(
       'close',
       watch(url.searchParams.get('prefix'), (change) => response.write(`event: change\ndata: ${JSON.stringify(change)}\n\n`)),

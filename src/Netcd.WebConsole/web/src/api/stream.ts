@@ -3,6 +3,7 @@ import { credentials } from './credentials';
 
 /**
  * Reads server-sent events until the server ends them or `stop` is raised. Unlike the browser's EventSource it tells why a server says no.
+ * The first event is `open`, with the revision at which the stream starts.
  */
 export async function listen(
   call: string,
@@ -20,6 +21,7 @@ export async function listen(
     throw new ApiError(response.status, told.code ?? 'unavailable', told.error ?? `The server responded with status ${response.status}.`, told.remedy ?? null);
   }
 
+  take('open', response.headers.get('X-Netcd-Console-From') ?? '');
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   for (;;) {

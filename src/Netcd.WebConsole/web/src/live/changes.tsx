@@ -68,7 +68,7 @@ function useChanges(prefix: string, isPaused: boolean) {
     };
     const take = (event: string, data: string) => {
       if (event === 'open') {
-        position.current ??= { revision: (JSON.parse(data) as { from: number }).from, keys: new Set() };
+        position.current ??= { revision: Number(data), keys: new Set() };
         setStarted(true);
       } else if (event === 'compacted') {
         position.current = { revision: (JSON.parse(data) as { compactedAt: number }).compactedAt, keys: new Set() };
