@@ -1,5 +1,4 @@
 using System.Net;
-using Netcd.Client.Connection;
 using Netcd.Rpc;
 
 namespace Netcd.Client;
@@ -130,7 +129,7 @@ public sealed record EtcdClientOptions
     internal IReadOnlyList<string> EndpointsOrDefault => ReferenceEquals(Endpoints, NotSet) ? ["127.0.0.1:2379"] : Endpoints;
 
     // All endpoints count together, because a comma in a password splits it over two of them.
-    private bool MayHaveSecretEndpoint => EndpointsOrDefault.Any(ClientEndpoint.MayHaveSecret);
+    private bool MayHaveSecretEndpoint => EndpointsOrDefault.Any(MayHaveSecret);
 
     /// <summary>Returns the main settings, without secrets.</summary>
     public override string ToString() =>
@@ -156,4 +155,11 @@ public sealed record EtcdClientOptions
                 + "https://, or remove the TLS settings.");
         }
     }
+
+    /// <summary>Returns whether an endpoint has credentials or settings, so that no message may repeat it.</summary>
+    private static bool MayHaveSecret(string text) =>
+        text.StartsWith("unix:", StringComparison.OrdinalIgnoreCase)
+        || text.StartsWith("unixs:", StringComparison.OrdinalIgnoreCase)
+            ? text.Contains(';') && text.Contains('=')
+            : text.AsSpan().ContainsAny('@', ';', '=');
 }

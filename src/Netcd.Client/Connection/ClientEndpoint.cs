@@ -31,13 +31,6 @@ internal sealed record ClientEndpoint(string Text, EndPoint Address, bool? UsesT
         };
     }
 
-    /// <summary>Returns whether an endpoint has credentials or settings, so that no message may repeat it.</summary>
-    public static bool MayHaveSecret(string text) =>
-        text.StartsWith("unix:", StringComparison.OrdinalIgnoreCase)
-        || text.StartsWith("unixs:", StringComparison.OrdinalIgnoreCase)
-            ? text.Contains(';') && text.Contains('=')
-            : text.AsSpan().ContainsAny('@', ';', '=');
-
     private static UnixDomainSocketEndPoint SocketOf(string path, string text) =>
         path.Length > 0 ? new UnixDomainSocketEndPoint(path) : throw new ArgumentException($"no path in endpoint \"{text}\"");
 
