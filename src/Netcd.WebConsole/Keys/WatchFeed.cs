@@ -36,6 +36,8 @@ internal sealed class WatchFeed(EtcdClient client, CancellationToken signedOut)
             requests.Add(new() { Key = key, RangeEnd = end, PrevKv = true, Fragment = true, StartRevision = from });
         }
 
+        // A client that loses the stream before its first event resumes from here.
+        exchange.SetHeader("X-Netcd-Console-From", $"{from}");
         await exchange.BeginAsync("text/event-stream");
         try
         {

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { fromBase64, textOf } from '../api/bytes';
 import { type ApiError, explain, get, keyed, remove } from '../api/client';
 import type { ExportPage, Level } from '../api/types';
 import { Dialog } from '../parts/dialog';
@@ -58,6 +59,7 @@ export function DeletePrefix({ prefix, close, done }: Props) {
   const [level, setLevel] = useState<Level | null>(null);
   const [error, setError] = useState<ApiError | null>(null);
   const [typed, setTyped] = useState('');
+  const isConfirmed = typed === printable(prefix) || typed === textOf(fromBase64(prefix));
   const review = () =>
     get<Level>('keys', { prefix: keyed(prefix), limit: 1 }).then(setLevel, (e) => setError(explain(e)));
   useEffect(() => void review(), []);
@@ -100,7 +102,7 @@ export function DeletePrefix({ prefix, close, done }: Props) {
           <button type="button" onClick={close}>
             Cancel
           </button>
-          <button type="submit" class="danger" disabled={!level || typed !== printable(prefix)}>
+          <button type="submit" class="danger" disabled={!level || !isConfirmed}>
             Delete {level && plural(level.total, 'key')}
           </button>
         </footer>
