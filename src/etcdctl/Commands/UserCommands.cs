@@ -12,7 +12,7 @@ namespace Netcd.Etcdctl.Commands;
 internal static class UserCommands
 {
     private static readonly Flag Interactive = new("interactive", FlagKind.Bool, "true",
-        "prompt for the password twice; if false, read it once from standard input");
+        "prompt for the password twice; if false, use the first line of standard input");
 
     /// <summary>The group.</summary>
     public static Command<CtlContext> User { get; } = new()
@@ -84,7 +84,9 @@ internal static class UserCommands
             return (argument, ReadPassword(context, invocation, argument));
         }
 
-        return colon > 0 ? (argument[..colon], argument[(colon + 1)..]) : throw CommandException.BadArguments("empty user name is not allowed");
+        return colon == 0 ? throw CommandException.BadArguments("empty user name is not allowed")
+            : colon == argument.Length - 1 ? throw PasswordPrompt.Empty("nothing follows the colon")
+            : (argument[..colon], argument[(colon + 1)..]);
     }
 
     private static async Task<int> DeleteAsync(CtlContext context, Invocation invocation)

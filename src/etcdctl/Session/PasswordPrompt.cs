@@ -31,22 +31,16 @@ internal static class PasswordPrompt
         return first == second ? first : throw CommandException.BadArguments("given passwords are different");
     }
 
-    /// <summary>Reads a new password without a prompt. As in etcdctl, it is the first word of the input.</summary>
-    public static string ReadNew(CtlContext context)
-    {
-        string line = InputLines.ReadUpToEnd(context.In).Trim(' ', '\t');
-        string word = string.Concat(line.TakeWhile(static c => c > ' '));
-        if (word.Length == 0)
-        {
-            context.Warn("Warning: the first line of standard input is empty, so the password is empty.");
-        }
-        else if (word != line)
-        {
-            context.Warn("Warning: with --interactive=false, the password is only the first word of standard input.");
-        }
+    /// <summary>Reads a new password without a prompt. It is the first line, without the blanks at its ends.</summary>
+    /// <exception cref="CommandException">That line is empty.</exception>
+    public static string ReadNew(CtlContext context) =>
+        InputLines.ReadUpToEnd(context.In).Trim(' ', '\t') is { Length: > 0 } line
+            ? line
+            : throw Empty("the first line of standard input is empty");
 
-        return word;
-    }
+    /// <summary>Refuses an empty password, which is usually a variable that was not set.</summary>
+    public static CommandException Empty(string cause) => CommandException.BadArguments(
+        $"empty password: {cause}. Give a password, or use `user add --no-password` for a user with a certificate");
 
     private static string ReadHidden()
     {

@@ -43,6 +43,29 @@ public sealed class TokenSettingsTests
     }
 
     [LinuxFact]
+    public async Task A_new_password_is_never_empty_or_shortened()
+    {
+        await using AuthServer server = await AuthServer.StartAsync(NetcdServer.Path);
+
+        CommandResult[] empty =
+        [
+            Run("", "add", "unset:"), Run("\n", "add", "piped", "--interactive=false"),
+            Run(" \n", "passwd", "bob", "--interactive=false"),
+        ];
+        Assert.All(empty, static result => Assert.Contains("--no-password", result.StderrText));
+        Assert.Equal(0, Run("a long phrase\r\n", "passwd", "alice", "--interactive=false").ExitCode);
+
+        Assert.Equal("alice\nbob\ncert\nroot\n", Run("", "list").StdoutText);
+        await server.LogInAsync("bob");
+        var login = new Protocol.Rpc.AuthenticateRequest { Name = "alice", Password = "a long phrase" };
+        await server.DoAsync("nobody", "Auth/Authenticate", login);
+
+        CommandResult Run(string input, params string[] words) => OwnCtl.RunHere(
+            ["--user=root:rootpw", "user", .. words], System.Text.Encoding.UTF8.GetBytes(input),
+            server.Process.Endpoint, "3");
+    }
+
+    [LinuxFact]
     public async Task A_password_for_a_user_without_one_is_refused_unless_it_is_the_root_password_setting()
     {
         Dictionary<string, string> variables = [];
