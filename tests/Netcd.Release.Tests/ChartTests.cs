@@ -6,6 +6,8 @@ namespace Netcd.Release.Tests;
 /// <summary>Quick checks of the Helm chart. <c>scripts/soak.sh chart</c> runs it against an API server.</summary>
 public sealed class ChartTests
 {
+    private const string OnlyApp = "networkPolicy.clients[0].podSelector.matchLabels.role=app";
+
     private static readonly string Chart = Path.Join(RepositoryPaths.Root, "packaging/helm/netcd");
     private static readonly string Helm = Environment.GetEnvironmentVariable("HELM") ?? "helm";
 
@@ -33,6 +35,8 @@ public sealed class ChartTests
     [InlineData("quotaRules={prefix /a/ keys=10.000}", "is not a rule")]
     [InlineData("quotaRules={user bob keys=1}", "is not a rule")]
     [InlineData("leaderPriorities={1},extraArgs={--leader-priority=2}", "Remove one")]
+    [InlineData("tls.clients=server", "auth.allowNone=true")]
+    [InlineData("tls.clients=none,networkPolicy.enabled=false," + OnlyApp, "auth.allowNone=true")]
     public void Wrong_value_is_refused(string value, string error)
     {
         CommandResult result = ProcessRunner.Run(Helm, ["template", Chart, "--set", value], TimeSpan.FromMinutes(2));
@@ -52,6 +56,8 @@ public sealed class ChartTests
     [InlineData("monitoring.enabled=true,replicas=5", "or vector(0)) < 5\n")]
     [InlineData("quotaRules={prefix /a/ bytes=1.5MiB,user b leases=9}", "bytes=1.5MiB\\nuser b leases=9\\n")]
     [InlineData("quotaRules={prefix /a/ write-rate=1MB/s}", "--quota-file=/quotas/rules\n")]
+    [InlineData("tls.clients=none,auth.allowNone=true", "--listen-client-urls=http:")]
+    [InlineData("tls.clients=none," + OnlyApp, "--listen-client-urls=http:")]
     public void Value_reaches_the_manifest(string values, string expected) =>
         Assert.Contains(expected, ReleaseFiles.Run(Helm, "template", "shop", Chart, "--set", values));
 

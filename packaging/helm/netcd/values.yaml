@@ -34,6 +34,9 @@ auth:
   # A Secret with the password of the user root. Naming one turns authentication on.
   existingSecret: ""
   passwordKey: etcd-root-password
+  # Accepts that every pod can read and change all keys. Without it, a tls.clients other than "mutual" needs
+  # existingSecret or networkPolicy.clients.
+  allowNone: false
 
 # The Service NAME-client.
 service:

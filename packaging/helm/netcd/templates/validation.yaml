@@ -86,6 +86,12 @@
 {{- if and .Values.tls.serverSecret (eq (include "netcd.clientTls" .) "none") }}
 {{- fail "tls.serverSecret has no effect with tls.clients=none. Remove one of them." }}
 {{- end }}
+{{- $auth := .Values.auth | default dict }}
+{{- $isFenced := and .Values.networkPolicy.enabled .Values.networkPolicy.clients }}
+{{- if not (or (get $flags "trusted-ca-file") $auth.existingSecret $isFenced $auth.allowNone) }}
+{{- fail (cat "Every pod could read and change all keys. Set tls.clients=mutual, auth.existingSecret or"
+  "networkPolicy.clients, or accept this with auth.allowNone=true.") }}
+{{- end }}
 
 {{- $restore := .Values.restore }}
 {{- if and $restore.snapshot (or $restore.from $restore.keySecret) }}
