@@ -34,6 +34,13 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
         report.Try(new ListenCheck(options.Urls, report).Run);
         new CertificateCheck(options, clock.GetUtcNow(), report).Run();
         report.Try(() => AuthTokenSettings.Build(options.Auth, clock, report));
+        if (options.Auth.RootPassword is not null)
+        {
+            report.Add(
+                FindingKind.Enables,
+                "authentication, if it is disabled, because a root password variable is set; clients then need a user");
+        }
+
         report.Try(() => QuotaFile.Read(options.Limits.QuotaFile), "--quota-file: ");
         if (options.Backup.Location.Length > 0)
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 using Netcd.WebConsole.Http;
 
 namespace Netcd.Server.WebConsole;
@@ -40,7 +41,7 @@ internal sealed class ConsoleAccess
         IReadOnlyList<EtcdUrl> http = urls.ListenClientHttp.Count > 0 ? urls.ListenClientHttp : urls.ListenClient;
         IReadOnlyList<EtcdUrl> consoles = urls.ListenConsole.Count > 0 ? urls.ListenConsole : http;
         IReadOnlyList<EtcdUrl> clients = _hasGateway ? http : urls.ListenClient;
-        bool verifiesClients = options.Tls.Client.ClientCertAuth || options.Tls.Client.TrustedCaFile.Length > 0;
+        bool verifiesClients = SecurityCheck.RequiresCertificates(options.Tls.Client);
         _isMoreExposed = !Covers(clients, consoles);
         _requiresTls = !Covers(WithoutTls(clients), WithoutTls(consoles));
         _requiresCertificate = verifiesClients && _requiresTls && clients.Any(static url => url.IsSecure);
@@ -60,14 +61,9 @@ internal sealed class ConsoleAccess
     private static bool Covers(IReadOnlyList<EtcdUrl> clients, IReadOnlyList<EtcdUrl> consoles) =>
         consoles.All(console => clients.Any(client => client.IsUnixSocket
             ? console.IsUnixSocket
-            : IsLocal(console) || IsEveryAddress(client) || client.HostName == console.HostName));
+            : SecurityCheck.IsLocal(console) || IsEveryAddress(client) || client.HostName == console.HostName));
 
     private static EtcdUrl[] WithoutTls(IReadOnlyList<EtcdUrl> urls) => [.. urls.Where(static url => !url.IsSecure)];
-
-    private static bool IsLocal(EtcdUrl url) =>
-        url.IsUnixSocket
-        || url.HostName == "localhost"
-        || (url.TryGetIPAddress(out IPAddress address) && IPAddress.IsLoopback(address));
 
     private static bool IsEveryAddress(EtcdUrl url) =>
         url.HostName.Length == 0

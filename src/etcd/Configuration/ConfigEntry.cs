@@ -26,7 +26,7 @@ internal sealed record ConfigEntry(FlagSpec? Spec, YamlNode Node, string? ShapeE
             string path = prefix + key;
             if (!ByKey.ContainsKey(path) && !Sections.Contains(path))
             {
-                unknown.Add(new UnknownKey(path, node.Line));
+                unknown.Add(new UnknownKey(path, node));
             }
             else if (node.Kind == YamlKind.Null)
             {

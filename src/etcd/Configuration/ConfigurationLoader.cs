@@ -81,16 +81,17 @@ internal sealed class ConfigurationLoader(
             return null;
         }
 
-        if (file.Error.Length == 0)
+        if (file.Error.Length > 0)
         {
-            var security = new IgnoredSecurity(file.Settings, _defaultLog);
-            file.UnknownKeys.ForEach(unknown => security.Check(unknown.Key, unknown.Key, "set"));
-            given.All.ToList().ForEach(flag => security.Check(flag.Origin, flag.Spec.Target, flag.Value.Text));
-            security.CheckVariables(environment);
+            return Refuse(_defaultLog, words, file.Error, file.Line > 0 ? [("path", path), ("line", file.Line)] : []);
         }
 
-        return file.Error.Length > 0
-            ? Refuse(_defaultLog, words, file.Error, file.Line > 0 ? [("path", path), ("line", file.Line)] : [])
+        var security = new IgnoredSecurity(file.Settings, _defaultLog);
+        file.UnknownKeys.ForEach(unknown => security.CheckKey(unknown.Key, unknown.Node));
+        given.All.ToList().ForEach(flag => security.Check(flag.Origin, flag.Spec.Target, flag.Value.Text));
+        security.CheckVariables(environment);
+        return security.Refusal.Length > 0
+            ? Refuse(_defaultLog, words, security.Refusal, ("path", path))
             : Finish(file.Settings, words, path, out _);
     }
 
@@ -141,7 +142,13 @@ internal sealed class ConfigurationLoader(
             return Refuse(_defaultLog, words, error);
         }
 
-        new IgnoredSecurity(settings, _defaultLog).CheckVariables(environment);
+        var security = new IgnoredSecurity(settings, _defaultLog);
+        security.CheckVariables(environment);
+        if (security.Refusal.Length > 0)
+        {
+            return Refuse(_defaultLog, words, security.Refusal);
+        }
+
         foreach (string name in (string[])["raft-read-timeout", "raft-write-timeout"])
         {
             if (settings[name].Number < 5_000_000_000)
@@ -169,7 +176,12 @@ internal sealed class ConfigurationLoader(
         _isWatched &= options.V2.ProxyMode == "off";
         var level = new LogLevelSwitch(_isWatched ? LogLevel.Warn : options.Log.Level);
         options = options with { Log = options.Log with { Switch = level } };
-        if (EnvironmentVariables.RootPassword(environment) is { Length: > 0 } password)
+        if (!RootPassword.TryRead(environment, out string password, out string passwordError))
+        {
+            return Refuse(_defaultLog, words, passwordError);
+        }
+
+        if (password.Length > 0)
         {
             options = options with { Auth = options.Auth with { RootPassword = () => password } };
         }
@@ -195,7 +207,9 @@ internal sealed class ConfigurationLoader(
         }
 
         string checkError = OptionsCheck.FirstError(options);
-        checkError = checkError == OptionsCheck.AdvertiseClientUrlsRequired && MayBecomeProxy(options) ? "" : checkError;
+        checkError = checkError == OptionsCheck.AdvertiseClientUrlsRequired && MayBecomeProxy(options)
+            ? SecurityCheck.FirstError(options)
+            : checkError;
         error = checkError.Length > 0 ? checkError : error.Length > 0 ? error : refusal;
         if (error.Length == 0 && path is not null)
         {

@@ -4,14 +4,31 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Etcd.Configuration;
 
 /// <summary>
-/// Warns about ignored settings that ask for security, such as <c>ETCD_CA_FILE</c>. Without them, the member starts and
-/// works as usual, so nothing else reveals that its ports are open.
+/// Finds ignored settings that ask for security, such as <c>ETCD_CA_FILE</c>. Without them, the member would start and
+/// work as usual, so nothing else would reveal that its ports are open. An exact name refuses the start. A name that
+/// only resembles a setting may belong to another program, and gets a warning.
 /// </summary>
 /// <param name="used">The settings that are in effect.</param>
 /// <param name="log">Receives the warnings.</param>
 internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
 {
     private const string Prefix = "ETCD_";
+
+    /// <summary>The flags that keep callers out.</summary>
+    private static readonly FlagSpec[] Restrictions =
+    [
+        .. ((string[])
+        [
+            "client-cert-auth", "trusted-ca-file", "client-crl-file", "client-cert-allowed-cn",
+            "client-cert-allowed-hostname", "peer-client-cert-auth", "peer-trusted-ca-file", "peer-crl-file",
+            "peer-cert-allowed-cn", "peer-cert-allowed-hostname", "host-whitelist", "tls-min-version", "cipher-suites",
+        ]).Select(FlagTable.Get),
+    ];
+
+    private static readonly string[] Off = ["", "false", "f", "0", "no", "off"];
+
+    /// <summary>Why the server must not start, or an empty string.</summary>
+    public string Refusal { get; private set; } = "";
 
     /// <summary>Checks the variables that have no effect.</summary>
     public void CheckVariables(IReadOnlyDictionary<string, string> environment)
@@ -22,31 +39,73 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
             .Except(EnvironmentVariables.ImageDefaults(environment));
         foreach (string name in ignored.Order(StringComparer.Ordinal))
         {
-            if (name is not ("ETCD_ROOT_PASSWORD" or "ETCD_ROOT_PASSWORD_FILE"))
-            {
-                Check(name, name[Prefix.Length..], environment[name]);
-            }
-            else if (environment[name].Length > 0 && EnvironmentVariables.RootPassword(environment).Length == 0)
-            {
-                Warn(name, "`etcdctl user add root` and `etcdctl auth enable`");
-            }
+            Check(name, name[Prefix.Length..].Replace('_', '-'), environment[name]);
+        }
+    }
+
+    /// <summary>Checks an unknown key of the configuration file, and the keys below it.</summary>
+    public void CheckKey(string key, YamlNode node)
+    {
+        bool hasParts = node.Members.Count + node.Items.Count > 0;
+        Check($"the key {key}", key, hasParts ? node.KindName : node.Text);
+        foreach ((string name, YamlNode below) in node.Members)
+        {
+            CheckKey($"{key}.{name}", below);
         }
     }
 
     /// <summary>Checks one ignored flag, variable or key.</summary>
     public void Check(string origin, string name, string value)
     {
-        FlagSpec[] meant = Meant(name.Replace('_', '-').ToLowerInvariant());
-        if (meant is [var main, ..] && used[main.Target].Text == main.DefaultValue.Text
-            && value.Length > 0 && !value.Equals(main.Default, StringComparison.OrdinalIgnoreCase))
+        name = name.ToLowerInvariant();
+        string side = name.Contains("peer", StringComparison.Ordinal) || name == "servercafile" ? "peer-" : "";
+        FlagSpec? exact = Exact(name, side);
+        FlagSpec[] meant = exact is null ? Guess(name.Replace('_', '-'), side) : [exact];
+        if (meant is not [var main, ..] || used[main.Target].Text != main.DefaultValue.Text
+            || Off.Append(main.Default).Contains(value, StringComparer.OrdinalIgnoreCase)
+            || (main.Name == "host-whitelist" && value == "*"))
         {
-            Warn(origin, string.Join(" and ", meant.Select(flag => used.FromFile ? flag.ConfigKey : "--" + flag.Name)));
+            return;
+        }
+
+        string replacement =
+            string.Join(" and ", meant.Select(flag => used.FromFile ? flag.ConfigKey : "--" + flag.Name));
+
+        // A CA alone already keeps out callers without a certificate.
+        bool isCovered = main.IsBool && used[side + "trusted-ca-file"].Text.Length > 0;
+        if (exact is null || isCovered)
+        {
+            log.Warn(
+                "an ignored setting asks for security, so the member may be less protected than you intend",
+                [("setting", origin), ("replacement", replacement)]);
+        }
+        else if (Refusal.Length == 0)
+        {
+            Refusal = $"{origin} is ignored, so the member would lack the protection that it asks for; set "
+                + $"{replacement}{(used.FromFile ? " in the configuration file" : "")} instead, or remove it";
         }
     }
 
-    private static FlagSpec[] Meant(string name)
+    /// <summary>Finds the restriction that has this name as a flag, or as a key at any level.</summary>
+    private static FlagSpec? Exact(string name, string side)
     {
-        string side = name.Contains("peer", StringComparison.Ordinal) || name == "servercafile" ? "peer-" : "";
+        string last = name.Split('.')[^1];
+
+        // Unlike the others, the name from etcd 3.3 is common enough to mean something else in an unknown section.
+        if (last is "ca-file" or "peer-ca-file")
+        {
+            return name == last || name.EndsWith("-transport-security." + last, StringComparison.Ordinal)
+                ? FlagTable.Get(side + "trusted-ca-file")
+                : null;
+        }
+
+        return Restrictions.Where(flag => flag.Name == last || flag.ConfigKey.Split('.')[^1] == last)
+            .OrderBy(flag => flag.Name.StartsWith("peer-", StringComparison.Ordinal) != side.Length > 0)
+            .FirstOrDefault();
+    }
+
+    private static FlagSpec[] Guess(string name, string side)
+    {
         string last = name.Split('.')[^1].Replace("-", "", StringComparison.Ordinal);
         return last is "cafile" or "peercafile" or "clientcafile" or "servercafile"
             ? [FlagTable.Get(side + "trusted-ca-file"), FlagTable.Get(side + "client-cert-auth")]
@@ -54,8 +113,4 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
                 && !near.Name.Contains("skip", StringComparison.Ordinal) ? [near]
             : [];
     }
-
-    private void Warn(string setting, string replacement) => log.Warn(
-        "an ignored setting asks for security, so the member may be less protected than you intend",
-        [("setting", setting), ("replacement", replacement)]);
 }

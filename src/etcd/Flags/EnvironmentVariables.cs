@@ -23,13 +23,6 @@ internal static class EnvironmentVariables
     public static string ConfigFile(IReadOnlyDictionary<string, string> environment) => environment.GetValueOrDefault(Prefix + "CONFIG_FILE", "");
 
     /// <summary>
-    /// The password for the user root; empty for none. The entry point of the image sets it from ETCD_ROOT_PASSWORD.
-    /// The server ignores that variable, as etcd does, so that replacing etcd's binary never enables authentication.
-    /// </summary>
-    public static string RootPassword(IReadOnlyDictionary<string, string> environment) =>
-        environment.GetValueOrDefault("NETCD_ROOT_PASSWORD", "");
-
-    /// <summary>
     /// The variables that the entry point of the image has set to its defaults. A flag or a configuration file
     /// overrides them without a message, because the user has not set them.
     /// </summary>
@@ -49,7 +42,7 @@ internal static class EnvironmentVariables
         environment = isClassic ? WithOldNames(environment) : environment;
         var onCommandLine = settings.All.Select(s => s.Spec.EnvironmentName).ToHashSet(StringComparer.Ordinal);
         var used = new HashSet<string>(StringComparer.Ordinal) { VersionVariable };
-        used.UnionWith(RootPassword(environment).Length > 0 ? ["ETCD_ROOT_PASSWORD", "ETCD_ROOT_PASSWORD_FILE"] : []);
+        used.UnionWith([RootPassword.Variable, RootPassword.FileVariable]);
         used.UnionWith(ImageDefaults(environment));
         error = "";
 

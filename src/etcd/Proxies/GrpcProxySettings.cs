@@ -37,8 +37,13 @@ internal sealed class GrpcProxySettings(FlagValues flags)
             : minVersion == Tls13 && maxVersion == Tls12 ? $"min version ({minVersion}) is greater than max version ({maxVersion})"
             : minVersion == Tls13 && flags.List("listen-cipher-suites").Length > 0 ? "cipher suites cannot be configured when only TLS1.3 is enabled"
             : flags.Text("experimental-leasing-prefix").Length > 0
-                ? "netcd's grpc-proxy does not support --experimental-leasing-prefix; serializable reads are served "
-                  + "from its cache without this flag"
+                ? "netcd's grpc-proxy does not support --experimental-leasing-prefix; remove the flag"
+            : flags.Text("trusted-ca-file").Length > 0 && flags.Text("cert-file").Length == 0 && !flags.Bool("auto-tls")
+                ? "--trusted-ca-file has no effect without TLS, so clients need no certificate; add --cert-file and "
+                  + "--key-file, or use --cacert if you meant to verify the cluster"
+            : flags.Text("client-crl-file").Length > 0 && flags.Text("trusted-ca-file").Length == 0
+                ? "--client-crl-file has no effect without --trusted-ca-file, because clients need no certificate; set "
+                  + "--trusted-ca-file, or remove --client-crl-file"
             : WhyCertificateIsRefused();
         if (problem.Length > 0)
         {

@@ -17,9 +17,9 @@ public sealed class ClassicSettingTests
         { "peers", "ETCD_PEERS", "peers = [\"a:1\", \"b:2\"]", "a:1,b:2", "peers=a:1,b:2" },
         { "discovery", "ETCD_DISCOVERY", "discovery = \"VALUE\"", "http://d.example/1", "discovery=http://d.example/1" },
         { "data-dir", "ETCD_DATA_DIR", "data_dir = \"VALUE\"", "elsewhere", "dir=elsewhere" },
-        { "ca-file", "ETCD_CA_FILE", "ca_file = \"VALUE\"", "ca.crt", "ca=ca.crt auth=True" },
+        { "ca-file", "ETCD_CA_FILE", "ca_file = \"VALUE\"\ncert_file = \"a\"\nkey_file = \"b\"", "ca.crt", "ca=ca.crt auth=True" },
         { "cert-file", "ETCD_CERT_FILE", "cert_file = \"VALUE\"\nkey_file = \"b.key\"", "a.crt", "cert=a.crt" },
-        { "peer-ca-file", "ETCD_PEER_CA_FILE", "[peer]\nca_file = \"VALUE\"", "ca.crt", "peer-ca=ca.crt peer-auth=True" },
+        { "peer-ca-file", "ETCD_PEER_CA_FILE", "[peer]\nca_file = \"VALUE\"\ncert_file = \"a\"\nkey_file = \"b\"", "ca.crt", "peer-ca=ca.crt peer-auth=True" },
         { "peer-cert-file", "ETCD_PEER_CERT_FILE", "[peer]\ncert_file = \"VALUE\"\nkey_file = \"b.key\"", "a.crt", "peer-cert=a.crt" },
         { "cors", "ETCD_CORS", "cors = [\"http://a.example:80\", \"http://b.example:80\"]", "http://a.example:80,http://b.example:80", "cors=http://a.example:80,http://b.example:80" },
         { "", "ETCD_CORS_ORIGINS", "", "http://a.example:80", "cors=http://a.example:80" },
@@ -50,7 +50,10 @@ public sealed class ClassicSettingTests
     [MemberData(nameof(Settings))]
     public void Each_form_has_the_same_effect(string flag, string variable, string file, string value, string effect)
     {
-        string[] other = flag is "cert-file" or "peer-cert-file" ? [$"-{flag.Replace("cert", "key", StringComparison.Ordinal)}=b.key"] : [];
+        string side = flag.StartsWith("peer-", StringComparison.Ordinal) ? "-peer-" : "-";
+        string[] other = flag is "cert-file" or "peer-cert-file" ? [side + "key-file=b.key"]
+            : flag is "ca-file" or "peer-ca-file" ? [side + "cert-file=a.crt", side + "key-file=b.key"]
+            : [];
         if (flag.Length > 0)
         {
             Assert.Contains(effect, Effect(Start.With(["-n=a", $"-{flag}={value}", .. other]).Options), StringComparison.Ordinal);

@@ -82,7 +82,6 @@ public sealed class EnvironmentTests
     [InlineData("ETCD_PEERS", "x")]
     [InlineData("ETCD_ADDR", "127.0.0.1:4001")]
     [InlineData("ETCD_PEER_ADDR", "nonsense")]
-    [InlineData("ETCD_CA_FILE", "/etc/etcd/ca.crt")]
     [InlineData("ETCD_CONFIG", "/etc/etcd/etcd.conf")]
     [InlineData("ETCD_CPU_PROFILE_FILE", "/nonexistent/profile")]
     [InlineData("ETCD_CORS_ORIGINS", "http://a:80")]
@@ -96,7 +95,7 @@ public sealed class EnvironmentTests
         Assert.Contains(start.Log, l => l is { Level: "warn", Message: "unrecognized environment variable" });
         Assert.Equal(("default", "default.etcd", false, false), (start.Options.Name, start.Options.DataDir, start.Options.V2.Enable, start.Options.Classic.IsUsed));
         Assert.Equal(plain.Urls.ListenClient, start.Options.Urls.ListenClient);
-        Assert.Equal((plain.Tls.Client, "*"), (start.Options.Tls.Client, Assert.Single(start.Options.Http.Cors)));
+        Assert.Equal((plain.Tls.Client, plain.Http), (start.Options.Tls.Client, start.Options.Http));
     }
 
     [Fact]

@@ -2,16 +2,38 @@ using Netcd.Etcd.Tests.Support;
 
 namespace Netcd.Etcd.Tests;
 
-/// <summary>How the password of the image reaches the server.</summary>
+/// <summary>How the password of root reaches the server.</summary>
 public sealed class RootPasswordSettingTests
 {
     [Theory]
-    [InlineData("NETCD_ROOT_PASSWORD", "s3cret")]
-    [InlineData("ETCD_ROOT_PASSWORD", null)]
-    public void Only_the_variable_of_netcd_sets_it_and_none_is_logged(string variable, string? password)
+    [InlineData("NETCD_ROOT_PASSWORD")]
+    [InlineData("ETCD_ROOT_PASSWORD")]
+    public void A_variable_sets_it_and_is_not_logged(string variable)
     {
         Start start = Start.With(new Dictionary<string, string> { [variable] = "s3cret" });
-        Assert.Equal(password, start.Options.Auth.RootPassword?.Invoke());
+        Assert.Equal("s3cret", start.Options.Auth.RootPassword?.Invoke());
         Assert.DoesNotContain("s3cret", start.Error + start.Options, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("\uFEFFfrom a file\r\n", "from a file")]
+    [InlineData("\n", null)]
+    [InlineData(null, null)]
+    public void A_file_takes_precedence_and_must_have_a_password(string? content, string? password)
+    {
+        using var folder = new TestSupport.TempFolder();
+        if (content is not null)
+        {
+            File.WriteAllText(folder["password"], content);
+        }
+
+        Start start = Start.With(new Dictionary<string, string>
+        {
+            ["ETCD_ROOT_PASSWORD"] = "other",
+            ["ETCD_ROOT_PASSWORD_FILE"] = folder["password"],
+        });
+
+        Assert.Equal(password, start.Loaded?.Options.Auth.RootPassword?.Invoke());
+        Assert.Equal(password is null, start.Refusal?.Contains("must name a file with the password") == true);
     }
 }

@@ -52,7 +52,12 @@ public sealed class TerminalTests
     [InlineData("https://0.0.0.0:2379", "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=ca.crt --cert=CERTIFICATE --key=KEY put greeting hello")]
     public void The_greeting_names_a_command_that_gets_in(string url, string command)
     {
-        EtcdOptions options = Start.With("--data-dir=/data", "--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--trusted-ca-file=ca.crt", "--cert-file=a", "--key-file=b", "--client-cert-auth").Options;
+        string[] trust = url.StartsWith("https:") ? ["--trusted-ca-file=ca.crt", "--client-cert-auth"] : [];
+        EtcdOptions options = Start.With(
+        [
+            "--data-dir=/data", "--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--cert-file=a",
+            "--key-file=b", .. trust,
+        ]).Options;
         string text = Greeting.Of(options);
         Assert.Contains($"try      {command}\n", text);
         Assert.Contains($"clients  {url}\n", text);

@@ -24,8 +24,12 @@ public sealed class TypedValueTests
     [Fact]
     public void A_configuration_file_can_name_revocation_lists()
     {
-        var tls = Start.WithFile("client-transport-security:\n  crl-file: a\npeer-transport-security:\n  crl-file: b")
-            .Options.Tls;
+        var tls = Start.WithFile("""
+            listen-client-urls: https://127.0.0.1:1
+            listen-peer-urls: https://127.0.0.1:2
+            client-transport-security: { trusted-ca-file: ca, crl-file: a }
+            peer-transport-security: { trusted-ca-file: ca, crl-file: b }
+            """).Options.Tls;
 
         Assert.Equal(("a", "b"), (tls.Client.CrlFile, tls.Peer.CrlFile));
     }

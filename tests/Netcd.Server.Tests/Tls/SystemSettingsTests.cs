@@ -45,10 +45,8 @@ public sealed class SystemSettingsTests : IDisposable
         Assert.False(DefaultCipherSuites.IsStrong([]));
     }
 
-    [LinuxTheory]
-    [InlineData("--trusted-ca-file=ca.crt")]
-    [InlineData("--client-cert-auth")]
-    public async Task Neither_the_time_zone_nor_openssl_cnf_weakens_TLS(string trust)
+    [LinuxFact]
+    public async Task Neither_the_time_zone_nor_openssl_cnf_weakens_TLS()
     {
         _files.Leaf.NotBefore = Der.Time(DateTimeOffset.UtcNow.AddMinutes(-5));
         TlsEndpointOptions files = _files.Write();
@@ -58,13 +56,14 @@ public sealed class SystemSettingsTests : IDisposable
         string[] flags =
         [
             "--listen-client-urls=unixs://localhost:1", "--advertise-client-urls=unixs://localhost:1",
-            "--listen-peer-urls=unix://localhost:2", "--cert-file=member.crt", "--key-file=member.key", trust,
+            "--listen-peer-urls=unix://localhost:2", "--cert-file=member.crt", "--key-file=member.key",
+            "--trusted-ca-file=ca.crt",
         ];
         using Process member = Process.Start(new ProcessStartInfo(Path.Join(AppContext.BaseDirectory, "etcd"), flags)
         {
             WorkingDirectory = _files.Folder.Path,
             RedirectStandardError = true,
-            Environment = { ["TZ"] = "JST-9", ["OPENSSL_CONF"] = "openssl.cnf", ["SSL_CERT_FILE"] = "ca.crt" },
+            Environment = { ["TZ"] = "JST-9", ["OPENSSL_CONF"] = "openssl.cnf" },
         })!;
         try
         {

@@ -34,7 +34,8 @@ internal static class OptionsCheck
             TlsError(options.Tls),
             TracingError(options.Monitoring),
             BackupError(options.Backup),
-            AuditError(options.Audit));
+            AuditError(options.Audit),
+            SecurityCheck.FirstError(options));
 
     /// <summary>The first listen URL that cannot be bound; empty for none.</summary>
     public static string BindingError(UrlOptions urls) =>
