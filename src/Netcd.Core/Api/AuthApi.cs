@@ -1,4 +1,3 @@
-using Netcd.Core.Membership;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Proposals;
 using Netcd.Core.Replication.Requests;
@@ -6,7 +5,6 @@ using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.State.Auth;
 using Netcd.Core.State.Auth.Passwords;
-using Netcd.Core.State.Membership;
 using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Protocol.Codec;
@@ -22,15 +20,12 @@ namespace Netcd.Core.Api;
 /// </summary>
 internal sealed class AuthApi
 {
-    /// <summary>Older members ignore a pre-hashed password and store the hash of an empty password instead.</summary>
-    private static readonly EtcdVersion FirstWithHashes = EtcdVersion.Cluster(3, 5);
-
     private readonly AuthStore _store;
     private readonly IAuthTokens _tokens;
     private readonly PasswordHashing _hashing;
     private readonly Proposer _proposer;
     private readonly RaftLoop _raft;
-    private readonly ClusterMembership _membership;
+    private readonly PasswordForm _passwords;
     private readonly MvccStore _mvcc;
     private readonly TokenWaits _tokenWaits;
     private readonly ILog _log;
@@ -46,7 +41,7 @@ internal sealed class AuthApi
         Proposer proposer,
         RaftLoop raft,
         AppliedIndex applied,
-        ClusterMembership membership,
+        PasswordForm passwords,
         MvccStore mvcc,
         TimeSpan requestTimeLimit,
         TimeProvider clock,
@@ -57,7 +52,7 @@ internal sealed class AuthApi
         _hashing = hashing;
         _proposer = proposer;
         _raft = raft;
-        _membership = membership;
+        _passwords = passwords;
         _mvcc = mvcc;
         _log = log;
         _tokenWaits = new TokenWaits(applied, raft, requestTimeLimit, clock);
@@ -103,7 +98,7 @@ internal sealed class AuthApi
 
         if (token is not null)
         {
-            return _tokens.TryFind(token, view.Revision, out caller) ? EtcdError.None : EtcdError.InvalidAuthToken;
+            return _tokens.TryFind(token, view, out caller) ? EtcdError.None : EtcdError.InvalidAuthToken;
         }
 
         if (commonName is not null)
@@ -194,18 +189,17 @@ internal sealed class AuthApi
         return (error, 0, "");
     }
 
-    /// <summary>If the cluster version is 3.5 or later, the Raft log contains only the password's hash.</summary>
     private async ValueTask<ApplyResult> AddUserAsync(
         AuthUserAddRequest request, AuthCaller caller, RequestOrigin origin)
     {
         request.HashedPassword = "";
-        if (request.Options is { NoPassword: true } || !StoresHashes)
+        if (request.Options is { NoPassword: true })
         {
+            request.Password = "";
             return await _proposer.ProposeAsync(InternalRequestKind.AuthUserAdd, request, caller, origin);
         }
 
-        (EtcdError error, request.HashedPassword) = await HashAsync(request.Password);
-        request.Password = "";
+        (EtcdError error, request.Password, request.HashedPassword) = await _passwords.EncodeAsync(request.Password);
         return error == EtcdError.None
             ? await _proposer.ProposeAsync(InternalRequestKind.AuthUserAdd, request, caller, origin)
             : ApplyResult.Failed(error);
@@ -216,13 +210,12 @@ internal sealed class AuthApi
         AuthUserChangePasswordRequest request, AuthCaller caller, RequestOrigin origin)
     {
         request.HashedPassword = "";
-        if (request.Password.Length == 0 || !StoresHashes)
+        if (request.Password.Length == 0)
         {
             return await _proposer.ProposeAsync(InternalRequestKind.AuthUserChangePassword, request, caller, origin);
         }
 
-        (EtcdError error, request.HashedPassword) = await HashAsync(request.Password);
-        request.Password = "";
+        (EtcdError error, request.Password, request.HashedPassword) = await _passwords.EncodeAsync(request.Password);
         return error == EtcdError.None
             ? await _proposer.ProposeAsync(InternalRequestKind.AuthUserChangePassword, request, caller, origin)
             : ApplyResult.Failed(error);
@@ -268,8 +261,6 @@ internal sealed class AuthApi
 
     private bool LogsInLocally => Fitness.Service.LogsInLocally;
 
-    private bool StoresHashes => _membership.View.ClusterVersion is { } version && version >= FirstWithHashes;
-
     /// <summary>Issues a token through the Raft log.</summary>
     /// <returns>Neither a token nor an error if users or roles changed in the meantime.</returns>
     private async ValueTask<(EtcdError Error, long Revision, string? Token)> IssueAsync(
@@ -289,7 +280,7 @@ internal sealed class AuthApi
             lock (_mvcc.Backend.Gate)
             {
                 string assigned = _tokens.Assign(user, _tokens.NewSeed(), index: 0);
-                return (_tokens.TryIssue(assigned, user, view.Revision, out string own), _mvcc.CurrentRevision, own);
+                return (_tokens.TryIssue(assigned, user, view, out string own), _mvcc.CurrentRevision, own);
             }
         }
 
@@ -299,7 +290,7 @@ internal sealed class AuthApi
             return (result.Error, result.Revision, null);
         }
 
-        EtcdError error = _tokens.TryIssue(((AuthenticateResponse)result.Response!).Token, user, view.Revision, out string token);
+        EtcdError error = _tokens.TryIssue(((AuthenticateResponse)result.Response!).Token, user, view, out string token);
         return (error, result.Revision, token);
     }
 
@@ -329,11 +320,4 @@ internal sealed class AuthApi
 
         return error;
     }
-
-    private async Task<(EtcdError Error, string Base64)> HashAsync(string password) => await _hashing.HashAsync(password) switch
-    {
-        null => (EtcdError.TooManyRequests, ""),
-        [] => (EtcdError.PasswordTooLong, ""),
-        { } hash => (EtcdError.None, Convert.ToBase64String(hash)),
-    };
 }

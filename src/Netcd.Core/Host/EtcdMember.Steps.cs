@@ -101,8 +101,8 @@ internal sealed partial class EtcdMember
         _watchHub = new StoreFactory(_environment).NewWatchHub(Store, Header, Fault);
         Store.Observe(_watchHub);
         Auth = new AuthApi(
-            _auth, shared.Tokens, shared.Passwords, Proposer, Raft, AppliedIndex, Membership, Store,
-            shared.Timing.RequestTimeLimit, clock, log)
+            _auth, shared.Tokens, shared.Passwords, Proposer, Raft, AppliedIndex,
+            new PasswordForm(shared.Passwords, Membership, Releases), Store, shared.Timing.RequestTimeLimit, clock, log)
         {
             Logins = Scheduler.Logins,
             Fitness = Fitness,

@@ -41,7 +41,7 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
         TimeSpan timeout = options.HandshakeTimeout;
         limit.CancelAfter(timeout > waited ? timeout - waited : timeout);
         List<LogField> details = [];
-        if (await RefuseAsync(ssl, remote, prefersHttp1, details, limit.Token) is not { } reason)
+        if (await RefuseAsync(socket, ssl, remote, prefersHttp1, details, limit.Token) is not { } reason)
         {
             return true;
         }
@@ -61,7 +61,8 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
     }
 
     private async Task<string?> RefuseAsync(
-        SslStream ssl, EndPoint? remote, bool prefersHttp1, List<LogField> details, CancellationToken limit)
+        Socket socket, SslStream ssl, EndPoint? remote, bool prefersHttp1, List<LogField> details,
+        CancellationToken limit)
     {
         string? refused = null;
         try
@@ -73,7 +74,13 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
                 settings.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 {
                     var presented = certificate as X509Certificate2;
-                    return (refused = Describe(presented, refuse(presented, chain, errors))) is null;
+                    refused = Describe(presented, refuse(presented, chain, errors));
+                    if (refused is null && presented is not null)
+                    {
+                        listener.OnAccepted?.Invoke(socket, presented, chain);
+                    }
+
+                    return refused is null;
                 };
             }
 

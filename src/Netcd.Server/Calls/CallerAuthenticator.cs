@@ -28,6 +28,8 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
 
     private readonly ConcurrentDictionary<string, string> _tokens = new(StringComparer.Ordinal);
 
+    private readonly LoginCalls _logins = new(auth);
+
     /// <summary>Whether the name in a client certificate counts as a user.</summary>
     public bool CertificatesNameUsers => certificatesNameUsers;
 
@@ -50,8 +52,11 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
         return new(token, token is null && certificatesNameUsers ? CommonNameOf(call) : null);
     }
 
-    /// <summary>Keeps the token of a long call from expiring, because the client cannot send it a new one.</summary>
-    public IDisposable? HoldToken(RpcCall call) => auth.HoldToken(CredentialsOf(call));
+    /// <summary>
+    /// Keeps the token of a long call from expiring, because the client cannot send it a new one. The call is ended if
+    /// its user's password changes.
+    /// </summary>
+    public IDisposable? HoldToken(RpcCall call) => _logins.Hold(call, CredentialsOf(call));
 
     /// <summary>The user of a call; while authentication is off, the name in its certificate. Null for nobody.</summary>
     public string? UserOf(RpcCall call)

@@ -59,7 +59,7 @@ internal sealed class ClassicApi : IHttpHandler
             new(DashboardHandler.Prefix, dashboard),
             new("/etcd/mod/dashboard/", dashboard),
             .. options.V2.ServesDiscovery ? [new(DiscoveryTokenHandler.Path, new DiscoveryTokenHandler(v2, access))] : Array.Empty<KeyValuePair<string, IPathHandler>>(),
-            .. options.Classic.IsTraced && peers.Timers is { } timers ? DebugHandlers(v2, timers) : [],
+            .. options.Classic.IsTraced && peers.Timers is { } timers ? DebugHandlers(v2, access, timers) : [],
             .. options.V2.EnableV1 ? V1Handlers(v2, cluster, access, stats) : [],
         ];
     }
@@ -95,9 +95,9 @@ internal sealed class ClassicApi : IHttpHandler
             : PlainResponses.NotFound(exchange);
     }
 
-    private static KeyValuePair<string, IPathHandler>[] DebugHandlers(V2Api v2, ClassicTimers timers)
+    private static KeyValuePair<string, IPathHandler>[] DebugHandlers(V2Api v2, V2Access access, ClassicTimers timers)
     {
-        var speed = new SpeedTest(v2);
+        var speed = new SpeedTest(v2, access);
         return [new(MetricsDump.Path, new MetricsDump(timers)), new("/v2/speedTest", speed), new("/test/speed", speed)];
     }
 

@@ -8,10 +8,10 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Server.Http;
 
 /// <summary>The rules of the client port for browsers: accepted host names (against DNS rebinding), allowed origins, answers to OPTIONS.</summary>
-/// <param name="options">The rules.</param>
+/// <param name="options">The server's settings.</param>
 /// <param name="next">Who answers what they let through.</param>
 /// <param name="log">Log of refusals.</param>
-internal sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog log) : IHttpHandler
+internal sealed class AccessControl(EtcdOptions options, IHttpHandler next, ILog log) : IHttpHandler
 {
     private const string Any = "*";
     private const string IgnoredName = "CommonName of client sending a request against gateway will be ignored and not used as expected";
@@ -20,11 +20,9 @@ internal sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog
     private static readonly string[] TokenHeaders =
         ["Authorization", "Grpc-Metadata-Authorization", "Grpc-Metadata-Token", "Sec-WebSocket-Protocol"];
 
-    private readonly FrozenSet<string> _hosts = options.HostWhitelist.ToFrozenSet(StringComparer.Ordinal);
-    private readonly FrozenSet<string> _origins = options.Cors.ToFrozenSet(StringComparer.Ordinal);
-
-    private readonly bool _allowsAnyHost = AllowsAny(options.HostWhitelist);
-    private readonly bool _allowsAnyOrigin = AllowsAny(options.Cors);
+    private readonly FrozenSet<string> _hosts = options.Http.HostWhitelist.ToFrozenSet(StringComparer.Ordinal);
+    private readonly bool _allowsAnyHost = options.Http.HostWhitelist.Contains(Any);
+    private readonly BrowserRules _browsers = new(options);
 
     /// <summary>
     /// Whether certificates currently name users. A JSON call never acts as that user, so it is refused unless it logs
@@ -35,10 +33,20 @@ internal sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange)
     {
-        if (!exchange.IsTls && !_allowsAnyHost && HostName(exchange.RequestHeaders.Host.ToString()) is var host && !_hosts.Contains(host))
+        string origin = exchange.RequestHeaders.Origin.ToString();
+        bool isAdmitted = origin.Length > 0 && _browsers.Admits(origin);
+        bool isForeign = origin.Length > 0 && !isAdmitted && !BrowserRules.IsOwnOrigin(exchange, origin);
+        if (!exchange.IsTls && !_allowsAnyHost && RefusedHost(exchange, isAdmitted || isForeign) is { } host)
         {
             log.Warn("rejecting HTTP request to prevent DNS rebinding attacks", [("host", host)]);
-            return PlainResponses.Error(exchange, 421, Misdirected(host));
+            return PlainResponses.Error(exchange, 421, _hosts.Count > 0 ? Misdirected(host) : UnknownToBrowsers(host));
+        }
+
+        if (isForeign)
+        {
+            log.Warn("rejecting HTTP request from a page of another origin", [("origin", origin)]);
+            return PlainResponses.Error(
+                exchange, 403, $"requests from pages of {origin} are refused; to allow them, add that origin to --cors");
         }
 
         if (exchange.ClientCertificate is { } certificate && CertificatesNameUsers() && IsJsonCall(exchange.Path)
@@ -47,25 +55,34 @@ internal sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog
             return PlainResponses.Error(exchange, 400, IgnoredName);
         }
 
-        if (_allowsAnyOrigin)
+        if (_browsers.AdmitsAll || isAdmitted)
         {
-            Allow(exchange, Any);
-        }
-        else if (exchange.RequestHeaders.Origin.ToString() is var origin && _origins.Contains(origin))
-        {
-            Allow(exchange, origin);
+            Allow(exchange, _browsers.AdmitsAll ? Any : origin);
         }
 
         return exchange.Method == "OPTIONS" ? Empty(exchange) : next.HandleAsync(exchange);
     }
+
+    /// <summary>A whitelist applies to all requests. Without one, only those of browsers are checked.</summary>
+    private string? RefusedHost(HttpExchange exchange, bool originDecides)
+    {
+        if (_hosts.Count == 0 && (originDecides || !(BrowserRules.IsFromBrowser(exchange) || IsConsole(exchange))))
+        {
+            return null;
+        }
+
+        string host = HostName(exchange.RequestHeaders.Host.ToString());
+        return (_hosts.Count > 0 ? _hosts.Contains(host) : _browsers.IsOwnHost(host)) ? null : host;
+    }
+
+    private static bool IsConsole(HttpExchange exchange) =>
+        exchange.Path.StartsWith("/console", StringComparison.Ordinal);
 
     private static bool IsJsonCall(string path) => path.StartsWith("/v3/", StringComparison.Ordinal) || path.StartsWith("/v3beta/", StringComparison.Ordinal);
 
     private static bool UsesPassword(HttpExchange exchange) =>
         exchange.Path.EndsWith("/auth/authenticate", StringComparison.Ordinal)
         || TokenHeaders.Any(name => exchange.RequestHeaders[name].ToString().Length > 0);
-
-    private static bool AllowsAny(IReadOnlyCollection<string> list) => list.Count == 0 || list.Contains(Any);
 
     private static void Allow(HttpExchange exchange, string origin)
     {
@@ -83,6 +100,11 @@ internal sealed class AccessControl(HttpOptions options, IHttpHandler next, ILog
 
     private static string HostName(string header) =>
         EtcdUrlList.IsHostPort(header) ? header[..header.LastIndexOf(':')].Trim('[', ']') : header;
+
+    private static string UnknownToBrowsers(string host) =>
+        $"browsers cannot use the name {host} without TLS, because it may belong to another website. Use an IP address "
+        + "or a name from --advertise-client-urls. Otherwise, list this name in --host-whitelist, together with all "
+        + "other names and addresses that HTTP clients use.";
 
     private static string Misdirected(string host) =>
         $"""

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Netcd.Rpc.Http;
-using Netcd.Server.Discovery;
 
 namespace Netcd.Server.Http;
 
@@ -38,7 +37,7 @@ internal sealed class ProfileEndpoints(TimeProvider clock) : IHttpHandler
         string name = exchange.Path[Path.Length..];
         if (name.Length == 0 || name == "cmdline")
         {
-            string[] words = DiscoveryPassword.HideIn(Environment.GetCommandLineArgs());
+            string[] words = PublicCommandLine.Of(Environment.GetCommandLineArgs());
             await exchange.WriteAsync(200, PlainResponses.Text, name.Length == 0 ? Index() : string.Join('\0', words));
             return;
         }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
-using Netcd.Server.Discovery;
 using Netcd.Server.Metrics;
 
 namespace Netcd.Server.Http;
@@ -16,7 +15,7 @@ internal sealed class VarsEndpoint(Func<string> raftStatus) : IHttpHandler
 
     private string Text()
     {
-        string[] words = DiscoveryPassword.HideIn(Environment.GetCommandLineArgs());
+        string[] words = PublicCommandLine.Of(Environment.GetCommandLineArgs());
         string commandLine = string.Join(',', words.Select(argument => GoJson.Quote(argument)));
         return string.Create(CultureInfo.InvariantCulture, $"{{\n\"cmdline\": [{commandLine}],\n\"file_descriptor_limit\": {ProcFiles.FileLimit():F0},\n\"memstats\": {Memory()},\n\"raft.status\": {raftStatus()}\n}}\n");
     }

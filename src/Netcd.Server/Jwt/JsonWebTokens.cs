@@ -19,6 +19,9 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
     private const int MaxRemembered = 4096;
     private const int MaxLength = 8192;
 
+    /// <summary>Ties a token to the password of its login. etcd ignores this claim.</summary>
+    private const string PasswordClaim = "netcd_password";
+
     private readonly ConcurrentDictionary<string, Claims> _checked = new(StringComparer.Ordinal);
 
     public JwtKey Key => options.Key;
@@ -30,7 +33,7 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
     public string Assign(string user, string seed, ulong index) => "";
 
     /// <inheritdoc/>
-    public EtcdError TryIssue(string assigned, string user, ulong revision, out string token)
+    public EtcdError TryIssue(string assigned, string user, AuthView view, out string token)
     {
         if (!options.Key.CanSign)
         {
@@ -40,14 +43,15 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
 
         string content = $"{Part(json => json.WriteString("alg", options.Key.Algorithm), static json => json.WriteString("typ", "JWT"))}.{Part(
             json => json.WriteNumber("exp", (clock.GetUtcNow() + options.Ttl).ToUnixTimeSeconds()),
-            json => json.WriteNumber("revision", revision),
+            json => json.WriteString(PasswordClaim, DigestOf(view.Find(user))),
+            json => json.WriteNumber("revision", view.Revision),
             json => json.WriteString("username", user))}";
         token = $"{content}.{Base64Url.EncodeToString(options.Key.Sign(Encoding.ASCII.GetBytes(content)))}";
         return EtcdError.None;
     }
 
     /// <inheritdoc/>
-    public bool TryFind(string token, ulong revision, out AuthCaller caller)
+    public bool TryFind(string token, AuthView view, out AuthCaller caller)
     {
         caller = default;
         if (!_checked.TryGetValue(token, out Claims? claims))
@@ -67,6 +71,11 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
             return false;
         }
 
+        if (IsWithdrawn(claims, view))
+        {
+            return false;
+        }
+
         caller = new AuthCaller(claims.Username, claims.Revision);
         return true;
     }
@@ -83,6 +92,20 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
     public void DropAll()
     {
     }
+
+    /// <summary>Returns whether the user was deleted or got another password after the login.</summary>
+    /// <remarks>
+    /// The revision decides where it can, because members that have run etcd 3.4 store different hashes of the same
+    /// password. The digest decides for a token from before this member's start.
+    /// </remarks>
+    private static bool IsWithdrawn(Claims claims, AuthView view) =>
+        claims.Password is { } digest && claims.Revision < view.Revision
+        && (view.Find(claims.Username) is not { } user
+            || (claims.Revision < user.PasswordRevision && digest != DigestOf(user)));
+
+    // The hash contains a secret salt, so its digest does not help to guess the password.
+    private static string? DigestOf(AuthUser? user) =>
+        user is null ? null : Base64Url.EncodeToString(SHA256.HashData(user.PasswordHash.Span).AsSpan(0, 12));
 
     private static string Part(params ReadOnlySpan<Action<Utf8JsonWriter>> fields)
     {
@@ -146,7 +169,7 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
         }
     }
 
-    private sealed record Claims(string Username, ulong Revision, double NotBefore, double Expires)
+    private sealed record Claims(string Username, ulong Revision, string? Password, double NotBefore, double Expires)
     {
         public static string? Read(JsonElement body, out Claims? claims)
         {
@@ -168,7 +191,8 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
                 return "a timestamp in the token is not a number";
             }
 
-            claims = new Claims(username.GetString()!, (ulong)revision, Math.Max(notBefore, issued), expires);
+            string? password = body.TryGetProperty(PasswordClaim, out JsonElement digest) ? digest.GetString() : null;
+            claims = new Claims(username.GetString()!, (ulong)revision, password, Math.Max(notBefore, issued), expires);
             return null;
         }
 

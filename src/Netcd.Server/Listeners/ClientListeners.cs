@@ -37,6 +37,7 @@ internal sealed class ClientListeners(EtcdOptions options, TlsEndpoint? tls, ILo
                 Tls = isSecure ? _ => new(tls!.ForServer()) : null,
                 AllowClearText = address.Any(static u => !u.IsSecure),
                 RefuseClient = isSecure ? tls!.RefuseClient : null,
+                OnAccepted = isSecure ? tls!.OnAccepted : null,
             });
         }
     }

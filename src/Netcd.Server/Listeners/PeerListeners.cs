@@ -28,6 +28,7 @@ internal static class PeerListeners
                 ConfigureSocket = PortSharing.For(options.Urls, url),
                 Tls = url.IsSecure ? _ => new(tls!.ForServer()) : null,
                 RefuseClient = url.IsSecure ? tls!.RefuseClient : null,
+                OnAccepted = url.IsSecure ? tls!.OnAccepted : null,
                 RefuseAddressAsync = checkAddress ? PeerAddressRule.RefuseAsync : null,
             });
         }

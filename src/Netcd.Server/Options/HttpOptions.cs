@@ -12,13 +12,16 @@ public sealed record HttpOptions
     /// <summary>Whether the console rejects all changes, regardless of the user's permissions.</summary>
     public bool IsConsoleReadOnly { get; init; }
 
-    /// <summary>The origins that browsers may send requests from, in sorted order. <c>*</c> allows all.</summary>
-    public IReadOnlyList<string> Cors { get; init; } = ["*"];
+    /// <summary>
+    /// The origins of other websites whose pages may send requests, in sorted order. <c>*</c> allows all.
+    /// </summary>
+    public IReadOnlyList<string> Cors { get; init; } = [];
 
     /// <summary>
-    /// The host names accepted in requests without TLS, in sorted order. <c>*</c> or an empty list accepts all.
+    /// The host names accepted in requests without TLS, in sorted order. <c>*</c> accepts all. With an empty list,
+    /// programs may use any name, and browsers only an IP address, localhost, or the machine's or an advertised name.
     /// </summary>
-    public IReadOnlyList<string> HostWhitelist { get; init; } = ["*"];
+    public IReadOnlyList<string> HostWhitelist { get; init; } = [];
 
     /// <inheritdoc/>
     public bool Equals(HttpOptions? other) => other is not null && EnableGateway == other.EnableGateway && EnableConsole == other.EnableConsole && IsConsoleReadOnly == other.IsConsoleReadOnly

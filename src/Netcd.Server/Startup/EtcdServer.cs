@@ -270,7 +270,8 @@ public sealed class EtcdServer : IAsyncDisposable
         }.Start(Member.Tasks);
         if (_options.Classic.IsUsed)
         {
-            new ActiveSizeMonitor(Member.Members, Member.V2, _options.Classic.Size, clock, _log).Start(Member.Tasks);
+            new ActiveSizeMonitor(Member.Members, Member.V2, Member.Auth, _options.Classic.Size, clock, _log)
+                .Start(Member.Tasks);
         }
 
         if (_options.Classic.GraphiteHost is { Length: > 0 } host)

@@ -25,15 +25,9 @@ internal sealed class ClientCertificateRules(IReadOnlyList<string> commonNames, 
         hostNames.Count > 0 ? hostNames.Any(name => ServerNames.Refuse(certificate, name) is null)
         : commonNames.Count == 0 || commonNames.Contains(CommonName.Of(certificate));
 
-    private string? RevokedIn(X509Certificate2 certificate, X509Chain? chain)
-    {
-        if (revoked is null)
-        {
-            return null;
-        }
-
-        // As in etcd, only presented certificates count. A root may have the serial number of a revoked certificate.
-        X509Certificate2[] shown = [certificate, .. chain?.ChainPolicy.ExtraStore ?? []];
-        return shown.FirstOrDefault(revoked.Contains) is { } found ? $"transport: certificate serial {found.SerialNumber.ToLowerInvariant()} revoked" : null;
-    }
+    private string? RevokedIn(X509Certificate2 certificate, X509Chain? chain) =>
+        revoked is not null
+        && RevocationList.SerialsOf(certificate, chain).FirstOrDefault(revoked.Serials.Contains) is { } serial
+            ? $"transport: certificate serial {serial.ToLowerInvariant()} revoked"
+            : null;
 }

@@ -27,7 +27,9 @@ internal sealed class EndpointCertificates
             ? new CertificateSource(options.ClientCertFile, options.ClientKeyFile, log, Rehearse)
             : Own;
         Trusted = new TrustedCertificates(options.TrustedCaFile, log);
-        Rules = new ClientCertificateRules(Words(options.AllowedCommonNames), Words(options.AllowedHostNames), options.CrlFile.Length > 0 ? new RevocationList(options.CrlFile, log) : null);
+        RevocationList? revoked = options.CrlFile.Length > 0 ? new RevocationList(options.CrlFile, log) : null;
+        Rules = new ClientCertificateRules(Words(options.AllowedCommonNames), Words(options.AllowedHostNames), revoked);
+        Connections = revoked is null ? null : new RevokedConnections(revoked, log);
 
         // OpenSSL refuses a weak key only when it uses it, so the member would start and then fail every handshake.
         string? Rehearse(SslStreamCertificateContext certificate) =>
@@ -45,6 +47,9 @@ internal sealed class EndpointCertificates
 
     /// <summary>Which certificates of the other side count.</summary>
     public ClientCertificateRules Rules { get; }
+
+    /// <summary>Applies the revocation list to open connections, or is null if there is no list.</summary>
+    public RevokedConnections? Connections { get; }
 
     /// <summary>Whether servers that ask for client certificates can accept what is shown to them.</summary>
     public bool CanConnect =>

@@ -17,8 +17,16 @@ internal sealed class RevocationList(string file, ILog log)
 {
     private readonly WatchedFiles<FrozenSet<string>> _files = new([file], files => Load(files[0], log), log);
 
-    /// <summary>Whether a list has this certificate.</summary>
-    public bool Contains(X509Certificate2 certificate) => _files.Current.Contains(Convert.ToHexString(certificate.SerialNumberBytes.Span));
+    /// <summary>The revoked serial numbers, as the file has them now.</summary>
+    public IReadOnlySet<string> Serials => _files.Current;
+
+    /// <summary>Returns the serial numbers that decide whether the other side of a connection is revoked.</summary>
+    /// <remarks>As in etcd, only presented certificates count. A root may have the number of a revoked one.</remarks>
+    public static string[] SerialsOf(X509Certificate2 certificate, X509Chain? chain) =>
+    [
+        .. ((X509Certificate2[])[certificate, .. chain?.ChainPolicy.ExtraStore ?? []])
+            .Select(static shown => Convert.ToHexString(shown.SerialNumberBytes.Span)),
+    ];
 
     /// <summary>A part that may be a damaged list fails the whole file, because its clients would get in.</summary>
     private static FrozenSet<string> Load(PemFile file, ILog log)

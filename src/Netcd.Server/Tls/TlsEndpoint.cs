@@ -1,8 +1,10 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
+using Netcd.Server.Options.Validation;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Tls;
@@ -23,7 +25,7 @@ internal sealed class TlsEndpoint
         string kind, TlsEndpointOptions options, TlsOptions common, bool isSelfSigned, string serverName, ILog log)
     {
         _serverName = serverName.Length > 0 ? serverName : null;
-        RequiresClientCertificate = options.ClientCertAuth || options.TrustedCaFile.Length > 0;
+        RequiresClientCertificate = SecurityCheck.RequiresCertificates(options);
         _versions = TlsProtocolChoice.Versions(common);
         _certificates = new(() => new(options, _versions, log), LazyThreadSafetyMode.PublicationOnly);
         _suites = TlsProtocolChoice.CipherSuites(common);
@@ -115,7 +117,7 @@ internal sealed class TlsEndpoint
         CertificateChainPolicy = Certificates.Trusted.PolicyForServers(),
         ClientCertificateContext = Certificates.Outgoing.Current,
         RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
-            _isSelfSigned || Accept(TargetName.Of(sender), certificate as X509Certificate2, chain, errors),
+            _isSelfSigned || Accept(sender, certificate as X509Certificate2, chain, errors),
 
         // From .NET 12, a resumed session would skip the callback.
         AllowTlsResume = Environment.Version.Major < 12,
@@ -139,12 +141,27 @@ internal sealed class TlsEndpoint
         return refusal;
     }
 
+    /// <summary>Closes an incoming connection later if its certificate is revoked.</summary>
+    public void OnAccepted(Socket socket, X509Certificate2 certificate, X509Chain? chain) =>
+        Certificates.Connections?.Add(socket, RevocationList.SerialsOf(certificate, chain));
+
     /// <exception cref="AuthenticationException">The server is refused; says why.</exception>
-    private bool Accept(string host, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private bool Accept(object sender, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
+        string host = TargetName.Of(sender);
         string? refused = Certificates.Rules.Refuse(certificate, chain, errors)
             ?? (ServerNames.Refuse(certificate!, host) is { } why ? $"tls: failed to verify certificate: {why}" : null);
-        return refused is null ? true : throw new AuthenticationException(refused);
+        if (refused is not null)
+        {
+            throw new AuthenticationException(refused);
+        }
+
+        if (sender is SslStream stream)
+        {
+            Certificates.Connections?.Add(stream, RevocationList.SerialsOf(certificate!, chain));
+        }
+
+        return true;
     }
 
     private static TlsEndpoint? Of(string kind, TlsEndpointOptions options, IReadOnlyList<EtcdUrl> urls, EtcdUrl[] moreUrls, string serverName, EtcdOptions all, ILog log)

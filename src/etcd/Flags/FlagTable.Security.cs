@@ -79,12 +79,13 @@ internal static partial class FlagTable
         new("tls-max-version", FlagKind.String, "", FlagGroup.Security,
             "Maximum TLS version: TLS1.2 or TLS1.3. An empty value allows the newest version.")
             { Set = Into.Tls((o, v) => o with { MaxVersion = v.Text }) },
-        new("cors", FlagKind.Origins, "*", FlagGroup.Security,
-            "Origins allowed to make cross-origin (CORS) requests, as comma-separated URLs (* allows all).")
+        new("cors", FlagKind.Origins, "", FlagGroup.Security,
+            "Origins of other websites whose pages may send requests, as comma-separated URLs (* allows all).")
             { Set = Into.Http((o, v) => o with { Cors = v.Words }) },
-        new("host-whitelist", FlagKind.WordSet, "*", FlagGroup.Security,
-            "Host names allowed in HTTP requests without TLS, comma-separated (* allows all).")
-            { Set = Into.Http((o, v) => o with { HostWhitelist = v.Words }) },
+        new("host-whitelist", FlagKind.WordSet, "", FlagGroup.Security,
+            "Host names allowed in HTTP requests without TLS, comma-separated (* allows all). By default, programs may "
+            + "use any name, and browsers an IP address, localhost, or the machine's or an advertised name.")
+            { Set = Into.Http((o, v) => o with { HostWhitelist = [.. v.Words.Where(static w => w.Length > 0)] }) },
     ];
 
     private static FlagSpec[] Auth() =>

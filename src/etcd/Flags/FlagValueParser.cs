@@ -110,16 +110,26 @@ internal static class FlagValueParser
         return isValid;
     }
 
+    // Browsers leave the default port out of an origin, but etcd's URLs need one.
+    private static string WithPort(string origin) => origin.Trim().Split("://") switch
+    {
+        [var scheme and ("http" or "https"), [_, ..] host] when !EtcdUrlList.IsHostPort(host) && !host.Contains('/') =>
+            $"{scheme}://{host}:{(scheme == "http" ? 80 : 443)}",
+        _ => origin,
+    };
+
     // Setting the default's own text, or a text that is let through as it is, changes no URL: etcd's flag type keeps what it had.
     private static bool TryParseUrls(FlagSpec spec, string text, out FlagValue value, out string error)
     {
         error = "";
         value = new FlagValue("");
-        if (spec.Kind == FlagKind.Origins && text == "*")
+        if (spec.Kind == FlagKind.Origins && text is ("*" or ""))
         {
-            value = WordsOf(["*"]);
+            value = WordsOf(text == "" ? [] : [text]);
             return true;
         }
+
+        text = spec.Kind == FlagKind.Origins ? string.Join(',', text.Split(',').Select(WithPort)) : text;
 
         if (spec.Kind == FlagKind.Urls && text.Length == 0)
         {

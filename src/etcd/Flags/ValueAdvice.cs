@@ -17,7 +17,7 @@ internal static class ValueAdvice
     public static string ForFlag(FlagSpec spec, string text) => spec.Kind switch
     {
         FlagKind.Urls => Urls(spec, text),
-        FlagKind.Origins => "write * or the origins of the web pages with their ports, such as http://localhost:8080",
+        FlagKind.Origins => "write * or the origins of the web pages, without a path, such as https://app.example",
         FlagKind.Duration when text.Length > 0 && text.All(char.IsAsciiDigit) =>
             $"add a unit, such as {text}s for seconds",
         FlagKind.Duration when text is [.. var days, 'd' or 'D'] && ushort.TryParse(days, out ushort count) => $"write days as hours: {24 * count}h",

@@ -50,12 +50,17 @@ public sealed class CommandLineTests
     [InlineData("--listen-peer-urls=0.0.0.0", "write http://0.0.0.0:2380")]
     [InlineData("--advertise-client-urls=https://a.example:2379/", "write https://a.example:2379")]
     [InlineData(
-        "--cors=https://a.example",
-        "write * or the origins of the web pages with their ports, such as http://localhost:8080")]
+        "--cors=https://a.example/page",
+        "write * or the origins of the web pages, without a path, such as https://app.example")]
     [InlineData("--listen-client-url=http://a:1", "did you mean --listen-client-urls?")]
     [InlineData("--datadir=x", "did you mean --data-dir?")]
     public void What_was_meant_is_said_in_the_second_line(string argument, string advice) =>
         Assert.Equal(advice, Start.With(argument).Error.Split('\n')[1]);
+
+    [Fact]
+    public void An_origin_needs_no_port() => Assert.Equal(
+        ["http://[::1]:80", "http://b.example:8080", "https://a.example:443"],
+        Start.With("--cors=https://a.example,http://b.example:8080,http://[::1]").Options.Http.Cors);
 
     [Theory]
     [InlineData("stray")]

@@ -18,11 +18,11 @@ public sealed class SimpleTokensTests
     {
         string token = _tokens.Assign("alice", _tokens.NewSeed(), 1);
         _world.ManualClock.WallClockShift = TimeSpan.FromDays(1);
-        Assert.True(_tokens.TryFind(token, 1, out _));
+        Assert.True(_tokens.TryFind(token, At(1), out _));
 
         _world.ManualClock.WallClockShift = TimeSpan.FromDays(-1);
         _world.ManualClock.Advance(TimeSpan.FromSeconds(301));
-        Assert.False(_tokens.TryFind(token, 1, out _));
+        Assert.False(_tokens.TryFind(token, At(1), out _));
     }
 
     [Fact]
@@ -38,10 +38,10 @@ public sealed class SimpleTokensTests
         }
 
         _world.ManualClock.Advance(TimeSpan.FromSeconds(299));
-        Assert.True(_tokens.TryFind(token, 1, out _));
+        Assert.True(_tokens.TryFind(token, At(1), out _));
         _world.ManualClock.Advance(TimeSpan.FromSeconds(301));
         Assert.Null(_tokens.Hold(token));
-        Assert.False(_tokens.TryFind(token, 1, out _));
+        Assert.False(_tokens.TryFind(token, At(1), out _));
     }
 
     [Fact]
@@ -52,10 +52,10 @@ public sealed class SimpleTokensTests
         Assert.NotEqual(seed, _tokens.NewSeed());
         string token = _tokens.Assign("alice", seed, 72);
         Assert.Equal(seed + ".72", token);
-        Assert.True(_tokens.TryFind(token, 5, out AuthCaller caller));
+        Assert.True(_tokens.TryFind(token, At(5), out AuthCaller caller));
         Assert.Equal(new AuthCaller("alice", 5), caller);
-        Assert.False(_tokens.TryFind(seed + ".73", 5, out _));
-        Assert.False(_tokens.TryFind(token.ToLowerInvariant(), 5, out _));
+        Assert.False(_tokens.TryFind(seed + ".73", At(5), out _));
+        Assert.False(_tokens.TryFind(token.ToLowerInvariant(), At(5), out _));
     }
 
     [Fact]
@@ -65,11 +65,11 @@ public sealed class SimpleTokensTests
         for (int i = 0; i < 3; i++)
         {
             _world.ManualClock.Advance(TimeSpan.FromSeconds(299));
-            Assert.True(_tokens.TryFind(token, 1, out _));
+            Assert.True(_tokens.TryFind(token, At(1), out _));
         }
 
         _world.ManualClock.Advance(TimeSpan.FromSeconds(301));
-        Assert.False(_tokens.TryFind(token, 1, out _));
+        Assert.False(_tokens.TryFind(token, At(1), out _));
     }
 
     [Fact]
@@ -82,11 +82,11 @@ public sealed class SimpleTokensTests
         }
 
         _world.ManualClock.Advance(TimeSpan.FromSeconds(200));
-        Assert.True(_tokens.TryFind(used, 1, out _));
+        Assert.True(_tokens.TryFind(used, At(1), out _));
         _world.ManualClock.Advance(TimeSpan.FromSeconds(200));
         _tokens.Assign("bob", _tokens.NewSeed(), 3);
         Assert.Equal(2, _tokens.Count);
-        Assert.True(_tokens.TryFind(used, 1, out _));
+        Assert.True(_tokens.TryFind(used, At(1), out _));
     }
 
     [Fact]
@@ -99,12 +99,12 @@ public sealed class SimpleTokensTests
         auth.Do(InternalRequestKind.AuthUserChangePassword, new AuthUserChangePasswordRequest { Name = "alice", HashedPassword = "aGFzaA==" });
         auth.Do(InternalRequestKind.AuthUserDelete, new AuthUserDeleteRequest { Name = "bob" });
         auth.Do(InternalRequestKind.AuthUserAdd, new AuthUserAddRequest { Name = "bob" });
-        Assert.False(auth.Tokens.TryFind(alice, 1, out _));
-        Assert.False(auth.Tokens.TryFind(bob, 1, out _));
-        Assert.True(auth.Tokens.TryFind(root, 1, out _));
+        Assert.False(auth.Tokens.TryFind(alice, At(1), out _));
+        Assert.False(auth.Tokens.TryFind(bob, At(1), out _));
+        Assert.True(auth.Tokens.TryFind(root, At(1), out _));
         auth.Do(InternalRequestKind.AuthDisable, new AuthDisableRequest());
         auth.Do(InternalRequestKind.AuthEnable, new AuthEnableRequest());
-        Assert.False(auth.Tokens.TryFind(root, 1, out _));
+        Assert.False(auth.Tokens.TryFind(root, At(1), out _));
     }
 
     [Theory]
@@ -115,4 +115,21 @@ public sealed class SimpleTokensTests
     [InlineData("abc", 0ul)]
     [InlineData("", 0ul)]
     public void The_entry_is_read_from_the_token(string token, ulong expected) => Assert.Equal(expected, _tokens.EntryOf(token));
+
+    [Fact]
+    public void A_snapshot_ends_the_tokens_of_the_users_whose_password_it_changes()
+    {
+        (AuthFixture lagging, AuthFixture leader) = (AuthFixture.Enabled(), AuthFixture.Enabled());
+        string[] tokens =
+            [.. ((string[])["alice", "bob", "root"]).Select(user => lagging.Tokens.Assign(user, user, 1))];
+        var change = new AuthUserChangePasswordRequest { Name = "alice", HashedPassword = "bmV3" };
+        leader.Do(InternalRequestKind.AuthUserChangePassword, change);
+        leader.Do(InternalRequestKind.AuthUserDelete, new AuthUserDeleteRequest { Name = "bob" });
+
+        lagging.Store.Restore(leader.Backend);
+
+        Assert.Equal([false, false, true], tokens.Select(token => lagging.Tokens.TryFind(token, lagging.View, out _)));
+    }
+
+    private static AuthView At(ulong revision) => new(true, revision, new Dictionary<string, AuthUser>());
 }

@@ -1,11 +1,11 @@
 using System.Buffers;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using Netcd.Protocol.Election;
 using Netcd.Protocol.Lock;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
+using Netcd.Server.Gateway;
 using Netcd.TestSupport;
 
 namespace Netcd.Interop.Tests.Auth;
@@ -32,8 +32,8 @@ public sealed class ClosedDoorsTests
         new LeaderRequest { Name = AuthServer.Text("own") }, new ResignRequest { Leader = new LeaderKey { Name = AuthServer.Text("own") } }, new ProclaimRequest { Leader = new LeaderKey { Name = AuthServer.Text("own") } },
     ];
 
-    private static IEnumerable<MethodDescriptor> Methods =>
-        ((FileDescriptor[])[RpcReflection.Descriptor, V3LockReflection.Descriptor, V3ElectionReflection.Descriptor]).SelectMany(static file => file.Services).SelectMany(static service => service.Methods);
+    private static IEnumerable<GatewayRoute> Methods =>
+        GatewayRoutes.All.Values.DistinctBy(static route => route.Method);
 
     [ExtendedFact]
     public async Task Every_method_is_closed_to_who_has_no_valid_token()
@@ -41,16 +41,16 @@ public sealed class ClosedDoorsTests
         await using AuthServer server = await AuthServer.StartAsync(NetcdServer.Path);
         string before = await StateAsync(server);
         var openDoors = new List<string>();
-        foreach (MethodDescriptor method in Methods.Where(static method => !Open.Contains(PathOf(method))))
+        foreach (GatewayRoute method in Methods.Where(static method => !Open.Contains(method.Method)))
         {
             foreach (string who in (string[])["nobody", "token:", "token:ABCDEFGHIJKLMNOP.1", "token:Bearer "])
             {
                 foreach (byte[] request in RequestsOf(method))
                 {
-                    string? answer = await AnswerAsync(server, who, PathOf(method), request);
+                    string? answer = await AnswerAsync(server, who, method.Method, request);
                     if (answer is not null)
                     {
-                        openDoors.Add($"{PathOf(method)} for {who}: {answer}");
+                        openDoors.Add($"{method.Method} for {who}: {answer}");
                     }
                 }
             }
@@ -77,11 +77,9 @@ public sealed class ClosedDoorsTests
         }
     }
 
-    private static string PathOf(MethodDescriptor method) => $"/{method.Service.FullName}/{method.Name}";
-
     /// <summary>One that says something, when there is one; and an empty one.</summary>
-    private static IEnumerable<byte[]> RequestsOf(MethodDescriptor method) =>
-        [.. Requests.Where(request => request.Descriptor == method.InputType).Select(static request => request.ToByteArray()), []];
+    private static IEnumerable<byte[]> RequestsOf(GatewayRoute method) =>
+        [.. Requests.Where(request => request.Descriptor == method.Request).Select(static request => request.ToByteArray()), []];
 
     /// <summary>The first answer; null when the call was refused. A refusal of a watch is an answer, too.</summary>
     private static async Task<string?> AnswerAsync(AuthServer server, string who, string path, byte[] request)

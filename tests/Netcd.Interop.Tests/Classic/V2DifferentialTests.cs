@@ -45,7 +45,7 @@ public sealed class V2DifferentialTests
 
     private static async Task<List<(string Line, string Answer)>> RunAsync(string program, string[] lines)
     {
-        await using EtcdProcess server = await EtcdProcess.StartAsync(program, new EtcdOptions { Arguments = ["--enable-v2=true"] });
+        await using EtcdProcess server = await EtcdProcess.StartAsync(program, new EtcdOptions { Arguments = ["--enable-v2=true", "--cors=*"] });
 
         // The decision takes an index of the store.
         await ClusterVersion.IsDecidedAsync(server);

@@ -8,7 +8,7 @@ namespace Netcd.Interop.Tests.Classic;
 /// <summary><c>--proxy</c>: a process that is no member serves the clients of v2.</summary>
 public sealed class V2ProxyTests
 {
-    private static readonly string[] Enabled = ["--enable-v2=true"];
+    private static readonly string[] Enabled = ["--enable-v2=true", "--cors=*"];
 
     [ExtendedFact]
     public async Task Requests_through_the_proxy_are_answered_as_through_that_of_3_4()
@@ -96,5 +96,5 @@ public sealed class V2ProxyTests
             JsonDocument.Parse((await call.SendAsync("GET", proxy.ClientUrl + "/v2/config/local/proxy")).Body).RootElement.GetProperty("endpoints").GetArrayLength() == count);
 
     private static Task<EtcdProcess> StartProxyAsync(string program, EtcdProcess member, string mode, params string[] arguments) =>
-        EtcdProcess.StartAsync(program, new EtcdOptions { Name = "proxy", InitialCluster = $"any={member.PeerUrl}", Arguments = [$"--proxy={mode}", .. arguments] });
+        EtcdProcess.StartAsync(program, new EtcdOptions { Name = "proxy", InitialCluster = $"any={member.PeerUrl}", Arguments = [$"--proxy={mode}", "--cors=*", .. arguments] });
 }

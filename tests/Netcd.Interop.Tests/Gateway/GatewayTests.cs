@@ -8,11 +8,14 @@ namespace Netcd.Interop.Tests.Gateway;
 /// <summary>The JSON gateway answers as that of real etcd 3.5 from Debian.</summary>
 public sealed class GatewayTests
 {
+    /// <summary>This is the default only in etcd.</summary>
+    private const string AllOrigins = "--cors=*";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [ExtendedTheory]
-    [InlineData("gateway.txt")]
-    [InlineData("pages.txt")]
+    [InlineData("gateway.txt", AllOrigins)]
+    [InlineData("pages.txt", AllOrigins)]
     [InlineData("pages-strict.txt", "--host-whitelist=good.example", "--cors=http://a.example:80,http://b.example:80")]
     public async Task Calls_are_answered_as_by_real_etcd(string file, params string[] flags)
     {
@@ -25,7 +28,7 @@ public sealed class GatewayTests
     [ExtendedFact]
     public async Task Calls_are_permitted_and_refused_as_by_real_etcd()
     {
-        var options = new EtcdOptions { Arguments = ["--bcrypt-cost=4"] };
+        var options = new EtcdOptions { Arguments = ["--bcrypt-cost=4", AllOrigins] };
         await using EtcdProcess real = await EtcdProcess.StartAsync(RealEtcd.V35.Etcd, options);
         await using EtcdProcess netcd = await EtcdProcess.StartAsync(NetcdServer.Path, options);
         await CompareAsync("gateway-auth.txt", (real, await EnableAsync(real)), (netcd, await EnableAsync(netcd)));

@@ -76,6 +76,9 @@ public sealed class RootPasswordTests : IDisposable
             Cluster = new ClusterOptions { InitialCluster = "default=" + AnyPort },
             Auth = new AuthOptions { BcryptCost = 4, RootPassword = password is null ? null : () => password },
         };
+
+        // Only 3.5 serves clients at the peer port.
+        options = options with { Member = options.Member with { Release = Core.Membership.EtcdRelease.V35 } };
         return EtcdServer.OpenAsync(options, new LocalDisk(), new RecordingLog(), new MetricRegistry(), default);
     }
 }

@@ -28,17 +28,17 @@ public sealed class JwtTests : IDisposable
     {
         WriteKeys(algorithm);
         JsonWebTokens tokens = Tokens($"jwt,sign-method={algorithm},priv-key={PathOf("private")}");
-        Assert.Equal(EtcdError.None, tokens.TryIssue("", "alice", 14, out string token));
-        Assert.True(tokens.TryFind(token, 99, out AuthCaller caller));
+        Assert.Equal(EtcdError.None, tokens.TryIssue("", "alice", At(14), out string token));
+        Assert.True(tokens.TryFind(token, At(99), out AuthCaller caller));
         Assert.Equal(new AuthCaller("alice", 14), caller);
-        Assert.False(tokens.TryFind(token[..^4] + (token.EndsWith("AAAA", StringComparison.Ordinal) ? "BBBB" : "AAAA"), 99, out _));
+        Assert.False(tokens.TryFind(token[..^4] + (token.EndsWith("AAAA", StringComparison.Ordinal) ? "BBBB" : "AAAA"), At(99), out _));
 
         if (!algorithm.StartsWith("HS", StringComparison.Ordinal))
         {
             JsonWebTokens verifying = Tokens($"jwt,sign-method={algorithm},pub-key={PathOf("public")}");
-            Assert.True(verifying.TryFind(token, 99, out caller));
+            Assert.True(verifying.TryFind(token, At(99), out caller));
             Assert.Equal(new AuthCaller("alice", 14), caller);
-            Assert.Equal(EtcdError.TokenVerifyOnly, verifying.TryIssue("", "alice", 14, out _));
+            Assert.Equal(EtcdError.TokenVerifyOnly, verifying.TryIssue("", "alice", At(14), out _));
         }
     }
 
@@ -47,13 +47,13 @@ public sealed class JwtTests : IDisposable
     {
         var time = new Time();
         JsonWebTokens tokens = Tokens($"jwt,sign-method=HS256,priv-key={Secret()},ttl=1m", time);
-        tokens.TryIssue("", "alice", 14, out string token);
+        tokens.TryIssue("", "alice", At(14), out string token);
         string[] parts = token.Split('.');
         Assert.Equal("""{"alg":"HS256","typ":"JWT"}""", Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[0])));
-        Assert.Equal($$"""{"exp":{{time.Now.ToUnixTimeSeconds() + 60}},"revision":14,"username":"alice"}""", Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[1])));
-        Assert.True(tokens.TryFind(token, 1, out _));
+        Assert.Equal($$"""{"exp":{{time.Now.ToUnixTimeSeconds() + 60}},"netcd_password":null,"revision":14,"username":"alice"}""", Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[1])));
+        Assert.True(tokens.TryFind(token, At(1), out _));
         time.Now += TimeSpan.FromSeconds(61);
-        Assert.False(tokens.TryFind(token, 1, out _));
+        Assert.False(tokens.TryFind(token, At(1), out _));
     }
 
     [Theory]
@@ -78,9 +78,9 @@ public sealed class JwtTests : IDisposable
     public void A_token_that_lacks_something_is_refused(string header, string claims)
     {
         JsonWebTokens tokens = Tokens($"jwt,sign-method=HS256,priv-key={Secret()}");
-        Assert.True(tokens.TryFind(Signed("""{"alg":"HS256"}""", """{"username":"root","revision":1,"exp":9999999999}"""), 1, out _));
-        Assert.False(tokens.TryFind(Signed(header, claims), 1, out _));
-        Assert.False(tokens.TryFind(Signed(header, claims), 1, out _));
+        Assert.True(tokens.TryFind(Signed("""{"alg":"HS256"}""", """{"username":"root","revision":1,"exp":9999999999}"""), At(1), out _));
+        Assert.False(tokens.TryFind(Signed(header, claims), At(1), out _));
+        Assert.False(tokens.TryFind(Signed(header, claims), At(1), out _));
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class JwtTests : IDisposable
     [InlineData("e30.e30.")]
     [InlineData("HxvcADrYVOIqKrOs.73")]
     public void Text_that_is_no_token_is_refused(string token) =>
-        Assert.False(Tokens($"jwt,sign-method=HS256,priv-key={Secret()}").TryFind(token, 1, out _));
+        Assert.False(Tokens($"jwt,sign-method=HS256,priv-key={Secret()}").TryFind(token, At(1), out _));
 
     [Fact]
     public void The_public_key_is_not_a_secret_of_another_algorithm()
@@ -101,14 +101,14 @@ public sealed class JwtTests : IDisposable
         JsonWebTokens tokens = Tokens($"jwt,sign-method=RS256,pub-key={PathOf("public")}");
         string content = Encoded("""{"alg":"HS256","typ":"JWT"}""") + "." + Encoded("""{"username":"root","revision":1}""");
         byte[] forged = HMACSHA256.HashData(File.ReadAllBytes(PathOf("public")), Encoding.ASCII.GetBytes(content));
-        Assert.False(tokens.TryFind($"{content}.{Base64Url.EncodeToString(forged)}", 1, out _));
+        Assert.False(tokens.TryFind($"{content}.{Base64Url.EncodeToString(forged)}", At(1), out _));
     }
 
     [Fact]
     public void A_refused_token_is_not_in_the_log()
     {
         JsonWebTokens tokens = Tokens($"jwt,sign-method=HS256,priv-key={Secret()}");
-        Assert.False(tokens.TryFind("c2VjcmV0.c2VjcmV0.c2VjcmV0", 1, out _));
+        Assert.False(tokens.TryFind("c2VjcmV0.c2VjcmV0.c2VjcmV0", At(1), out _));
         Assert.Contains(_log.Lines, line => line.Fields.Contains("token-fingerprint", StringComparison.Ordinal));
         Assert.DoesNotContain(_log.Lines, line => line.Fields.Contains("c2VjcmV0", StringComparison.Ordinal));
     }
@@ -145,8 +145,33 @@ public sealed class JwtTests : IDisposable
         using X509Certificate2 certificate = new CertificateRequest("CN=x", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1).CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         File.WriteAllText(PathOf("public"), certificate.ExportCertificatePem());
         File.WriteAllText(PathOf("private"), rsa.ExportRSAPrivateKeyPem());
-        Tokens($"jwt,sign-method=RS256,priv-key={PathOf("private")},pub-key={PathOf("public")}").TryIssue("", "alice", 1, out string token);
-        Assert.True(Tokens($"jwt,sign-method=RS256,pub-key={PathOf("public")}").TryFind(token, 1, out _));
+        Tokens($"jwt,sign-method=RS256,priv-key={PathOf("private")},pub-key={PathOf("public")}").TryIssue("", "alice", At(1), out string token);
+        Assert.True(Tokens($"jwt,sign-method=RS256,pub-key={PathOf("public")}").TryFind(token, At(1), out _));
+    }
+
+    [Fact]
+    public void A_token_ends_with_the_password_of_its_login_and_with_nothing_else()
+    {
+        JsonWebTokens tokens = Tokens($"jwt,sign-method=HS256,priv-key={Secret()}");
+        tokens.TryIssue("", "alice", At(14, "hash", since: 3), out string token);
+
+        Assert.False(tokens.TryFind(token, At(15, "new", since: 15), out _));
+        Assert.False(tokens.TryFind(token, At(15), out _));
+
+        // These members have restarted, lag behind, and hashed the password themselves under etcd 3.4.
+        Assert.True(tokens.TryFind(token, At(20, "hash", since: 20), out _));
+        Assert.True(tokens.TryFind(token, At(2), out _));
+        Assert.True(tokens.TryFind(token, At(20, "other salt", since: 3), out _));
+        string foreign = Signed("""{"alg":"HS256"}""", """{"username":"alice","revision":1}""");
+        Assert.True(tokens.TryFind(foreign, At(15, "new", since: 15), out _));
+    }
+
+    /// <summary>Returns the users at a revision. With a hash, there is the user alice.</summary>
+    private static AuthView At(ulong revision, string? hash = null, ulong since = 0)
+    {
+        var alice = new Protocol.Auth.User { Password = Google.Protobuf.ByteString.CopyFromUtf8(hash ?? "") };
+        var user = new AuthUser(alice, new Dictionary<string, Protocol.Auth.Role>()) { PasswordRevision = since };
+        return new(true, revision, hash is null ? [] : new Dictionary<string, AuthUser> { ["alice"] = user });
     }
 
     private static string Encoded(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));

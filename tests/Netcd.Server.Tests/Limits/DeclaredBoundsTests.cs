@@ -1,12 +1,6 @@
-using System.Collections;
-using System.Reflection;
 using System.Text.RegularExpressions;
 using Netcd.Core.Membership;
-using Netcd.Rpc.Calls;
-using Netcd.Rpc.Http;
-using Netcd.Server.Classic.V2;
 using Netcd.Server.Gateway;
-using Netcd.Server.Http;
 using Netcd.Server.Tests.Support;
 using Netcd.TestSupport;
 
@@ -27,8 +21,9 @@ public sealed class DeclaredBoundsTests
                 Http = options.Http with { EnableConsole = true, EnableGateway = true },
                 Monitoring = options.Monitoring with { EnablePprof = true },
             });
-        HashSet<string> served = [KeysHandler.Prefix];
-        Collect(server, served, new(ReferenceEqualityComparer.Instance));
+        var tables = new ServerTables(server);
+        HashSet<string> served =
+            [.. tables.Routes, .. tables.Methods.Select(method => $"{method.Service.Split('.')[^1]}.{method.Name}")];
 
         string[][] rows = [.. File.ReadLines(Path.Combine(ReferencePage.Root, Page))
             .Where(line => line.StartsWith("| `")).Select(line => line.Trim('|').Split('|'))];
@@ -51,37 +46,5 @@ public sealed class DeclaredBoundsTests
 
         Assert.NotEmpty(routes);
         Assert.All(routes, route => Assert.True(route.MayQueue || route.Waits, route.Method));
-    }
-
-    /// <summary>Finds the routing tables among the objects of a server, so that a new table is found too.</summary>
-    private static void Collect(object? value, HashSet<string> served, HashSet<object> seen)
-    {
-        if (value is null || !seen.Add(value))
-        {
-            return;
-        }
-
-        if (value is RpcServiceTable table)
-        {
-            served.UnionWith(table.Methods.Select(method => $"{method.Service.Split('.')[^1]}.{method.Name}"));
-        }
-        else if (value is IEnumerable<KeyValuePair<string, IPathHandler>> paths)
-        {
-            served.UnionWith(paths.Select(route => route.Key));
-        }
-        else if (value is IEnumerable<KeyValuePair<string, IHttpHandler>> routes)
-        {
-            served.UnionWith(routes.Select(route => route.Key));
-            routes.ToList().ForEach(route => Collect(route.Value, served, seen));
-        }
-        else if (value is IEnumerable<object> and IList list)
-        {
-            list.Cast<object>().ToList().ForEach(item => Collect(item, served, seen));
-        }
-        else if (value.GetType() is { IsValueType: false } type && type.Assembly.GetName().Name!.Contains(".Server"))
-        {
-            const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-            Array.ForEach(type.GetFields(All), field => Collect(field.GetValue(value), served, seen));
-        }
     }
 }

@@ -32,18 +32,20 @@ public sealed class AccessControlTests
     [Theory]
     [InlineData("*", "http://a.example", "*")]
     [InlineData("http://a.example", "http://a.example", "http://a.example")]
+    [InlineData("https://a.example:443", "https://a.example", "https://a.example")]
+    [InlineData("https://a.example:443", "http://a.example", null)]
     [InlineData("http://a.example", "http://b.example", null)]
-    public async Task Origins_that_are_listed_may_read_the_answer(string listed, string origin, string? allowed)
+    public async Task Only_origins_that_are_listed_are_served(string listed, string origin, string? allowed)
     {
         await using PageServer server = await StartAsync(new HttpOptions { Cors = [listed] });
         foreach (string method in (string[])["GET", "OPTIONS"])
         {
-            using HttpResponseMessage answer = await server.SendAsync("/version", method, origin: origin);
-            Assert.Equal(200, (int)answer.StatusCode);
+            using HttpResponseMessage answer = await server.SendAsync("/version", method, "etcd.example", origin);
+            Assert.Equal(allowed is null ? 403 : 200, (int)answer.StatusCode);
             Assert.Equal(allowed, answer.Headers.TryGetValues("Access-Control-Allow-Origin", out IEnumerable<string>? values) ? values.Single() : null);
         }
     }
 
     private Task<PageServer> StartAsync(HttpOptions options) =>
-        PageServer.StartAsync(new AccessControl(options, new PathRouter([new("/version", new VersionEndpoint(static () => new PeerVersions("3.5.33", "3.5.0")))]), _log));
+        PageServer.StartAsync(new AccessControl(new EtcdOptions { Http = options }, new PathRouter([new("/version", new VersionEndpoint(static () => new PeerVersions("3.5.33", "3.5.0")))]), _log));
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using Netcd.Core.State.Auth;
 using Netcd.Server.Jwt;
 using Netcd.Telemetry.Logging;
 
@@ -36,7 +37,8 @@ internal sealed class JwtTarget : FuzzTarget
         return parts.Length == 2
             && IsValid($"{encoded}.{Base64Url.EncodeToString(key.Sign(Encoding.ASCII.GetBytes(encoded)))}");
 
-        bool IsValid(string token) => tokens.TryFind(token, revision: 1, out _);
+        bool IsValid(string token) =>
+            tokens.TryFind(token, new AuthView(true, 9, new Dictionary<string, AuthUser>()), out _);
     }
 
     private static JwtKey[] CreateKeys()

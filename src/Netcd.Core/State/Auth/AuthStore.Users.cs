@@ -79,8 +79,10 @@ internal sealed partial class AuthStore
         User changed = user.Stored.Clone();
         changed.Password = hash;
         Put(changed, backend);
-        CountChange(backend);
+
+        // In this order, no caller sees the new password while an old token is still valid.
         _tokens.DropUser(request.Name);
+        CountChange(backend);
         _log.Info("changed a password of a user", [("user-name", request.Name), ("user-roles", user.Stored.Roles.ToArray())]);
         return EtcdError.None;
     }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using Netcd.Core.State.Auth.Passwords;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.V2;
@@ -50,9 +51,11 @@ internal sealed partial class AuthStore
     /// <summary>Role names in order. Apply loop only.</summary>
     public IEnumerable<string> Roles => _roles.Keys;
 
-    /// <summary>Takes the state of a database: at start, and when a snapshot has replaced the database. Tokens stay.</summary>
+    /// <summary>Takes the state of a database: at start, and when a snapshot has replaced the database.</summary>
     public void Restore(IBackendReader backend)
     {
+        ulong revision = backend.Get(BucketId.Auth, "authRevision"u8) is { Length: sizeof(ulong) } stored ? BinaryPrimitives.ReadUInt64BigEndian(stored) : 1;
+        AuthUser[] before = [.. _users.Values];
         _users.Clear();
         _roles.Clear();
         backend.ForEach(BucketId.AuthRoles, (name, value) =>
@@ -63,10 +66,16 @@ internal sealed partial class AuthStore
         });
         backend.ForEach(BucketId.AuthUsers, (name, value) =>
         {
-            AddUp(User.Parser.ParseFrom(value));
+            AddUp(User.Parser.ParseFrom(value), revision);
             return true;
         });
-        ulong revision = backend.Get(BucketId.Auth, "authRevision"u8) is { Length: sizeof(ulong) } stored ? BinaryPrimitives.ReadUInt64BigEndian(stored) : 1;
+
+        // A snapshot replaces the entries that would have ended these tokens.
+        foreach (AuthUser user in before.Where(user => !HasPassword(_users.GetValueOrDefault(user.Name), user.Stored)))
+        {
+            _tokens.DropUser(user.Name);
+        }
+
         Publish(backend.Get(BucketId.Auth, "authEnabled"u8) is [1], Math.Max(revision, 1));
     }
 
@@ -134,9 +143,18 @@ internal sealed partial class AuthStore
         return EtcdError.None;
     }
 
-    private void AddUp(User stored)
+    private static bool HasPassword([NotNullWhen(true)] AuthUser? user, User of) =>
+        user?.Stored.Password == of.Password;
+
+    private void AddUp(User stored) => AddUp(stored, View.Revision + 1);
+
+    private void AddUp(User stored, ulong revision)
     {
-        var user = new AuthUser(stored, _roles);
+        AuthUser? known = View.Find(stored.Name.ToStringUtf8());
+        var user = new AuthUser(stored, _roles)
+        {
+            PasswordRevision = HasPassword(known, stored) ? known.PasswordRevision : revision,
+        };
         _users[user.Name] = user;
     }
 

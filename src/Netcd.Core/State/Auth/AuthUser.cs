@@ -33,6 +33,12 @@ internal sealed class AuthUser
     /// <summary>Bcrypt hash of the password.</summary>
     public ReadOnlyMemory<byte> PasswordHash => Stored.Password.Memory;
 
+    /// <summary>
+    /// The auth revision since which this member knows the hash to be the same. The password may be older, because the
+    /// database does not record that.
+    /// </summary>
+    public ulong PasswordRevision { get; init; }
+
     /// <summary>Whether only a certificate can identify it.</summary>
     public bool HasNoPassword => Stored.Options is { NoPassword: true };
 

@@ -19,16 +19,16 @@ internal interface IAuthTokens
     /// <summary>Gives the token to the client, on the member that served the login.</summary>
     /// <param name="assigned">What <see cref="Assign"/> returned.</param>
     /// <param name="user">Who logged in.</param>
-    /// <param name="revision">Auth revision of the login.</param>
+    /// <param name="view">The users against which the password was checked.</param>
     /// <param name="token">The token.</param>
     /// <returns>The error to answer, or none.</returns>
-    Protocol.Errors.EtcdError TryIssue(string assigned, string user, ulong revision, out string token);
+    Protocol.Errors.EtcdError TryIssue(string assigned, string user, AuthView view, out string token);
 
     /// <summary>Whom a token stands for.</summary>
     /// <param name="token">What the client sent.</param>
-    /// <param name="revision">Current auth revision.</param>
+    /// <param name="view">The current users.</param>
     /// <param name="caller">The user and the revision that the token stands for.</param>
-    bool TryFind(string token, ulong revision, out AuthCaller caller);
+    bool TryFind(string token, AuthView view, out AuthCaller caller);
 
     /// <summary>Counts a token as in use until the result is disposed. The token can still be revoked.</summary>
     /// <returns>Null if the token is invalid, or if use does not extend its life.</returns>

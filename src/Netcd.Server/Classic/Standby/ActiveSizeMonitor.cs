@@ -11,9 +11,11 @@ namespace Netcd.Server.Classic.Standby;
 /// <summary>
 /// Keeps the cluster at its active size while this member leads. It removes a random member if there are too many, and
 /// any member that was silent for too long. If the cluster has no size configuration, it stores the one from the flags,
-/// and without either it does nothing.
+/// and without either it does nothing. Neither does it while v3 authentication is enabled, because the configuration is
+/// a v2 key that needs no v3 user, and a removed member could not join again.
 /// </summary>
-internal sealed class ActiveSizeMonitor(ClusterApi cluster, V2Api v2, SizeConfig? wanted, TimeProvider clock, ILog log)
+internal sealed class ActiveSizeMonitor(
+    ClusterApi cluster, V2Api v2, AuthApi auth, SizeConfig? wanted, TimeProvider clock, ILog log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -25,7 +27,7 @@ internal sealed class ActiveSizeMonitor(ClusterApi cluster, V2Api v2, SizeConfig
 
     private async Task CheckAsync()
     {
-        if (!cluster.Raft.IsLeader)
+        if (!cluster.Raft.IsLeader || auth.View.IsEnabled)
         {
             // Only a leader hears from all members, so a new leader restarts their delays.
             _lastSeen.Clear();

@@ -3,6 +3,7 @@ using Netcd.Core.Api;
 using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc.Http;
+using Netcd.Server.Classic.V2;
 using Netcd.Server.Http;
 using Netcd.Server.Peers.Endpoints;
 using Netcd.Server.Standby;
@@ -11,7 +12,7 @@ using Netcd.Server.Uploads;
 namespace Netcd.Server.Classic.Standby;
 
 /// <summary><c>/v2/admin/</c> of the peer port: the configuration of the cluster's size, and its members.</summary>
-internal sealed class SizeAdminEndpoint(ClusterApi cluster, V2Api v2) : IHttpHandler
+internal sealed class SizeAdminEndpoint(ClusterApi cluster, V2Api v2, AuthApi auth) : IHttpHandler
 {
     /// <summary>Where it is served.</summary>
     public const string Prefix = PeerEndpoints.AdminPrefix;
@@ -48,6 +49,8 @@ internal sealed class SizeAdminEndpoint(ClusterApi cluster, V2Api v2) : IHttpHan
             ("GET", ConfigPath) => Line(exchange, ConfigOf(v2.Store).ToJson()),
             ("GET", MachinesPath) => Line(exchange, Machine.ToJson(Machine.AllOf(cluster))),
             ("GET", _) when machine.Length > 0 => Line(exchange, Machine.AllOf(cluster).FirstOrDefault(m => m.Name == machine)?.ToJson() ?? "null"),
+            ("PUT" or "DELETE", _) when auth.View.IsEnabled =>
+                PlainResponses.Error(exchange, 401, MembersHandler.NeedsV3Root),
             ("PUT", ConfigPath) or ("DELETE", _) when !cluster.Raft.IsLeader => ToLeader(exchange),
             ("PUT", ConfigPath) => ConfigureAsync(exchange),
             ("DELETE", _) when machine.Length > 0 => RemoveAsync(exchange, machine),

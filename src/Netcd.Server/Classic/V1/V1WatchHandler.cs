@@ -70,7 +70,10 @@ internal sealed class V1WatchHandler(V2Api v2, V2Access access) : IPathHandler
 
             if (found is not null)
             {
-                await V1Responses.One(exchange, V1Response.Of(found));
+                // The caller may have lost its access while it waited.
+                await (access.MayUseKey(exchange, key, isWrite: false, recursive: true)
+                    ? V1Responses.One(exchange, V1Response.Of(found))
+                    : V1Responses.NoCredentials(exchange));
             }
         }
         finally

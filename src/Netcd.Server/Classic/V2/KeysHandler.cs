@@ -60,13 +60,16 @@ internal sealed class KeysHandler(
         return exchange.Method switch
         {
             "GET" when request.Quorum => FinishAsync(exchange, v2.GetLinearizableAsync(request.Path, request.Recursive), request.NoValueOnSuccess),
-            "GET" when request.Wait => KeyWatch.ServeAsync(exchange, v2, request, large),
+            "GET" when request.Wait => Watch(exchange, key, request),
             "GET" or "HEAD" => Read(exchange, request),
             _ when timers is not null =>
                 FinishAsync(exchange, TimeAsync(timers, exchange, request), request.NoValueOnSuccess),
             _ => FinishAsync(exchange, WriteAsync(exchange, request), request.NoValueOnSuccess),
         };
     }
+
+    private ValueTask Watch(HttpExchange exchange, string key, KeyRequest request) => KeyWatch.ServeAsync(
+        exchange, v2, request, large, () => access.MayUseKey(exchange, key, isWrite: false, request.Recursive));
 
     private ValueTask Read(HttpExchange exchange, in KeyRequest request)
     {

@@ -11,6 +11,10 @@ namespace Netcd.Server.Classic.V2;
 /// <summary><c>/v2/members</c>.</summary>
 internal sealed class MembersHandler(ClusterApi cluster, V2Access access) : IPathHandler
 {
+    /// <summary>A member receives all v3 keys, so only a v3 root user may choose the members.</summary>
+    public const string NeedsV3Root =
+        "Insufficient credentials: v3 authentication is enabled, so change members with `etcdctl --user root member`";
+
     private const string Prefix = "/v2/members";
 
     private readonly string _clusterId = MemberIds.ToText(cluster.ClusterId);
@@ -26,6 +30,11 @@ internal sealed class MembersHandler(ClusterApi cluster, V2Access access) : IPat
         if (!access.MayChange(exchange))
         {
             return V2Responses.NoCredentials(exchange);
+        }
+
+        if (exchange.Method != "GET" && access.HasV3Users)
+        {
+            return V2Responses.Message(exchange, 401, NeedsV3Root);
         }
 
         exchange.ResponseHeaders[V2Headers.ClusterId] = _clusterId;

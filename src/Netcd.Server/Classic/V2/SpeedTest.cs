@@ -7,7 +7,8 @@ namespace Netcd.Server.Classic.V2;
 
 /// <summary><c>/v2/speedTest</c> and, in 0.1, <c>/test/speed</c>: 10,000 writes of <c>foo</c>, then a word. Served only while timers are on.</summary>
 /// <param name="requests">Takes the writes.</param>
-internal sealed class SpeedTest(V2Api requests) : IPathHandler
+/// <param name="access">Decides who may write the key.</param>
+internal sealed class SpeedTest(V2Api requests, V2Access access) : IPathHandler
 {
     private const int Clients = 1000;
     private const int WritesOfEach = 10;
@@ -15,6 +16,12 @@ internal sealed class SpeedTest(V2Api requests) : IPathHandler
     /// <inheritdoc/>
     public async ValueTask HandleAsync(HttpExchange exchange, string path, ReadOnlyMemory<char> query)
     {
+        if (!access.MayUseKey(exchange, "/foo", isWrite: true, recursive: false))
+        {
+            await V2Responses.NoCredentials(exchange);
+            return;
+        }
+
         string problem = (await Task.WhenAll(Enumerable.Range(0, Clients).Select(_ => WriteAsync(exchange.Aborted)))).FirstOrDefault(static cause => cause.Length > 0, "");
         await (problem.Length == 0 ? V2Responses.Text(exchange, "speed test success") : PlainResponses.Error(exchange, 500, problem));
     }

@@ -22,6 +22,9 @@ internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log, A
     /// <summary>The records behind the decisions.</summary>
     public V2AuthRecords Records { get; } = new(store);
 
+    /// <summary>Whether the v3 API requires users, whom no request of the legacy APIs can name.</summary>
+    public bool HasV3Users => logins.View.IsEnabled;
+
     /// <summary>Checks the request's password in the background, so that the decisions below are quick.</summary>
     /// <returns>False if too many checks are waiting.</returns>
     public async ValueTask<bool> PrepareAsync(HttpExchange exchange)

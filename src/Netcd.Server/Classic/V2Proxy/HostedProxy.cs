@@ -69,7 +69,7 @@ internal sealed class HostedProxy(EtcdOptions options, ILog log, MetricRegistry 
     private async Task ServeAsync(ProxyDirector director, TlsEndpoint? tls)
     {
         var handler = new ProxyHandler(director, _clientHttp!, ProxyLimits.Of(options.V2), new ProxyMetrics(metrics), TimeProvider.System, log);
-        var endpoints = new AccessControl(options.Http, new ProxyEndpoints(director, handler, options.V2.ProxyMode == "readonly"), log);
+        var endpoints = new AccessControl(options, new ProxyEndpoints(director, handler, options.V2.ProxyMode == "readonly"), log);
         var settings = new RpcServerOptions { Log = log };
         new ClientListeners(options, tls, log).Add(settings.Listeners, options.Urls.ListenClient, "http", services: null, new PathRouter([new KeyValuePair<string, IHttpHandler>("/metrics", new MetricsEndpoint(metrics))], endpoints));
         _server = new RpcServer(settings);

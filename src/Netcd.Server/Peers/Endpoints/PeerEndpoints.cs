@@ -47,5 +47,8 @@ internal sealed class PeerEndpoints : IHttpHandler
 
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange) =>
-        _transport.Handler is null ? PlainResponses.Error(exchange, 503, "Service Unavailable") : _endpoints.HandleAsync(exchange);
+        BrowserRules.IsFromBrowser(exchange)
+            ? PlainResponses.Error(exchange, 403, "this is a peer port, which serves no browsers; use a client URL")
+        : _transport.Handler is null ? PlainResponses.Error(exchange, 503, "Service Unavailable")
+        : _endpoints.HandleAsync(exchange);
 }

@@ -50,7 +50,7 @@ internal sealed class ClientEndpoints
             : new ClassicGuard(
                 audit is null ? classic : new ClassicAudit(classic, audit), member.Members, member.Fitness);
         var endpoints = new AccessControl(
-            options.Http,
+            options,
             new PathRouter(
                 [
                     .. status.All,

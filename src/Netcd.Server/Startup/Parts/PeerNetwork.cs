@@ -62,7 +62,7 @@ internal sealed class PeerNetwork : IDisposable
         if (_overHttp is not null)
         {
             _overHttp.Audit = audit;
-            IHttpHandler? admin = hasAdmin ? new SizeAdminEndpoint(member.Members, member.V2) : null;
+            IHttpHandler? admin = hasAdmin ? new SizeAdminEndpoint(member.Members, member.V2, member.Auth) : null;
             port.Open(new PeerEndpoints(_overHttp, admin, [operatorRoute]));
         }
     }

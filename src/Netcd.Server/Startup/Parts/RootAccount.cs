@@ -25,7 +25,7 @@ internal static class RootAccount
     public static async Task EnableAsync(
         AuthApi auth, ClusterApi cluster, string password, ILog log, CancellationToken cancellation)
     {
-        // Until the cluster version is known, the password would go into the WAL instead of its hash.
+        // The cluster version decides the form in which the other members can apply a password.
         while (!auth.View.IsEnabled && cluster.Membership.ClusterVersion is null)
         {
             await Task.Delay(VersionPause, cancellation);

@@ -11,6 +11,7 @@ using Netcd.Server.Grpc;
 using Netcd.Server.Hosting;
 using Netcd.Server.Http;
 using Netcd.Server.Limits;
+using Netcd.Server.Listeners;
 using Netcd.Server.Metrics;
 using Netcd.Server.Refusals;
 using Netcd.Server.Sharing;
@@ -25,7 +26,7 @@ namespace Netcd.Server.Startup.Parts;
 internal sealed class ServerApi : IAsyncDisposable
 {
     private readonly RpcChannel _gateway;
-    private readonly HttpOptions _http;
+    private readonly EtcdOptions _options;
     private readonly ILog _log;
     private readonly MemberConsole? _console;
     private readonly bool _consoleHasOwnUrl;
@@ -44,7 +45,7 @@ internal sealed class ServerApi : IAsyncDisposable
     /// <param name="log">The log.</param>
     public ServerApi(EtcdMember member, EtcdOptions options, ServerListeners listeners, MemberGuard guard, PeerNetwork network, AuditLog? audit, EventJournal events, MetricRegistry metrics, ILog log)
     {
-        _http = options.Http;
+        _options = options;
         _consoleHasOwnUrl = options.Urls.ListenConsole.Count > 0;
         _log = log;
         var callers = new CallerAuthenticator(member.Auth, options.Tls.Client.ClientCertAuth);
@@ -93,7 +94,11 @@ internal sealed class ServerApi : IAsyncDisposable
             inflight,
         ];
 
-        // gRPC calls reach the API at the peer port too, as in etcd.
+        if (PeerPortFilter.IsNeeded(options, member.Members.Release))
+        {
+            listeners.PeerOptions.Interceptors.Add(new PeerPortFilter());
+        }
+
         foreach (RpcServerOptions side in (RpcServerOptions[])[listeners.ClientOptions, listeners.PeerOptions])
         {
             side.Admission = guard.Before(
@@ -123,7 +128,7 @@ internal sealed class ServerApi : IAsyncDisposable
             return;
         }
 
-        var guarded = new AccessControl(_http, _console.Handler, _log);
+        var guarded = new AccessControl(_options, _console.Handler, _log);
         if (!_consoleHasOwnUrl)
         {
             listeners.ClientHttp.Open(ConsoleHandler.Path, guarded);

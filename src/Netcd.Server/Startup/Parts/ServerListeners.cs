@@ -39,11 +39,11 @@ internal sealed class ServerListeners : IAsyncDisposable
         _budget?.Report(log);
         Status = new StatusEndpoints(options.Member.Release, metrics, log);
         InProcess = RpcListener.InProcess(Services);
-        var early = new AccessControl(options.Http, new PathRouter([.. Status.All, Status.Version]), log);
+        var early = new AccessControl(options, new PathRouter([.. Status.All, Status.Version]), log);
         ClientHttp = new StartingHandler(early, [.. Status.All.Select(static endpoint => endpoint.Key), Status.Version.Key]);
         PeerHttp = new StartingHandler(new PathRouter([]), []);
 
-        // Peer ports serve the gRPC API too, so they must not accept calls before a requested password is set.
+        // Peer ports can serve the gRPC API, so they must not accept calls before a requested password is set.
         PeerOptions = new RpcServerOptions
         {
             Log = log,

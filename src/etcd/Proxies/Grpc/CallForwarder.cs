@@ -27,15 +27,20 @@ internal sealed class CallForwarder(CallerViews views, LeaderMonitor leader)
     }
 
     /// <summary>Forwards a unary call to a method of the cluster.</summary>
-    public async ValueTask ForwardAsync(RpcCall call, string path, byte[] request)
+    public async ValueTask ForwardAsync(RpcCall call, string path, byte[] request) =>
+        call.Write(await CallAsync(call, path, request));
+
+    /// <summary>Makes a unary call for the caller, and returns the response.</summary>
+    public async Task<byte[]> CallAsync(RpcCall call, string path, byte[] request)
     {
         using IDisposable? guard = leader.Guard(call);
         RawCalls cluster = views.For(call).Raw;
         cluster = LeaderMonitor.IsRequiredBy(call) ? cluster.RequiringLeader() : cluster;
-        call.Write(await cluster.CallAsync(path, request, call.Cancellation));
+        return await cluster.CallAsync(path, request, call.Cancellation);
     }
 
-    private async ValueTask ForwardStreamAsync(RpcCall call, string path, byte[] request)
+    /// <summary>Opens a stream for the caller. Each response is valid until the next one is read.</summary>
+    public async IAsyncEnumerable<ReadOnlySequence<byte>> ReadAsync(RpcCall call, string path, byte[] request)
     {
         await using RawStream stream =
             await views.For(call).Raw.OpenAsync(path, LeaderMonitor.IsRequiredBy(call), call.Cancellation);
@@ -43,7 +48,15 @@ internal sealed class CallForwarder(CallerViews views, LeaderMonitor leader)
         stream.CompleteWrites();
         while (await stream.ReadAsync() is { IsEnd: false } message)
         {
-            message.Payload.CopyTo(call.BeginMessage((int)message.Payload.Length));
+            yield return message.Payload;
+        }
+    }
+
+    private async ValueTask ForwardStreamAsync(RpcCall call, string path, byte[] request)
+    {
+        await foreach (ReadOnlySequence<byte> response in ReadAsync(call, path, request))
+        {
+            response.CopyTo(call.BeginMessage((int)response.Length));
             call.EndMessage();
             await call.FlushAsync();
         }

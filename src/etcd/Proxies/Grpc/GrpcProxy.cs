@@ -166,6 +166,7 @@ internal sealed class GrpcProxy : IAsyncDisposable
         Plain = endpoints,
         Tls = isSecure ? _ => new(_tls!.ForServer()) : null,
         RefuseClient = isSecure ? _tls!.RefuseClient : null,
+        OnAccepted = isSecure ? _tls!.OnAccepted : null,
     };
 
     private RpcServiceTable Services(ProxyMetrics metrics)
@@ -175,7 +176,7 @@ internal sealed class GrpcProxy : IAsyncDisposable
         var forwarder = new CallForwarder(views, _leader);
         RevisionOrder? order = _options.OrdersSerializableReads ? new RevisionOrder(_options.Cluster.Endpoints.Count) : null;
         var written = new WrittenRevision();
-        new KvProxy(views, new RangeCache(), order, metrics, written).Register(table);
+        new KvProxy(views, order, metrics, written).Register(table);
         new WatchProxy(views, new SharedWatches(views, metrics, _stop.Token), _leader, written).Register(table);
         new LeaseProxy(views, _leader, _stop.Token).Register(table);
         new ClusterProxy(forwarder, _options.AdvertiseUrl, _roster).Register(table);
@@ -184,9 +185,7 @@ internal sealed class GrpcProxy : IAsyncDisposable
         forwarder.Unary(table, "etcdserverpb.Auth", "AuthEnable", "AuthDisable", "AuthStatus", "Authenticate");
         forwarder.Unary(table, "etcdserverpb.Auth", "UserAdd", "UserGet", "UserList", "UserDelete", "UserChangePassword", "UserGrantRole", "UserRevokeRole");
         forwarder.Unary(table, "etcdserverpb.Auth", "RoleAdd", "RoleGet", "RoleList", "RoleDelete", "RoleGrantPermission", "RoleRevokePermission");
-        forwarder.Unary(table, "v3electionpb.Election", "Campaign", "Proclaim", "Leader", "Resign");
-        forwarder.ServerStream(table, "v3electionpb.Election", "Observe");
-        forwarder.Unary(table, "v3lockpb.Lock", "Lock", "Unlock");
+        new CoordinationProxy(forwarder, _options.Cluster.Namespace).Register(table);
         forwarder.Unary(table, "netcd.Sharing", "Inspect");
         return table;
     }

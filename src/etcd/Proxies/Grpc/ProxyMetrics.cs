@@ -5,13 +5,13 @@ namespace Netcd.Etcd.Proxies.Grpc;
 /// <summary>The <c>etcd_grpc_proxy_*</c> series. Thread-safe.</summary>
 internal sealed class ProxyMetrics(MetricRegistry registry)
 {
-    /// <summary>Cached answers.</summary>
+    /// <summary>Always 0, because there is no cache. Dashboards for etcd's proxy expect the series.</summary>
     public Gauge CacheKeys { get; } = registry.Gauge("etcd_grpc_proxy_cache_keys_total", "Total number of keys/ranges cached");
 
-    /// <summary>Reads answered from the cache; a gauge in etcd too.</summary>
+    /// <summary>Always 0. It is a gauge in etcd too.</summary>
     public Gauge CacheHits { get; } = registry.Gauge("etcd_grpc_proxy_cache_hits_total", "Total number of cache hits");
 
-    /// <summary>Serializable reads that the cache could not answer.</summary>
+    /// <summary>Counts all serializable reads.</summary>
     public Gauge CacheMisses { get; } = registry.Gauge("etcd_grpc_proxy_cache_misses_total", "Total number of cache misses");
 
     /// <summary>Watchers that need no watch of their own at the cluster.</summary>

@@ -12,14 +12,14 @@ internal sealed class NoTokens : IAuthTokens
     public string Assign(string user, string seed, ulong index) => "";
 
     /// <inheritdoc/>
-    public EtcdError TryIssue(string assigned, string user, ulong revision, out string token)
+    public EtcdError TryIssue(string assigned, string user, AuthView view, out string token)
     {
         token = "";
         return EtcdError.AuthFailed;
     }
 
     /// <inheritdoc/>
-    public bool TryFind(string token, ulong revision, out AuthCaller caller)
+    public bool TryFind(string token, AuthView view, out AuthCaller caller)
     {
         caller = default;
         return false;

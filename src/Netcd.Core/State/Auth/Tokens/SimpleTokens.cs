@@ -76,30 +76,22 @@ internal sealed class SimpleTokens : IAuthTokens
     }
 
     /// <inheritdoc/>
-    public EtcdError TryIssue(string assigned, string user, ulong revision, out string token)
+    public EtcdError TryIssue(string assigned, string user, AuthView view, out string token)
     {
         token = assigned;
         return EtcdError.None;
     }
 
     /// <inheritdoc/>
-    public bool TryFind(string token, ulong revision, out AuthCaller caller)
+    public bool TryFind(string token, AuthView view, out AuthCaller caller)
     {
-        caller = default;
-        long now = _world.ExpiryClock.GetTimestamp();
-        if (!_logins.TryGetValue(token, out Login? login) || login.IsExpired(now))
-        {
-            return false;
-        }
-
-        login.Expires = now + _ttl;
-        caller = new AuthCaller(login.User, revision);
-        return true;
+        Login? login = Use(token);
+        caller = login is null ? default : new AuthCaller(login.User, view.Revision);
+        return login is not null;
     }
 
     /// <inheritdoc/>
-    public IDisposable? Hold(string token) =>
-        TryFind(token, 0, out _) && _logins.TryGetValue(token, out Login? login) ? new Usage(this, login) : null;
+    public IDisposable? Hold(string token) => Use(token) is { } login ? new Usage(this, login) : null;
 
     /// <inheritdoc/>
     public ulong EntryOf(string token)
@@ -122,6 +114,18 @@ internal sealed class SimpleTokens : IAuthTokens
     {
         _logins.Clear();
         _order.Clear();
+    }
+
+    private Login? Use(string token)
+    {
+        long now = _world.ExpiryClock.GetTimestamp();
+        if (!_logins.TryGetValue(token, out Login? login) || login.IsExpired(now))
+        {
+            return null;
+        }
+
+        login.Expires = now + _ttl;
+        return login;
     }
 
     private void RemoveDead(long now)

@@ -103,7 +103,13 @@ internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)
         V2Role role = new() { Name = old.Name, Permissions = new V2Permissions(read, write) };
         if (role.Permissions == old.Permissions)
         {
-            return (V2AuthError.Of(400, "Role not updated. Use grant/revoke to update the role."), old);
+            // Scripts for etcd revoke what its guests may do at first. They have their result if nothing is left.
+            bool isClosed = role.Name == V2Role.Guest
+                && (change.Revoke?.Read is null or [] || read.Count == 0)
+                && (change.Revoke?.Write is null or [] || write.Count == 0);
+            return isClosed
+                ? (V2AuthError.None, old)
+                : (V2AuthError.Of(400, "Role not updated. Use grant/revoke to update the role."), old);
         }
 
         return (ErrorOf(await StoreAsync(V2AuthRecords.PathOfRole(role.Name), V2AuthJson.TextOf(json => V2AuthJson.Write(json, role)), exists: true)), role);

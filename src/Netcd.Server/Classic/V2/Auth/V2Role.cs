@@ -12,8 +12,8 @@ internal sealed record V2Role
     /// <summary>The root role.</summary>
     public static readonly V2Role RootRole = new() { Name = Root, Permissions = V2Permissions.Everything };
 
-    /// <summary>The guest role that enabling creates.</summary>
-    public static readonly V2Role GuestRole = new() { Name = Guest, Permissions = V2Permissions.Everything };
+    /// <summary>The guest role that enabling creates. In etcd it may do everything, so nothing is protected.</summary>
+    public static readonly V2Role GuestRole = new() { Name = Guest, Permissions = new([], []) };
 
     /// <summary>Name.</summary>
     public string Name { get; init; } = "";
