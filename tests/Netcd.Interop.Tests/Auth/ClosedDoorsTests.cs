@@ -77,9 +77,13 @@ public sealed class ClosedDoorsTests
         }
     }
 
-    /// <summary>One that says something, when there is one; and an empty one.</summary>
+    /// <summary>
+    /// One that says something, when there is one; and an empty one. As in etcd, an empty watch request gets no
+    /// response, and an empty transaction needs no user.
+    /// </summary>
     private static IEnumerable<byte[]> RequestsOf(GatewayRoute method) =>
-        [.. Requests.Where(request => request.Descriptor == method.Request).Select(static request => request.ToByteArray()), []];
+        [.. Requests.Where(request => request.Descriptor == method.Request).Select(static request => request.ToByteArray()),
+            .. method.Request.Name is "WatchRequest" or "TxnRequest" ? [] : (byte[][])[[]]];
 
     /// <summary>The first answer; null when the call was refused. A refusal of a watch is an answer, too.</summary>
     private static async Task<string?> AnswerAsync(AuthServer server, string who, string path, byte[] request)

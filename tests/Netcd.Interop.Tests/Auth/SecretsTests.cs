@@ -18,7 +18,7 @@ public sealed class SecretsTests
         await using AuthServer server = await AuthServer.StartAsync(
             NetcdServer.Path, "--log-level=debug", "--metrics=extensive", "--enable-pprof",
             "--experimental-warning-unary-request-duration=1ns", "--experimental-warning-apply-duration=1ns",
-            "--discovery-password=" + Password, "--discovery-token=of-discovery");
+            "--discovery-password=" + Password, "--initial-cluster-token=of-cluster");
         await server.DoAsync("root", "Auth/UserAdd", new AuthUserAddRequest { Name = Forged, Password = Password });
         await server.DoAsync("root", "Auth/UserChangePassword", new AuthUserChangePasswordRequest { Name = "bob", Password = Password });
         await server.CallAsync("nobody", "Auth/Authenticate", new AuthenticateRequest { Name = "bob", Password = Password });
@@ -38,7 +38,7 @@ public sealed class SecretsTests
             pages += await http.GetStringAsync(new Uri($"{server.Process.ClientUrl}/{page}"));
         }
 
-        Assert.DoesNotContain("of-discovery", pages, StringComparison.Ordinal);
+        Assert.DoesNotContain("of-cluster", pages, StringComparison.Ordinal);
         await server.Process.TerminateAsync();
         string[] lines = server.Process.Log.Lines;
         foreach (string secret in (string[])[Password, "rootpw", "alicepw", .. ((string[])["root", "alice", "bob"]).Select(user => server.TokenOf(user)[..16])])
