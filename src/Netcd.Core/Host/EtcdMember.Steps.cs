@@ -196,7 +196,7 @@ internal sealed partial class EtcdMember
         versions.Start();
         AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, Tasks, world, log);
         new RuleMonitor(_environment, _rules, Releases, Connections, Raft, Proposer).Start();
-        Tasks.Own(new LeaseClock(Lessor, Leases, world.ForPolling(world.ExpiryClock), metrics, log) { Tasks = Tasks });
+        Tasks.Own(new LeaseClock(Lessor, Leases, world.ForPolling(world.ExpiryClock), metrics, log, Tasks));
         new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store).Start();
         V2ExpiryTimer.Start(V2, Raft, Proposer, Tasks, world.ForPolling(world.ExpiryClock));
         new CorruptionMonitor(Raft, Tasks, world.Clock, log).Start(options, _corruption);

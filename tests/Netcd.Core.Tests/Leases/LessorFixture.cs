@@ -19,7 +19,7 @@ internal sealed class LessorFixture : ILeaseProposer, IDisposable
     public LessorFixture(LessorOptions? options = null)
     {
         Lessor = new Lessor(Time, options ?? new LessorOptions(), Metrics, NullLog.Instance);
-        _clock = new LeaseClock(Lessor, this, Time, Metrics, Log) { Tasks = TestTasks.Create() };
+        _clock = new LeaseClock(Lessor, this, Time, Metrics, Log, TestTasks.Create());
     }
 
     public RecordingLog Log { get; } = new();

@@ -22,6 +22,7 @@ internal sealed class LeaseClock : IDisposable
     private readonly Lessor _lessor;
     private readonly ILeaseProposer _proposer;
     private readonly ILog _log;
+    private readonly MemberTasks _tasks;
     private readonly ExpiryLog _expiryLog;
     private readonly Counter _expired;
     private readonly ITimer _timer;
@@ -40,8 +41,11 @@ internal sealed class LeaseClock : IDisposable
     /// <param name="clock">Source of the timer.</param>
     /// <param name="metrics">The registry for <c>etcd_debugging_server_lease_expired_total</c>.</param>
     /// <param name="log">Receives expiries, and warnings about failed proposals.</param>
-    public LeaseClock(Lessor lessor, ILeaseProposer proposer, TimeProvider clock, MetricRegistry metrics, ILog log)
+    /// <param name="tasks">Owns the background tasks. The first tick can come before the constructor returns.</param>
+    public LeaseClock(
+        Lessor lessor, ILeaseProposer proposer, TimeProvider clock, MetricRegistry metrics, ILog log, MemberTasks tasks)
     {
+        _tasks = tasks;
         _lessor = lessor;
         _proposer = proposer;
         _log = log;
@@ -50,9 +54,6 @@ internal sealed class LeaseClock : IDisposable
         _expired = metrics.Counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
         _timer = clock.CreateTimer(static state => ((LeaseClock)state!).Tick(), this, Interval, Interval);
     }
-
-    /// <summary>The owner of the background tasks.</summary>
-    public required MemberTasks Tasks { get; init; }
 
     /// <summary>Stops ticking. Proposals in flight still complete.</summary>
     public void Dispose()
@@ -80,7 +81,7 @@ internal sealed class LeaseClock : IDisposable
 
         _expiryLog.Tick();
         Launch();
-        Tasks.RunAlone("lease checkpoint", _ => CheckpointAsync());
+        _tasks.RunAlone("lease checkpoint", _ => CheckpointAsync());
     }
 
     private void Collect()
@@ -122,7 +123,7 @@ internal sealed class LeaseClock : IDisposable
         while (TryTake(finished: null, out long id))
         {
             long first = id;
-            Tasks.Run("lease expiry", _ => RevokeAllAsync(first));
+            _tasks.Run("lease expiry", _ => RevokeAllAsync(first));
         }
     }
 
