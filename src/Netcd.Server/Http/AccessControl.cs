@@ -46,7 +46,7 @@ internal sealed class AccessControl(EtcdOptions options, IHttpHandler next, ILog
         {
             log.Warn("rejecting HTTP request from a page of another origin", [("origin", origin)]);
             return PlainResponses.Error(
-                exchange, 403, $"requests from pages of {origin} are refused; to allow them, add that origin to --cors");
+                exchange, 403, $"requests from pages of {origin} are refused; to allow them, add it to --cors");
         }
 
         if (exchange.ClientCertificate is { } certificate && CertificatesNameUsers() && IsJsonCall(exchange.Path)

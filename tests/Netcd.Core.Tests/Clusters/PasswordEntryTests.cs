@@ -34,6 +34,7 @@ public sealed class PasswordEntryTests
         Assert.Equal(isInClearText, wal.AsSpan().IndexOf("hunter"u8) >= 0);
 
         void Change(InternalRequestKind kind, Google.Protobuf.IMessage request) =>
-            Assert.Equal(EtcdError.None, cluster.Do(() => first.Member!.Auth.ChangeAsync(kind, request).InStep()).Error);
+            Assert.Equal(
+                EtcdError.None, cluster.Do(() => first.Member!.Auth.ChangeAsync(kind, request).InStep()).Error);
     }
 }

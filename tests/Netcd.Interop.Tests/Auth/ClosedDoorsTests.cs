@@ -82,7 +82,8 @@ public sealed class ClosedDoorsTests
     /// response, and an empty transaction needs no user.
     /// </summary>
     private static IEnumerable<byte[]> RequestsOf(GatewayRoute method) =>
-        [.. Requests.Where(request => request.Descriptor == method.Request).Select(static request => request.ToByteArray()),
+        [.. Requests.Where(request => request.Descriptor == method.Request)
+                .Select(static request => request.ToByteArray()),
             .. method.Request.Name is "WatchRequest" or "TxnRequest" ? [] : (byte[][])[[]]];
 
     /// <summary>The first answer; null when the call was refused. A refusal of a watch is an answer, too.</summary>

@@ -62,7 +62,7 @@ internal sealed partial class AnonymousCaller : IDisposable
     {
         try
         {
-            await (speaksHttp ? SendAsync("GET", url, "") : CallAsync(url + "/no.Such/Method", new Protocol.Rpc.Member()));
+            await (speaksHttp ? SendAsync("GET", url, "") : CallAsync(url + "/a.B/C", new Protocol.Rpc.Member()));
             return true;
         }
         catch (HttpRequestException) when (url.StartsWith("https:", StringComparison.Ordinal))

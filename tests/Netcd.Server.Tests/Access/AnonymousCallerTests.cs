@@ -105,7 +105,7 @@ public sealed class AnonymousCallerTests
             VisitsOf(tables).Select(static visit => visit.Path).ToHashSet());
     }
 
-    /// <summary>Opens every kind of port. At 3.5 it enables the legacy APIs, and at 3.7 HTTP has its own port.</summary>
+    /// <summary>Opens every kind of port. 3.5 has the legacy APIs, and 3.7 a separate HTTP port.</summary>
     private static EtcdOptions Configure(EtcdOptions options, string version, string protection, TestAuthority ca)
     {
         options = protection == Certificates ? options.WithCertificates(ca) : options.WithRoot();
@@ -151,7 +151,8 @@ public sealed class AnonymousCallerTests
         IEnumerable<string> paths = tables.Routes
             .SelectMany(static route => (Subpaths.GetValueOrDefault(route) ?? (route[^1] == '/' ? ["", "k"] : [""]))
                 .Select(rest => route + rest))
-            .Concat(Regex.Matches(console, @"\(""[A-Z]+""[^,]*, ""(\w+)""\)").Select(m => "/console/api/" + m.Groups[1]))
+            .Concat(Regex.Matches(console, @"\(""[A-Z]+""[^,]*, ""(\w+)""\)")
+                .Select(static m => "/console/api/" + m.Groups[1]))
             .Distinct();
         return
         [

@@ -1,5 +1,4 @@
 using Netcd.Core.Membership;
-using Netcd.Server.Hosting;
 using Netcd.Server.Tests.Support;
 
 namespace Netcd.Server.Tests.Access;
@@ -43,7 +42,7 @@ public sealed class BrowserTests
         await using RunningServer server = await RunningServer.StartAsync(EtcdRelease.Newest, static options =>
             options with
             {
-                Urls = options.Urls with { AdvertiseClient = [new EtcdUrl("http", "a.example:1", "", "http://a.example:1")] },
+                Urls = options.Urls with { AdvertiseClient = [new("http", "a.example:1", "", "http://a.example:1")] },
             });
         string[][] callers =
         [

@@ -29,7 +29,8 @@ public sealed class LegacyAccessTests
         await server.EnableV2AuthAsync();
 
         Assert.Equal(401, (await server.SendAsync("GET", "/v2/keys/public/k")).Status);
-        Assert.Equal(200, await ChangeGuestAsync("""{"role":"guest","revoke":{"kv":{"read":["/*"],"write":["/*"]}}}"""));
+        Assert.Equal(
+            200, await ChangeGuestAsync("""{"role":"guest","revoke":{"kv":{"read":["/*"],"write":["/*"]}}}"""));
         Assert.Equal(200, await ChangeGuestAsync("""{"role":"guest","grant":{"kv":{"read":["/public/*"]}}}"""));
         Assert.Equal(200, (await server.SendAsync("GET", "/v2/keys/public/k")).Status);
 

@@ -18,7 +18,8 @@ public sealed class PeerPortTests
     {
         using var authority = new TestAuthority();
         await using RunningServer server = await RunningServer.StartAsync(
-            EtcdRelease.Parse(version)!, options => requiresCertificates ? options.WithCertificates(authority) : options);
+            EtcdRelease.Parse(version)!,
+            options => requiresCertificates ? options.WithCertificates(authority) : options);
         await using EtcdClient client = Connect(server.PeerUrl());
 
         Exception? refusal = await Record.ExceptionAsync(() => client.Kv.PutAsync("k", "v"));

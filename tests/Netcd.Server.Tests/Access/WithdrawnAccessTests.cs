@@ -130,7 +130,8 @@ public sealed class WithdrawnAccessTests : IDisposable
             "/etcdserverpb.Auth/Authenticate",
             new AuthenticateRequest { Name = user, Password = Password }.ToByteArray())).Token;
 
-    private static async Task<RpcClientStream<WatchRequest, WatchResponse>> WatchAsync(RunningServer server, string token)
+    private static async Task<RpcClientStream<WatchRequest, WatchResponse>> WatchAsync(
+        RunningServer server, string token)
     {
         RpcClientStream<WatchRequest, WatchResponse> stream = server.Channel.OpenStream<WatchRequest, WatchResponse>(
             "/etcdserverpb.Watch/Watch", WatchResponse.Parser, new() { Metadata = [new("token", token)] });
@@ -139,7 +140,8 @@ public sealed class WithdrawnAccessTests : IDisposable
         return stream;
     }
 
-    private static async Task<StreamReader> WatchAsync(RunningServer server, TestAuthority ca, string name, Version http)
+    private static async Task<StreamReader> WatchAsync(
+        RunningServer server, TestAuthority ca, string name, Version http)
     {
         var client = new HttpMessageInvoker(
             new SocketsHttpHandler { SslOptions = ClientTls(ca, name).ToHttp("127.0.0.1") });

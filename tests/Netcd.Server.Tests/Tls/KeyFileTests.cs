@@ -95,7 +95,7 @@ public sealed class KeyFileTests : IDisposable
         {
             File.WriteAllBytes(_files.Folder["crl"], [.. ListOf(one, a), .. ListOf(two, b)]);
             var lists = new RevocationList(_files.Folder["crl"], _log);
-            Assert.True(lists.Serials.Contains(first.SerialNumber) && lists.Serials.Contains(second.SerialNumber), $"{a} and {b}");
+            Assert.True(lists.Serials.IsSupersetOf([first.SerialNumber, second.SerialNumber]), $"{a} and {b}");
         }
 
         Assert.Empty(_log.Lines);
