@@ -23,12 +23,14 @@ internal sealed class BrowserRules(EtcdOptions options)
     /// <remarks>
     /// A GET to the page's own host has no origin, but a page cannot remove <c>Accept-Language</c>. Node's
     /// <c>fetch</c> sends that too, together with <c>Sec-Fetch-Mode</c>, which browsers withhold from plain HTTP
-    /// outside localhost. The user agent is no evidence, because PowerShell calls itself Mozilla.
+    /// outside localhost. Headless Chromium sends no language, but a page cannot change its user agent. Only the
+    /// engine's name counts there, because PowerShell calls itself Mozilla.
     /// </remarks>
     public static bool IsFromBrowser(HttpExchange exchange)
     {
         IHeaderDictionary headers = exchange.RequestHeaders;
         return headers.Origin.Count > 0
+            || headers.UserAgent.ToString().Contains("AppleWebKit/", StringComparison.Ordinal)
             || (headers.AcceptLanguage is { Count: > 0 } language
                 && !(language == "*" && headers.ContainsKey("Sec-Fetch-Mode")));
     }

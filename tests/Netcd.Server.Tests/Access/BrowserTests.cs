@@ -25,6 +25,8 @@ public sealed class BrowserTests
         // A browser sends no origin with a GET to what it takes for the page's own server.
         await RefusedAsync(421, "--host-whitelist", "GET", "/v2/keys", Renamed, Language);
         await RefusedAsync(421, "--host-whitelist", "GET", "/v2/keys", Renamed, "Accept-Language: *");
+        await RefusedAsync(421, "--host-whitelist", "GET", "/v2/keys", Renamed, "Accept-Language: ");
+        await RefusedAsync(421, "--host-whitelist", "GET", "/v2/keys", Renamed, "User-Agent: AppleWebKit/537.36");
         await RefusedAsync(403, "client URL", "GET", server.PeerUrl() + "/members", Renamed, Language);
         await RefusedAsync(403, "client URL", "POST", server.PeerUrl() + "/leases", "Origin: https://other.example");
         Assert.Equal(1, server.Member.Header.Revision);
