@@ -21,8 +21,8 @@ internal sealed class LeaseClock : IDisposable
 
     private readonly Lessor _lessor;
     private readonly ILeaseProposer _proposer;
-    private readonly ILog _log;
     private readonly MemberTasks _tasks;
+    private readonly ILog _log;
     private readonly ExpiryLog _expiryLog;
     private readonly Counter _expired;
     private readonly ITimer _timer;
@@ -38,12 +38,12 @@ internal sealed class LeaseClock : IDisposable
     /// <summary>Starts ticking.</summary>
     /// <param name="lessor">The lessor whose leases expire.</param>
     /// <param name="proposer">Proposes revocations and checkpoints.</param>
+    /// <param name="tasks">The owner of the background tasks.</param>
     /// <param name="clock">Source of the timer.</param>
     /// <param name="metrics">The registry for <c>etcd_debugging_server_lease_expired_total</c>.</param>
     /// <param name="log">Receives expiries, and warnings about failed proposals.</param>
-    /// <param name="tasks">Owns the background tasks. The first tick can come before the constructor returns.</param>
     public LeaseClock(
-        Lessor lessor, ILeaseProposer proposer, TimeProvider clock, MetricRegistry metrics, ILog log, MemberTasks tasks)
+        Lessor lessor, ILeaseProposer proposer, MemberTasks tasks, TimeProvider clock, MetricRegistry metrics, ILog log)
     {
         _tasks = tasks;
         _lessor = lessor;
