@@ -49,7 +49,7 @@ internal sealed class ClientEndpoints
             ? null
             : new ClassicGuard(audit is null ? classic : new ClassicAudit(classic, audit), member.Fitness);
         var endpoints = new AccessControl(
-            options.Http,
+            options,
             new PathRouter(
                 [
                     .. status.All,
