@@ -96,8 +96,7 @@ public sealed class LeaseGuaranteeTests
         {
             var request = new LeaseTimeToLiveRequest { ID = Lease };
             Assert.Equal((EtcdError.None, 0), _cluster.Do(() => leases.KeepAliveAsync(Lease, default).InStep()));
-            Assert.Equal(
-                EtcdError.LeaseNotFound, _cluster.Do(() => leases.TimeToLiveAsync(request, default).InStep()).Error);
+            Assert.Equal(-1, _cluster.Do(() => leases.TimeToLiveAsync(request, default).InStep()).Item2?.TTL);
         }
     }
 

@@ -302,7 +302,7 @@ public sealed class MembershipChangeTests
         Assert.InRange(status!.TTL, 85, 91);
         Assert.Equal((EtcdError.None, 100), cluster.Do(() => other.Member!.Leases.KeepAliveAsync(7, default).InStep()));
         Assert.Equal((EtcdError.None, 0), cluster.Do(() => other.Member!.Leases.KeepAliveAsync(8, default).InStep()));
-        Assert.Equal(EtcdError.LeaseNotFound, cluster.Do(() => other.Member!.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 8 }, default).InStep()).Error);
+        Assert.Equal(-1, cluster.Do(() => other.Member!.Leases.TimeToLiveAsync(new() { ID = 8 }, default).InStep()).Item2?.TTL);
 
         cluster.Leader!.Crash();
         cluster.Run(() => cluster.Leader is not null);

@@ -5,6 +5,7 @@ using Netcd.Core.Host;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.State.Auth;
 using Netcd.Core.State.Quotas;
+using Netcd.Core.Tests.Auth;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
@@ -14,13 +15,14 @@ namespace Netcd.Core.Tests.Clusters;
 
 public sealed class TenantQuotaTests
 {
-    private readonly TestCluster _cluster = new TestCluster(13, 3).Start();
+    private readonly TestCluster _cluster =
+        new TestCluster(13, 3, static o => o with { AuthTokens = new RevisionTokens() }).Start();
 
     private EtcdMember Leader => _cluster.Leader!.Member!;
 
     private TestMember Follower => _cluster.Members.First(member => member != _cluster.Leader);
 
-    private static Credentials Bob => new(Token: null, "bob");
+    private Credentials Bob => new($"bob {Leader.Auth.View.Revision}", null);
 
     [Fact]
     public void A_lagging_follower_accepts_the_update_of_a_key_that_was_just_created()
