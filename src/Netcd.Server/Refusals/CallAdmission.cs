@@ -10,7 +10,7 @@ namespace Netcd.Server.Refusals;
 internal sealed class CallAdmission(ClusterApi cluster, MemberFitness fitness, TimeProvider clock)
 {
     private readonly CallErrors _errors = new(cluster.Release);
-    private readonly CallRefusals _refusals = new(clock);
+    private readonly CallRefusals _refusals = new(cluster, clock);
 
     /// <summary>Whether every call may pass.</summary>
     public bool IsOpen => cluster.HasLeader && fitness.Service.Refusal is null;

@@ -1,3 +1,4 @@
+using Netcd.Core.Api;
 using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -11,8 +12,14 @@ namespace Netcd.Server.Refusals;
 /// etcd's Go client keeps every connected member in its rotation. It repeats a write only after "there is no connection
 /// available", and makes at most 100 attempts. netcd's client repeats a refused call until its timeout.
 /// </remarks>
-internal sealed class CallRefusals(TimeProvider clock)
+internal sealed class CallRefusals(ClusterApi cluster, TimeProvider clock)
 {
+    // If all members refuse a Go call, it uses about this many of its attempts before one of them lets it wait.
+    private const int ReturnsAtAllMembers = 40;
+
+    // The Go client pauses longer between the attempts of a watch, which could get past events meanwhile.
+    private const int ReturnsOfWatch = 3;
+
     // If the error arrives before KeepAliveOnce has sent its request, it sees only "EOF" and gives up.
     private static readonly TimeSpan FirstRenewalWait = TimeSpan.FromMilliseconds(250);
 
@@ -45,7 +52,9 @@ internal sealed class CallRefusals(TimeProvider clock)
     public bool TrySendElsewhere(RpcCall call, int requestHash)
     {
         TimeSpan? timeLeft = call.HasDeadline ? call.TimeRemaining : null;
-        if (IsOfGoClient(call) && _returning.Add(call.Peer, call.Method.Path, requestHash, timeLeft))
+        int members = Math.Max(1, cluster.Membership.Members.Length);
+        int returns = call.Method.Path == CallKinds.Watch ? ReturnsOfWatch : Math.Max(1, ReturnsAtAllMembers / members);
+        if (IsOfGoClient(call) && _returning.Add(call.Peer, call.Method.Path, requestHash, timeLeft) >= returns)
         {
             return false;
         }

@@ -1,6 +1,6 @@
 namespace Netcd.Server.Refusals;
 
-/// <summary>Recognizes a refused call that keeps returning, as its client has no other member. Thread-safe.</summary>
+/// <summary>Counts how often a refused call returns, which shows that it has nowhere else to go. Thread-safe.</summary>
 /// <remarks>
 /// A repeated call has the connection, the method, the request and the deadline of its first attempt. A client with a
 /// healthy member among its endpoints succeeds there within a few attempts. Equal calls that share a deadline, or have
@@ -8,13 +8,11 @@ namespace Netcd.Server.Refusals;
 /// </remarks>
 internal sealed class ReturningCalls(TimeProvider clock)
 {
-    // Even with nine endpoints that all refuse a call, the Go client then has a third of its attempts left.
-    private const int MinAttempts = 6;
     private const int MaxCalls = 10_000;
 
-    // Separate calls with equal timeouts are taken for one during three of these steps, which is less than MinAge.
+    // Separate calls with equal timeouts are taken for one during three steps, so only attempts after MinAge count.
     private static readonly TimeSpan DeadlineStep = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan MinAge = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MinAge = TimeSpan.FromMilliseconds(200);
 
     // Before a call returns, it may have waited for a leader at each of the other members.
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
@@ -30,8 +28,8 @@ internal sealed class ReturningCalls(TimeProvider clock)
     /// <param name="path">The method.</param>
     /// <param name="requestHash">A hash of the request.</param>
     /// <param name="timeLeft">The time until the deadline, or null if the call has none.</param>
-    /// <returns>Whether the call keeps returning.</returns>
-    public bool Add(string connection, string path, int requestHash, TimeSpan? timeLeft)
+    /// <returns>How often the call has come back, without the attempts that may belong to other calls.</returns>
+    public long Add(string connection, string path, int requestHash, TimeSpan? timeLeft)
     {
         lock (_gate)
         {
@@ -47,12 +45,12 @@ internal sealed class ReturningCalls(TimeProvider clock)
             Key[] near = [exact, exact with { Deadline = step - 1 }, exact with { Deadline = step + 1 }];
             Key key = near.FirstOrDefault(each => _recent.ContainsKey(each) || _older.ContainsKey(each), exact);
             bool isKnown = _recent.TryGetValue(key, out Attempts known) || _older.TryGetValue(key, out known);
-            Attempts attempts = _recent[key] = isKnown ? known with { Count = known.Count + 1 } : new Attempts(now, 1);
-            return attempts.Count >= MinAttempts && now - attempts.First >= MinAge;
+            known = isKnown ? known : new Attempts(now, 0);
+            return (_recent[key] = known with { Late = known.Late + (now - known.First >= MinAge ? 1 : 0) }).Late;
         }
     }
 
     private readonly record struct Key(string Connection, string Path, int RequestHash, long? Deadline);
 
-    private readonly record struct Attempts(TimeSpan First, long Count);
+    private readonly record struct Attempts(TimeSpan First, long Late);
 }

@@ -70,7 +70,7 @@ public sealed class OperatorAtSickMemberTests
 
             Assert.Equal(0, alone.Run(["snapshot", "save", folder["db"], .. login]).ExitCode);
             Assert.Equal(0, alone.Run(["endpoint", "status", .. login]).ExitCode);
-            Assert.Contains(fault, alone.Run(["get", "marked", .. login]).StderrText);
+            Assert.Contains(fault, alone.Run(["put", "k", "v", .. login]).StderrText);
             var upstream = new Ctl(RealEtcd.V35.Etcdctl, cluster.Victim.Process.Endpoint);
             Assert.NotEqual(0, upstream.Run("endpoint", "status", "--command-timeout=1s").ExitCode);
             using var http = new HttpClient { BaseAddress = new Uri(cluster.Victim.Process.ClientUrl) };

@@ -13,13 +13,13 @@ public sealed class ReturningCallsTests
     public ReturningCallsTests() => _calls = new(_clock);
 
     [Theory]
-    [InlineData(25, 10)]
-    [InlineData(7000, 5)]
+    [InlineData(25, 8)]
+    [InlineData(7000, 1)]
     public void The_attempts_of_one_call_are_recognized(int pause, int attempt) =>
         Assert.Equal(attempt, FirstRecognized(pause, elapsed => _calls.Add("a:1", "/Put", 0, Timeout - elapsed)));
 
     [Fact]
-    public void A_varying_delay_does_not_hide_a_call() => Assert.Equal(10, FirstRecognized(25, elapsed =>
+    public void A_varying_delay_does_not_hide_a_call() => Assert.Equal(8, FirstRecognized(25, elapsed =>
         _calls.Add("a:1", "/Put", 0, Timeout - elapsed - TimeSpan.FromMilliseconds(elapsed.Milliseconds % 2))));
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class ReturningCallsTests
         Assert.NotNull(FirstRecognized(25, _ => _calls.Add("a:1", "/Range", 0, null)));
         _clock.Advance(TimeSpan.FromSeconds(35));
 
-        Assert.True(_calls.Add("a:1", "/Range", 0, null));
+        Assert.Equal(2, _calls.Add("a:1", "/Range", 0, null));
     }
 
     [Theory]
@@ -45,11 +45,11 @@ public sealed class ReturningCallsTests
     public void Different_requests_without_a_deadline_are_not_mistaken_for_one() =>
         Assert.Null(FirstRecognized(25, elapsed => _calls.Add("a:1", "/Put", (int)elapsed.TotalMilliseconds, null)));
 
-    private int? FirstRecognized(int pauseMilliseconds, Func<TimeSpan, bool> attempt)
+    private int? FirstRecognized(int pauseMilliseconds, Func<TimeSpan, long> attempt)
     {
         for (int i = 0; i < 1000; i++)
         {
-            if (attempt(_clock.GetElapsedTime(0)))
+            if (attempt(_clock.GetElapsedTime(0)) > 0)
             {
                 return i;
             }
