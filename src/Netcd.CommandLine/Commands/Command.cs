@@ -58,13 +58,13 @@ internal sealed record Command<TContext>
     public bool TakesNoArguments { get; init; }
 
     /// <summary>
-    /// The number of arguments after which the command ignores the rest with a warning, because etcd accepts such
-    /// command lines. The default is for commands that use or refuse every argument.
+    /// The number of arguments after which <see cref="SurplusArguments"/> judges the rest. The default is for commands
+    /// that use or refuse every argument themselves.
     /// </summary>
     public int UsedArguments { get; init; } = int.MaxValue;
 
-    /// <summary>For the tool itself: flags of all its commands must stand before the arguments.</summary>
-    public bool FlagsComeFirst { get; init; }
+    /// <summary>For the tool itself: whether its commands follow the rules of etcdctl's v2 mode for flags.</summary>
+    public bool HasClassicFlags { get; init; }
 
     /// <summary>First word of <see cref="Usage"/>.</summary>
     public string Name => Usage.Split(' ')[0];

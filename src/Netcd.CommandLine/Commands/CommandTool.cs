@@ -45,11 +45,12 @@ internal sealed class CommandTool<TContext>
 
         var flags = new FlagValues(path.OwnFlags.Concat(path.InheritedFlags));
         var arguments = new List<string>();
+        Flag[]? classic = _root.HasClassicFlags ? [.. path.OwnFlags] : null;
         if (path.Command.TakesRawWords)
         {
             arguments.AddRange(path.Rest);
         }
-        else if (FlagParser.Parse(path.Rest, flags, arguments, _root.FlagsComeFirst) is { Length: > 0 } problem)
+        else if (FlagParser.Parse(path.Rest, flags, arguments, classic) is { Length: > 0 } problem)
         {
             return Refuse(problem, path);
         }
@@ -78,11 +79,7 @@ internal sealed class CommandTool<TContext>
             ArgumentBytes.RequireText(path.Command.TakesRawWords ? []
                 : path.Chain.Any(static c => c.TakesBytes) ? path.InheritedFlags.Select(flag => flags.Text(flag.Name))
                 : path.Rest);
-            if (SurplusArguments.Warning(arguments, path.Command.UsedArguments) is { Length: > 0 } warning)
-            {
-                _error(warning);
-            }
-
+            SurplusArguments.Refuse(flags, arguments, path.Command.UsedArguments);
             return await run(context, new Invocation(flags, arguments, words));
         }
         catch (CommandException e)

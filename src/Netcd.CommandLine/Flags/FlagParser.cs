@@ -2,7 +2,7 @@ using Netcd.Primitives.GoText;
 
 namespace Netcd.CommandLine.Flags;
 
-/// <summary>Reads flags and arguments, which may stand in any order up to a <c>--</c> unless a tool wants flags first.</summary>
+/// <summary>Reads flags and arguments, which may stand in any order up to a <c>--</c>.</summary>
 internal static class FlagParser
 {
     /// <summary>Name of the flag that asks for help; every command has it.</summary>
@@ -12,19 +12,25 @@ internal static class FlagParser
     /// <param name="words">The words after the command.</param>
     /// <param name="values">Takes the flags.</param>
     /// <param name="arguments">Takes the words that are no flags.</param>
-    /// <param name="flagsComeFirst">Whether everything from the first argument on is an argument.</param>
+    /// <param name="classic">
+    /// In v2 mode, the command's own flags. They may have one dash or two, and after the first argument every other
+    /// word is an argument, so that a value can begin with a dash.
+    /// </param>
     /// <returns>Empty, or the first error.</returns>
-    public static string Parse(IReadOnlyList<string> words, FlagValues values, List<string> arguments, bool flagsComeFirst = false)
+    public static string Parse(
+        IReadOnlyList<string> words, FlagValues values, List<string> arguments, Flag[]? classic = null)
     {
+        (int Index, string Word) lastSwitch = (-2, "");
         for (int i = 0; i < words.Count; i++)
         {
-            string word = words[i];
-            if (word.Length < 2 || word[0] != '-')
+            string? own = classic is null ? null : LongForm(words[i], classic);
+            string word = own ?? words[i];
+            if (word.Length < 2 || word[0] != '-'
+                || (classic is not null && own is null && arguments.Count > 0 && word != "--"))
             {
-                if (flagsComeFirst)
+                if (lastSwitch.Index == i - 1)
                 {
-                    arguments.AddRange(words.Skip(i));
-                    return "";
+                    values.SwitchesBefore[arguments.Count] = lastSwitch.Word;
                 }
 
                 arguments.Add(word);
@@ -37,6 +43,11 @@ internal static class FlagParser
                 return "";
             }
 
+            if (values.Flags.Any(f => f.Kind == FlagKind.Bool && (word == $"--{f.Name}" || word == $"-{f.Shorthand}")))
+            {
+                lastSwitch = (i, word);
+            }
+
             string error = word[1] == '-' ? ParseLong(word, words, ref i, values) : ParseShort(word, words, ref i, values);
             if (error.Length > 0)
             {
@@ -45,6 +56,16 @@ internal static class FlagParser
         }
 
         return "";
+    }
+
+    /// <summary>Returns a word with two dashes and the full name, or null if it is none of these flags.</summary>
+    private static string? LongForm(string word, Flag[] flags)
+    {
+        string rest = word.StartsWith("--", StringComparison.Ordinal) ? word[2..] : word is ['-', ..] ? word[1..] : "";
+        string name = rest.Split('=')[0];
+        return Array.Find(flags, f => f.Name == name || (name is [var letter] && f.Shorthand == letter)) is { } flag
+            ? $"--{flag.Name}{rest[name.Length..]}"
+            : null;
     }
 
     private static string ParseLong(string word, IReadOnlyList<string> words, ref int i, FlagValues values)

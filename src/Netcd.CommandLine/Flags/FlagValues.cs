@@ -18,6 +18,9 @@ internal sealed class FlagValues
     /// <summary>The flags that exist.</summary>
     public IReadOnlyCollection<Flag> Flags => _flags.Values;
 
+    /// <summary>The switches that an argument follows directly, by the index of that argument.</summary>
+    public Dictionary<int, string> SwitchesBefore { get; } = [];
+
     /// <summary>The flag with this name; null: there is none.</summary>
     public Flag? Find(string name) => _flags.GetValueOrDefault(name);
 

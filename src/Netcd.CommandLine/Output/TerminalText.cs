@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 
 namespace Netcd.CommandLine.Output;
@@ -14,7 +15,7 @@ internal static class TerminalText
     /// <summary>The text with everything that could move the cursor, change colours or turn the direction of writing as an escape of Go.</summary>
     public static string Printable(string text)
     {
-        if (text.EnumerateRunes().All(IsPrintable))
+        if (text.EnumerateRunes().All(ShellText.IsPrintable))
         {
             return text;
         }
@@ -22,7 +23,7 @@ internal static class TerminalText
         var result = new StringBuilder(text.Length + 8);
         foreach (Rune rune in text.EnumerateRunes())
         {
-            result.Append(IsPrintable(rune) ? rune.ToString() : GoQuote.Quote(rune.ToString())[1..^1]);
+            result.Append(ShellText.IsPrintable(rune) ? rune.ToString() : GoQuote.Quote(rune.ToString())[1..^1]);
         }
 
         return result.ToString();
@@ -33,7 +34,4 @@ internal static class TerminalText
         Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.EnclosingMark ? 0
         : Array.Exists(Wide, range => rune.Value >= range.First && rune.Value <= range.Last) ? 2
         : 1);
-
-    private static bool IsPrintable(Rune rune) => Rune.GetUnicodeCategory(rune) is not (
-        UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);
 }

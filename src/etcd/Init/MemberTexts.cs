@@ -1,3 +1,5 @@
+using Netcd.Primitives;
+
 namespace Netcd.Etcd.Init;
 
 /// <summary>The files of a member that people read and change. Pure.</summary>
@@ -118,21 +120,18 @@ internal static class MemberTexts
     /// <param name="members">Members to talk to.</param>
     public static string ClientEnvironment(string folder, string client, IEnumerable<PlannedMember> members) =>
         $"""
-        # etcdctl with the certificate of {client}: . {Shell(folder + "/etcdctl.env")}
+        # etcdctl with the certificate of {client}: . {ShellText.Quote(folder + "/etcdctl.env")}
         {Endpoints(members)}
-        export ETCDCTL_CACERT={Shell(folder + "/ca.crt")}
-        export ETCDCTL_CERT={Shell(folder + "/client.crt")}
-        export ETCDCTL_KEY={Shell(folder + "/client.key")}
+        export ETCDCTL_CACERT={ShellText.Quote(folder + "/ca.crt")}
+        export ETCDCTL_CERT={ShellText.Quote(folder + "/client.crt")}
+        export ETCDCTL_KEY={ShellText.Quote(folder + "/client.key")}
 
         """;
 
     /// <summary>The lines of a client's environment that list the members. Later runs read and replace them.</summary>
     public static string Endpoints(IEnumerable<PlannedMember> members) =>
         $"# Members: {string.Join(' ', members.Select(static m => m.Name))}\n"
-        + $"export ETCDCTL_ENDPOINTS={Shell(string.Join(',', members.Select(static m => m.ClientUrl)))}";
-
-    /// <summary>A word for a shell, in quotes where it needs them.</summary>
-    public static string Shell(string text) => text.All(static c => char.IsAsciiLetterOrDigit(c) || "/._-+,:@%".Contains(c)) ? text : $"'{text.Replace("'", "'\\''")}'";
+        + $"export ETCDCTL_ENDPOINTS={ShellText.Quote(string.Join(',', members.Select(static m => m.ClientUrl)))}";
 
     // systemd makes its own state directory; another one must be there.
     private static string Storage(Installation place) => place.DataDir == Installation.StateDirectory

@@ -1,5 +1,5 @@
 using System.Text;
-using static Netcd.Etcd.Init.MemberTexts;
+using Netcd.Primitives;
 
 namespace Netcd.Etcd.Init;
 
@@ -61,20 +61,21 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         return _text.ToString();
     }
 
-    private static string RunOn(PlannedMember member, string command) => $"ssh root@{member.Address} {Shell(command)}";
+    private static string RunOn(PlannedMember member, string command) =>
+        $"ssh root@{member.Address} {ShellText.Quote(command)}";
 
     private void Line(string line) => _text.Append(line).Append('\n');
 
     private void Step(string title, params IEnumerable<string> commands) =>
         Line($"\n{title}{string.Concat(commands.Select(static command => "\n  " + command))}");
 
-    private string Source(string client) => ". " + Shell(folder.PathOf(ClientFiles.FileOf(client)));
+    private string Source(string client) => ". " + ShellText.Quote(folder.PathOf(ClientFiles.FileOf(client)));
 
     private string Copy(PlannedMember member, string names, string afterward = "")
     {
-        string target = Shell(files.PlaceOf(member).ConfigDir);
+        string target = ShellText.Quote(files.PlaceOf(member).ConfigDir);
         string unpack = $"mkdir -p {target} && tar -C {target} -x --no-same-owner{afterward}";
-        return $"tar -C {Shell(folder.PathOf(member.Name))} -c {names} | {RunOn(member, unpack)}";
+        return $"tar -C {ShellText.Quote(folder.PathOf(member.Name))} -c {names} | {RunOn(member, unpack)}";
     }
 
     private void Start(params PlannedMember[] members)
@@ -85,7 +86,7 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             Step(
                 members.Length > 1 ? "Start each member in its own terminal:" : "Start the member in its own terminal:",
                 members.Select(member => folder.PathOf($"{member.Name}/{Installation.ConfigFile}"))
-                    .Select(static path => "etcd --config-file " + Shell(path)));
+                    .Select(static path => "etcd --config-file " + ShellText.Quote(path)));
             return;
         }
 
@@ -94,14 +95,14 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             members.Select(member => Copy(member, ".")));
         string[] createData = place.DataDir == Installation.StateDirectory
             ? []
-            : [$"install -d -o etcd -g etcd -m 700 {Shell(place.DataDir)}"];
+            : [$"install -d -o etcd -g etcd -m 700 {ShellText.Quote(place.DataDir)}"];
         Step(
             $"Start, as root on {(members.Length > 1 ? "each machine" : members[0].Address)}:",
             [
                 "id etcd || useradd --system --user-group etcd",
-                $"chown -R etcd: {Shell(place.ConfigDir)}",
+                $"chown -R etcd: {ShellText.Quote(place.ConfigDir)}",
                 .. createData,
-                $"systemctl enable --now --no-block {Shell($"{place.ConfigDir}/{place.Unit}")}",
+                $"systemctl enable --now --no-block {ShellText.Quote($"{place.ConfigDir}/{place.Unit}")}",
             ]);
     }
 
@@ -130,7 +131,8 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             (string name, string url) = (members[0].Name, members[0].PeerUrl);
             Step(
                 $"Replace {old}. This command waits for the new member, so do the next steps in another terminal:",
-                $"etcdctl member replace {old}{(name == old ? "" : " --name=" + name)} --peer-urls={Shell(url)}");
+                $"etcdctl member replace {old}{(name == old ? "" : " --name=" + name)} "
+                + $"--peer-urls={ShellText.Quote(url)}");
             Line($"Move any old data in {files.PlaceOf(members[0]).DataDir} aside before the new member starts.");
             Start(members);
             return;
@@ -140,11 +142,12 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         {
             Step(
                 $"Add {member.Name} as a learner. If this reports an unhealthy cluster, wait five seconds and retry:",
-                $"etcdctl member add {member.Name} --learner --peer-urls={Shell(member.PeerUrl)}");
+                $"etcdctl member add {member.Name} --learner --peer-urls={ShellText.Quote(member.PeerUrl)}");
             Start(member);
             Step(
                 $"Promote {member.Name} to a voter. If it is not in sync with the leader yet, try again:",
-                $"etcdctl member promote $(etcdctl member list | grep -F {Shell(member.PeerUrl + ",")} | cut -d, -f1)");
+                "etcdctl member promote $(etcdctl member list | "
+                + $"grep -F {ShellText.Quote(member.PeerUrl + ",")} | cut -d, -f1)");
         }
     }
 
@@ -166,7 +169,7 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
                 remote.Select(member => Copy(
                     member,
                     "ca.crt peer-ca.crt server.crt server.key peer.crt peer.key",
-                    " && chown -R etcd: " + Shell(files.PlaceOf(member).ConfigDir))));
+                    " && chown -R etcd: " + ShellText.Quote(files.PlaceOf(member).ConfigDir))));
         }
 
         Line("\nMembers use the new certificates for their next connections, without a restart.");
@@ -174,12 +177,12 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         if (old.Length > 0)
         {
             IEnumerable<string> paths =
-                old.Select(c => Shell(folder.PathOf(ClientFiles.FileOf(c.Name, "client."))) + "*");
+                old.Select(c => ShellText.Quote(folder.PathOf(ClientFiles.FileOf(c.Name, "client."))) + "*");
             IEnumerable<string> flags = old.Select(static c => $" --{(c.IsUser ? "user" : "client")} {c.Name}");
             Step(
                 "These client certificates expire earlier. Renew them, and copy them to their clients:",
                 "rm " + string.Join(' ', paths),
-                $"etcd init --dir {Shell(folder.Path)} --days {days}{string.Concat(flags)}");
+                $"etcd init --dir {ShellText.Quote(folder.Path)} --days {days}{string.Concat(flags)}");
         }
     }
 }

@@ -60,7 +60,16 @@ internal sealed class ProxyCommand(StandardStreams streams, IReadOnlyDictionary<
             return Task.FromResult(streams.Print($"{startSummary}\n\n{usage}"));
         }
 
-        streams.WriteError(SurplusArguments.Warning(surplus, 0));
+        try
+        {
+            SurplusArguments.Refuse(values, surplus, 0);
+        }
+        catch (CommandException e)
+        {
+            streams.WriteError($"Error: {e.Message}\n");
+            return Task.FromResult(1);
+        }
+
         return isGateway
             ? new GatewayProcess(values, streams, clock, signals, environment.GetValueOrDefault("NOTIFY_SOCKET")).RunAsync([program, .. arguments])
             : new GrpcProxyProcess(values, streams, clock, signals, environment.GetValueOrDefault("NOTIFY_SOCKET")).RunAsync();

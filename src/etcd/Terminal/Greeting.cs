@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Primitives;
 using Netcd.Server.Hosting;
 using Netcd.Server.Options.Validation;
 
@@ -29,17 +30,19 @@ internal static class Greeting
         string host = isEverywhere ? "127.0.0.1" : url.HostName;
         if (!url.IsSecure)
         {
+            string plain = isEverywhere ? $"http://{host}:{url.PortText}" : url.Text;
             bool isDefault = host is "localhost" or "127.0.0.1" && url.PortText == DefaultPort;
-            return isDefault ? "" : $"--endpoints={(isEverywhere ? $"http://{host}:{url.PortText}" : url.Text)} ";
+            return isDefault ? "" : $"--endpoints={ShellText.Quote(plain)} ";
         }
 
         TlsEndpointOptions tls = options.Tls.Client;
 
         // The etcdctl of etcd 3.5 ignores --insecure-skip-tls-verify unless another flag asks for TLS.
         string authority = tls.TrustedCaFile.Length > 0
-            ? $"--cacert={tls.TrustedCaFile} "
+            ? $"--cacert={ShellText.Quote(tls.TrustedCaFile)} "
             : "--insecure-transport=false --insecure-skip-tls-verify ";
         string identity = tls.ClientCertAuth ? "--cert=CERTIFICATE --key=KEY " : "";
-        return $"--endpoints=https://{(isEverywhere ? $"{host}:{url.PortText}" : url.Host)} {authority}{identity}";
+        string secure = $"https://{(isEverywhere ? $"{host}:{url.PortText}" : url.Host)}";
+        return $"--endpoints={ShellText.Quote(secure)} {authority}{identity}";
     }
 }

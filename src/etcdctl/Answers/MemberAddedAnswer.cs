@@ -1,7 +1,7 @@
 using Netcd.CommandLine.Output;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Output;
-using Netcd.Primitives.GoText;
+using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Etcdctl.Answers;
@@ -23,9 +23,9 @@ internal sealed class MemberAddedAnswer(MemberAddResponse response, string name,
         string learner = response.Member.IsLearner && style.Release != EtcdRelease.V35 ? "as learner " : "";
         output.Line($"Member {Padded(response.Member.ID)} added {learner}to cluster {Padded(response.Header.ClusterId)}");
         output.Line("");
-        output.Line("ETCD_NAME=" + GoQuote.Quote(name));
-        output.Line("ETCD_INITIAL_CLUSTER=" + GoQuote.Quote(string.Join(',', cluster)));
-        output.Line("ETCD_INITIAL_ADVERTISE_PEER_URLS=" + GoQuote.Quote(peerUrls));
+        output.Line(ShellText.Assignment("ETCD_NAME", name));
+        output.Line(ShellText.Assignment("ETCD_INITIAL_CLUSTER", string.Join(',', cluster)));
+        output.Line(ShellText.Assignment("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerUrls));
         output.Line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
     }
 

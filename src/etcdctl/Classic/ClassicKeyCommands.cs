@@ -120,7 +120,8 @@ internal static class ClassicKeyCommands
             throw ClassicExit.Error(ClassicExit.BadArguments, SurplusArguments.SplitValue);
         }
 
-        context.Complain(SurplusArguments.Warning(invocation.Arguments, 2));
+        SurplusArguments.Refuse(invocation.Flags, invocation.Arguments, 2);
+        RequireClearOrder(invocation);
         using ClassicClient client = await ClassicClient.OpenAsync(context, invocation.Flags);
         string key = Key(invocation);
         var form = new List<KeyValuePair<string, string>> { new("value", Value(context, invocation)) };
@@ -142,6 +143,7 @@ internal static class ClassicKeyCommands
 
     private static Task<int> RemoveAsync(CtlContext context, Invocation invocation)
     {
+        RequireClearOrder(invocation);
         List<string> query = Condition(invocation, "with-value", "with-index");
         query.AddRange(invocation.Flags.Bool("dir") ? ["dir=true"] : []);
         query.AddRange(invocation.Flags.Bool("recursive") ? ["recursive=true"] : []);
@@ -221,6 +223,13 @@ internal static class ClassicKeyCommands
 
     private static List<string> Condition(Invocation invocation, string value, string index)
     {
+        // etcd's etcdctl drops such a condition, which usually comes from an unset variable.
+        if (invocation.Flags.IsSet(value) && invocation.Flags.Text(value).Length == 0)
+        {
+            throw ClassicExit.Error(
+                ClassicExit.BadArguments, $"--{value} is empty, so nothing was changed; omit it, or use --{index}");
+        }
+
         var query = new List<string>();
         query.AddRange(invocation.Flags.Text(value) is { Length: > 0 } text ? ["prevValue=" + Uri.EscapeDataString(text)] : []);
         query.AddRange(invocation.Flags.Int64(index) is not 0 and var number ? [string.Create(CultureInfo.InvariantCulture, $"prevIndex={number}")] : []);
@@ -231,9 +240,31 @@ internal static class ClassicKeyCommands
 
     private static void AddTtl(List<KeyValuePair<string, string>> form, Invocation invocation)
     {
+        if (invocation.Flags.Int64("ttl") < 0)
+        {
+            throw ClassicExit.Error(ClassicExit.BadArguments, "--ttl is negative; give seconds, or 0 to never expire");
+        }
+
         if (invocation.Flags.Int64("ttl") is > 0 and var seconds)
         {
             form.Add(new("ttl", seconds.ToString(CultureInfo.InvariantCulture)));
+        }
+    }
+
+    /// <summary>
+    /// etcd's etcdctl moves the word after a switch to the front, and takes all later flags for arguments. Such a line
+    /// would change other keys there than here.
+    /// </summary>
+    private static void RequireClearOrder(Invocation invocation)
+    {
+        foreach ((int index, string name) in invocation.Flags.SwitchesBefore)
+        {
+            if (index > 0 || !invocation.Words.TakeLast(invocation.Arguments.Count).SequenceEqual(invocation.Arguments))
+            {
+                throw ClassicExit.Error(
+                    ClassicExit.BadArguments,
+                    $"the position of {name} is ambiguous; put all flags before the arguments, or all after them");
+            }
         }
     }
 

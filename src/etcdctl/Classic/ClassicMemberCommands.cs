@@ -4,7 +4,7 @@ using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
-using Netcd.Primitives.GoText;
+using Netcd.Primitives;
 
 namespace Netcd.Etcdctl.Classic;
 
@@ -84,8 +84,8 @@ internal static class ClassicMemberCommands
         context.Out.Line($"Added member named {name} with ID {id} to cluster");
         List<ClassicMember> members = await MembersAsync(client);
         IEnumerable<string> cluster = members.SelectMany(m => m.PeerUrls.Select(u => $"{(m.Id == id ? name : m.Name)}={u}"));
-        context.Out.Line("\nETCD_NAME=" + GoQuote.Quote(name));
-        context.Out.Line("ETCD_INITIAL_CLUSTER=" + GoQuote.Quote(string.Join(',', cluster)));
+        context.Out.Line("\n" + ShellText.Assignment("ETCD_NAME", name));
+        context.Out.Line(ShellText.Assignment("ETCD_INITIAL_CLUSTER", string.Join(',', cluster)));
         context.Out.Line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
         return ExitCode.Success;
     }

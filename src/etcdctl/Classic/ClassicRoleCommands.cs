@@ -3,6 +3,7 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives;
 
 namespace Netcd.Etcdctl.Classic;
 
@@ -101,7 +102,8 @@ internal static class ClassicRoleCommands
         string canonical = "/" + string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries)) + (path.Length > 1 && path.EndsWith('/') ? "/" : "");
         if (canonical != path)
         {
-            throw new ClassicExit(ClassicExit.BadArguments, $"Not canonical path; please use `--path={canonical}`");
+            throw new ClassicExit(
+                ClassicExit.BadArguments, $"Not canonical path; please use `--path={ShellText.Quote(canonical)}`");
         }
 
         bool reads = invocation.Flags.Bool("read");

@@ -12,7 +12,7 @@ internal static class ClassicTable
         Usage = "etcdctl",
         Summary = "Command-line client for the v2 API",
         SharedFlags = ClassicFlags.All,
-        FlagsComeFirst = true,
+        HasClassicFlags = true,
         Commands =
         [
             ClassicFileCommands.Backup,

@@ -70,9 +70,9 @@ internal static class ClassicWatchCommands
             throw ClassicExit.Error(ClassicExit.BadArguments, "key and command to exec required");
         }
 
-        bool keyIsFirst = arguments is [_, "--", _, ..];
+        bool keyIsFirst = invocation.Words.SkipWhile(static word => word != "--").Count() == arguments.Count;
         string key = keyIsFirst ? arguments[0] : arguments[^1];
-        string[] command = keyIsFirst ? [.. arguments.Skip(2)] : [.. arguments.SkipLast(1)];
+        string[] command = keyIsFirst ? [.. arguments.Skip(1)] : [.. arguments.SkipLast(1)];
         using ClassicClient client = await ClassicClient.OpenAsync(context, invocation.Flags);
         await foreach (ClassicResponse change in ChangesAsync(client, key, invocation.Flags))
         {

@@ -5,9 +5,10 @@ using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives;
+using Netcd.Primitives.GoText;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
-using Netcd.Primitives.GoText;
 
 namespace Netcd.Etcdctl.Commands;
 
@@ -138,7 +139,9 @@ internal static class CheckCommands
         if (found.Kvs.Count > 0)
         {
             throw new CommandException(
-                ExitCode.InvalidInput, $"prefix {GoQuote.Quote(prefix)} has keys. Delete with {quote}etcdctl del --prefix {prefix}{quote} first");
+                ExitCode.InvalidInput,
+                $"prefix {GoQuote.Quote(prefix)} has keys. Delete with {quote}etcdctl del --prefix "
+                + $"{ShellText.Positional(ArgumentBytes.Encode(prefix))}{quote} first");
         }
     }
 

@@ -31,6 +31,11 @@ internal static class CompareText
             throw Malformed($"{line}; got {target}({GoQuote.Quote(key)}) {comparison} {GoQuote.Quote(value)}");
         }
 
+        if (at < line.Length)
+        {
+            throw Malformed($"{line} (text follows the value; put each condition on a line of its own)");
+        }
+
         EtcdBytes bytes = KvArguments.BytesOf(key);
         return target switch
         {

@@ -11,6 +11,7 @@ using Netcd.CommandLine.Output;
 using Netcd.Core.Host.Offline;
 using Netcd.Etcdctl.Session;
 using Netcd.Etcdctl.Transfer;
+using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Restoring;
@@ -139,7 +140,8 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
         if (File.Exists(OfflineDatabase.PathIn(location)))
         {
             throw CommandException.BadArguments(
-                $"{location} is a data directory: stop its member and use --from {OfflineDatabase.PathIn(location)}");
+                $"{location} is a data directory: stop its member and use --from "
+                + ShellText.Quote(OfflineDatabase.PathIn(location)));
         }
 
         BackupArchive archive = ArchiveFlags.Open(context, invocation with { Arguments = [location] });

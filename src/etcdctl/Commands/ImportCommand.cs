@@ -46,6 +46,7 @@ internal static class ImportCommand
             Flag.Switch("prune", "delete the keys that the input lacks under --dest-prefix, or else under --prefix"),
             Flag.Switch("force", "with --prune, accept input that looks like a slip, and also delete leased keys"),
             Flag.Text("prefix", "import only the keys of the input that have this prefix"),
+            Flag.Text("only", "import only this key of the input"),
             Flag.Text("dest-prefix", "replace --prefix, or else the exported prefix, with this one"),
             Flag.Switch("include-expired", "also import locks, and make keys whose lease is gone permanent"),
             Flag.Number(
@@ -172,7 +173,7 @@ internal static class ImportCommand
             }
 
             if (FlagOf(word) is { Kind: not FlagKind.Bool } flag && (FlagOf(next.Split('=')[0]) is not null
-                || (flag.Name is "prefix" or "dest-prefix" && next.StartsWith('-'))))
+                || (flag.Name is "prefix" or "dest-prefix" or "only" && next.StartsWith('-'))))
             {
                 throw CommandException.BadArguments(
                     $"{word} needs a value, but {GoQuote.Quote(next.Split('=')[0])} follows it. Nothing was imported. "
@@ -191,14 +192,20 @@ internal static class ImportCommand
             flags.Bool("include-expired"))
         {
             IsForced = flags.Bool("force"),
+            OnlyKey = BytesOf("only"),
         };
+        if (options is { OnlyKey: not null } and not { Prefix: null, Prunes: false })
+        {
+            throw CommandException.BadArguments("--only excludes --prefix and --prune");
+        }
+
         if (flags.IsSet(ImportUndo.RevisionFlag) || flags.IsSet(ImportUndo.FileFlag))
         {
             return flags.Int64(ImportUndo.RevisionFlag) is > 0 and var revision
-                && options is { Prefix: null, DestinationPrefix: null, Prunes: false }
+                && options is { Prefix: null, OnlyKey: null, DestinationPrefix: null, Prunes: false }
                 ? options with { UndoRevision = revision, Overwrites = true, IsForced = true }
                 : throw CommandException.BadArguments(
-                    "--undo needs a positive revision, and excludes --prefix, --dest-prefix and --prune");
+                    "--undo needs a positive revision, and excludes --prefix, --only, --dest-prefix and --prune");
         }
 
         if (options is { IsForced: true, Prunes: false })

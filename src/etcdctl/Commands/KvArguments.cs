@@ -73,14 +73,7 @@ internal static class KvArguments
             throw CommandException.BadArguments("put command needs only 1 argument when 'ignore-value' is set");
         }
 
-        // An empty argument, or the "true" of "--prev-kv true", is not a part of the value.
-        bool hasSwitchValue = invocation.Words.Zip(invocation.Words.Skip(1))
-            .Any(static pair => pair is (['-', '-', _, ..], "true" or "false"));
-        if (arguments.Skip(2).Any(word => word.Length > 0 && !(hasSwitchValue && word is "true" or "false")))
-        {
-            throw CommandException.BadArguments(SurplusArguments.SplitValue);
-        }
-
+        SurplusArguments.Refuse(flags, arguments, 2, SurplusArguments.SplitValue);
         ByteString value = keepsValue ? ByteString.Empty : arguments.Count > 1 ? BytesOf(arguments[1]) : UnsafeByteOperations.UnsafeWrap(InputLines.ReadAll(input));
         if (!keepsValue && arguments.Count == 1 && value.IsEmpty)
         {
@@ -123,18 +116,13 @@ internal static class KvArguments
             throw CommandException.BadArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
         }
 
-        string consistency = flags.Text("consistency");
-        if (consistency is not ("l" or "s"))
-        {
-            throw new CommandException(ExitCode.BadFeature, $"unknown consistency flag {GoQuote.Quote(consistency)}");
-        }
-
+        bool isSerializable = IsSerializable(flags);
         KeyRange range = RangeOf(invocation);
         var request = new RangeRequest
         {
             Key = range.Start,
             RangeEnd = range.End,
-            Serializable = consistency == "s",
+            Serializable = isSerializable,
             Limit = flags.Int64("limit"),
             Revision = Math.Max(0, flags.Int64("rev")),
             SortOrder = OrderOf(flags.Text("order")),
@@ -153,6 +141,15 @@ internal static class KvArguments
 
         return request;
     }
+
+    /// <summary>Reads <c>--consistency</c>.</summary>
+    /// <exception cref="CommandException">Its value is unknown.</exception>
+    public static bool IsSerializable(FlagValues flags) => flags.Text("consistency") switch
+    {
+        "l" => false,
+        "s" => true,
+        var text => throw new CommandException(ExitCode.BadFeature, $"unknown consistency flag {GoQuote.Quote(text)}"),
+    };
 
     /// <summary>The request of a del.</summary>
     /// <exception cref="CommandException">Flags or arguments make no sense.</exception>
@@ -182,6 +179,7 @@ internal static class KvArguments
         EtcdBytes key = BytesOf(invocation.Arguments[0]);
         if (invocation.Arguments.Count > 1)
         {
+            SurplusArguments.RefuseSwitchValues(invocation.Flags, [.. invocation.Arguments.Take(2)]);
             return isPrefix || isFrom ? throw CommandException.BadArguments(TooMany) : KeyRange.Between(key, BytesOf(invocation.Arguments[1]));
         }
 

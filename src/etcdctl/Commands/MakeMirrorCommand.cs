@@ -16,6 +16,11 @@ internal static class MakeMirrorCommand
     {
         Usage = "make-mirror [options] <destination>",
         Summary = "Copies keys to another cluster and keeps the copy up to date",
+        Description =
+            """
+            Without --rev, it first copies all keys, and deletes its earlier copies of keys that the source's history
+            shows as deleted. It names the other keys that only the destination has, and keeps them.
+            """,
         Flags =
         [
             Flag.Text("prefix", "mirror only the keys that have this prefix"),
@@ -54,7 +59,9 @@ internal static class MakeMirrorCommand
         destinationPrefix = destinationPrefix.Length > 0 || flags.Bool("no-dest-prefix") ? destinationPrefix : prefix;
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         await using EtcdClient destination = await session.ConnectAsync(DestinationOptions(context, invocation, session.Options));
-        var mirror = new Mirror(session.Client.WithTimeout(null), destination.WithTimeout(null), KvArguments.BytesOf(prefix), KvArguments.BytesOf(destinationPrefix))
+        var mirror = new Mirror(
+            session.Client.WithTimeout(null), destination.WithTimeout(null), KvArguments.BytesOf(prefix),
+            KvArguments.BytesOf(destinationPrefix), context.Warn)
         {
             LargestTxn = (int)Math.Clamp(flags.Int64("max-txn-ops"), 1, int.MaxValue),
         };

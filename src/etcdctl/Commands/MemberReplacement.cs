@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -149,7 +150,7 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
             throw new CommandException(
                 ExitCode.Error,
                 $"{Describe(next)} is not named {plan.Name}, so it was not promoted. If it is the replacement, run the "
-                + $"command again with --name={next.Name}");
+                + $"command again with --name={ShellText.Quote(next.Name)}");
         }
 
         // A server promotes a learner that was up to date when it died.

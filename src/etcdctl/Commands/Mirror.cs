@@ -12,7 +12,9 @@ namespace Netcd.Etcdctl.Commands;
 /// <param name="destination">Where they are copied to.</param>
 /// <param name="prefix">Prefix of the keys.</param>
 /// <param name="destinationPrefix">What it becomes.</param>
-internal sealed class Mirror(EtcdClient source, EtcdClient destination, EtcdBytes prefix, EtcdBytes destinationPrefix)
+/// <param name="warn">Receives messages about keys that stay at the destination.</param>
+internal sealed class Mirror(
+    EtcdClient source, EtcdClient destination, EtcdBytes prefix, EtcdBytes destinationPrefix, Action<string> warn)
 {
     /// <summary>Most operations of a transaction by default: what servers take by default.</summary>
     public const int MostOperations = 128;
@@ -47,15 +49,22 @@ internal sealed class Mirror(EtcdClient source, EtcdClient destination, EtcdByte
     {
         KeyRange range = KeyRange.Prefix(prefix);
         long revision = 0;
+        var leftovers = new MirrorLeftovers(source, destination, prefix, destinationPrefix, warn);
+        await leftovers.ReadAsync();
         await foreach (RangeResponse page in source.Kv.PagesAsync(new RangeRequest { Key = range.Start, RangeEnd = range.End }))
         {
             revision = revision == 0 ? page.Header.Revision : revision;
             Interlocked.Exchange(ref _expected, Total + page.Count);
             await Task.WhenAll(page.Kvs.Select(pair => destination.Kv.PutAsync(Moved(pair.Key), pair.Value)));
             Interlocked.Add(ref _total, page.Kvs.Count);
+            foreach (KeyValue pair in page.Kvs)
+            {
+                leftovers.OnCopied(pair.Key);
+            }
         }
 
         Interlocked.Exchange(ref _expected, 0);
+        await leftovers.DeleteAsync(revision);
         return revision;
     }
 

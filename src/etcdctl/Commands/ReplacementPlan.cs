@@ -1,5 +1,5 @@
 using Netcd.CommandLine.Commands;
-using Netcd.CommandLine.Output;
+using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Rpc;
 

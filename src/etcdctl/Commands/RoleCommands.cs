@@ -145,6 +145,7 @@ internal static class RoleCommands
             return (key, isPrefix ? KeyRange.PrefixEnd(key) : isFrom ? KeyRange.All.End : default);
         }
 
+        SurplusArguments.RefuseSwitchValues(invocation.Flags, invocation.Arguments);
         return isPrefix ? throw CommandException.BadArguments("unexpected endkey argument with --prefix flag")
             : isFrom ? throw CommandException.BadArguments("unexpected endkey argument with --from-key flag")
             : (key, KvArguments.BytesOf(arguments[1]));

@@ -6,11 +6,12 @@ namespace Netcd.Etcdctl.Commands;
 /// <summary>Splits a line that was read as input into words: blanks separate, '…' is literal, "…" is a Go string. Pure.</summary>
 internal static class ShellWords
 {
+    /// <summary>Returns whether a character separates words. As in etcd, a wide or no-break space does not.</summary>
+    public static bool IsBlank(char c) => c is ' ' or '\t' or '\n' or '\f' or '\r';
+
     /// <summary>The words.</summary>
-    /// <exception cref="CommandException">A string in double quotes has a bad escape.</exception>
-    /// <param name="line">The line.</param>
-    /// <param name="requiresClosedQuotes">Whether an unclosed quote is an error instead of being dropped.</param>
-    public static List<string> Split(string line, bool requiresClosedQuotes = false)
+    /// <exception cref="CommandException">A quote is misplaced, or a string has a bad escape.</exception>
+    public static List<string> Split(string line)
     {
         var words = new List<string>();
         int i = 0;
@@ -23,23 +24,28 @@ internal static class ShellWords
                 '\'' => line.IndexOf('\'', i + 1),
                 _ => -1,
             };
-            if (end > 0)
+            if (end > 0 && end + 1 < line.Length && !IsBlank(line[end + 1]))
+            {
+                // A shell would read one word here, and etcd reads two, which can make a range of them.
+                throw new CommandException(ExitCode.InvalidInput, "a blank is missing after a closing quote: " + line);
+            }
+            else if (end > 0)
             {
                 words.Add(c == '\'' ? line[(i + 1)..end] : Unquote(line[i..(end + 1)]));
                 i = end + 1;
             }
-            else if (c is '"' or '\'' && requiresClosedQuotes)
+            else if (c is '"' or '\'')
             {
                 throw new CommandException(ExitCode.InvalidInput, "a quote is not closed: " + line);
             }
-            else if (c is '"' or '\'' || char.IsWhiteSpace(c))
+            else if (IsBlank(c))
             {
                 i++;
             }
             else
             {
                 int start = i;
-                while (i < line.Length && !char.IsWhiteSpace(line[i]))
+                while (i < line.Length && !IsBlank(line[i]))
                 {
                     i++;
                 }

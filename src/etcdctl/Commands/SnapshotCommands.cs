@@ -1,4 +1,5 @@
 using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Session;
@@ -27,13 +28,17 @@ internal static class SnapshotCommands
 
                     With several endpoints, the snapshot comes from a member that has all acknowledged writes.
                     The command waits for the member for --dial-timeout or --command-timeout, whichever is longer.
+                    If the member cannot confirm that it is current, the command saves its data but exits with status 5.
+                    An existing snapshot with a higher revision is not replaced, but renamed to FILE.revision-N.
                     """,
+                Flags = [Flag.Text("consistency", "linearizable (l), or serializable (s) to accept stale data", "l")],
                 Run = SaveAsync,
             },
             new()
             {
                 Usage = "restore <filename> [options]",
                 Summary = "Restores a snapshot into a new data directory (see also etcdutl)",
+                Description = SnapshotRestoreFlags.Description,
                 Flags = SnapshotRestoreFlags.All,
                 Run = RestoreAsync,
             },
@@ -67,21 +72,27 @@ internal static class SnapshotCommands
             throw CommandException.BadArguments("snapshot save expects one argument" + (EmulatedRelease.OrNewest(context, invocation.Flags) == EtcdRelease.V35 ? "" : " <filename>"));
         }
 
+        bool mayBeStale = KvArguments.IsSerializable(invocation.Flags);
         await using CtlSession session = CtlSession.Prepare(context, invocation);
+        using var limit = new CancellationTokenSource(session.ExplicitTimeout, context.Clock);
 
         // The pipe is opened first, so that its reader sees the end of the input if the login fails.
         string path = invocation.Arguments[0];
         using SnapshotSink? sink = await SnapshotSink.OpenAsync(context, path, session.ExplicitTimeout);
-        string endpoint = await SnapshotSource.ChooseAsync(session);
+        string endpoint = await SnapshotSource.ChooseAsync(session, mayBeStale, limit.Token);
         await using var client = await session.ConnectAsync(session.Options with { Endpoints = [endpoint] });
+        CurrencyCheck? check = mayBeStale || session.Options.Endpoints.Count > 1 ? null : new(client, session);
         string version =
-            await new SnapshotSave(context, session.Release, client, path, sink).RunAsync(session.ExplicitTimeout);
+            await new SnapshotSave(context, session.Release, client, path, sink, check).RunAsync(limit.Token);
         if (sink is not { IsStandardOutput: true })
         {
             context.Out.Line($"Snapshot saved at {path}");
             context.Out.Write(version.Length > 0 ? $"Server version {version}\n" : "");
         }
 
-        return ExitCode.Success;
+        return check?.Doubt is not { } doubt ? ExitCode.Success : throw new CommandException(
+            ExitCode.Interrupted,
+            $"the snapshot was saved, but may be outdated, because {endpoint} could not confirm that it has all "
+            + $"writes ({doubt}). Save it from another member, or add --consistency=s to accept it");
     }
 }

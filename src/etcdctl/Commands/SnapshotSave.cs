@@ -4,6 +4,7 @@ using Netcd.Client;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
+using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives.GoText;
@@ -21,7 +22,7 @@ namespace Netcd.Etcdctl.Commands;
 /// If there is a sink, the snapshot is streamed to it instead.
 /// </summary>
 internal sealed class SnapshotSave(
-    CtlContext context, ServerRelease release, EtcdClient client, string path, SnapshotSink? sink)
+    CtlContext context, ServerRelease release, EtcdClient client, string path, SnapshotSink? sink, CurrencyCheck? check)
 {
     private const int HashSize = 32;
     private const int PageSize = 512;
@@ -35,17 +36,16 @@ internal sealed class SnapshotSave(
     private string Part { get; set; } = path + UnfinishedFile.Suffix;
 
     /// <summary>Fetches and stores.</summary>
-    /// <param name="timeout">Limit for all of it.</param>
+    /// <param name="limit">Canceled when the command's timeout ends.</param>
     /// <returns>Release of the server; empty: it does not tell.</returns>
     /// <exception cref="CommandException">It failed; the file is as it was.</exception>
-    public async Task<string> RunAsync(TimeSpan timeout)
+    public async Task<string> RunAsync(CancellationToken limit)
     {
-        using var limit = new CancellationTokenSource(timeout, context.Clock);
         using var interrupted = new CancellationTokenSource();
 
         // A stream leaves nothing to clean up, and a caught signal could not end a write that waits for its reader.
         using IDisposable? signals = sink is null ? context.Interrupts.Catch(interrupted.Cancel) : null;
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, interrupted.Token);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(limit, interrupted.Token);
         try
         {
             if (sink is not null)
@@ -116,9 +116,31 @@ internal sealed class SnapshotSave(
                 ("endpoint", endpoint), ("size", HumanBytes.Format((ulong)length)),
                 ("took", context.Clock.GetElapsedTime(started)),
             ]);
+        KeepNewerFile();
         unfinished.Publish();
         _log.Info("saved", [("path", path)]);
         return version;
+    }
+
+    /// <summary>A member that is cut off or has lost its data must not destroy the last good backup.</summary>
+    private void KeepNewerFile()
+    {
+        long existing = SnapshotFile.RevisionOf(_disk, path);
+        if (existing == 0 || (SnapshotFile.RevisionOf(_disk, Part) is var fetched && fetched >= existing))
+        {
+            return;
+        }
+
+        string kept = $"{path}.revision-{existing}";
+        for (int number = 2; Path.Exists(kept); number++)
+        {
+            kept = $"{path}.revision-{existing}.{number}";
+        }
+
+        _disk.Rename(path, kept);
+        context.Warn(
+            $"Warning: the member is at revision {fetched}, but {path} had revision {existing}. That file may have the "
+            + $"only copy of some writes, so it is kept as {kept}");
     }
 
     /// <summary>What has been written cannot be taken back, so an interrupted transfer is not repeated.</summary>
@@ -155,6 +177,7 @@ internal sealed class SnapshotSave(
             bool hasPiece;
             try
             {
+                await (check?.RunAsync(cancellation) ?? Task.CompletedTask);
                 hasPiece = await pieces.MoveNextAsync();
             }
             catch (RpcException e) when (e.Code == RpcStatusCode.Unavailable && !e.IsLasting)

@@ -1,6 +1,7 @@
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives;
 
 namespace Netcd.Etcdctl.Commands;
 

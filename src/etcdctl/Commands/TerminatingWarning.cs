@@ -1,6 +1,6 @@
 using Netcd.Client;
 using Netcd.CommandLine.Commands;
-using Netcd.Etcdctl.Output;
+using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
@@ -21,7 +21,7 @@ internal sealed class TerminatingWarning(ToolContext context, EtcdClient client,
         {
             string remedy = await FindUnmarkedAsync(gone) is { } revision
                 ? $"Restore its earlier value, before any objects in it:\n  {commands.Complete("etcdctl get")} "
-                    + $"-w json --rev {revision} {KeyArgument.Positional(gone.Key.Span)} | "
+                    + $"-w json --rev {revision} {ShellText.Positional(gone.Key.Span)} | "
                     + commands.Complete("etcdctl import --overwrite -")
                 : "When it is gone, create it with kubectl, and then restore only the objects in it.";
             context.Warn(

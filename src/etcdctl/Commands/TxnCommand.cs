@@ -62,9 +62,9 @@ internal static class TxnCommand
         Prompt(context, isInteractive, "compares:");
         txn.If([.. input.ReadSection().Select(CompareText.Parse)]);
         Prompt(context, isInteractive && !input.HasEnded, "success requests (get, put, del):");
-        txn.Then([.. input.ReadSection().Select(line => OperationOf(context, line))]);
+        txn.Then([.. input.ReadSection().Select(OperationOf)]);
         Prompt(context, isInteractive && !input.HasEnded, "failure requests (get, put, del):");
-        txn.Else([.. input.ReadSection().Select(line => OperationOf(context, line))]);
+        txn.Else([.. input.ReadSection().Select(OperationOf)]);
 
         // At a terminal, Ctrl-D cancels the transaction. A file without operations is incomplete.
         if (input.HasEnded && (context.InIsTerminal || txn.Request.Success.Count + txn.Request.Failure.Count == 0))
@@ -75,7 +75,9 @@ internal static class TxnCommand
 
         if (input.HasMoreText)
         {
-            context.Warn("Warning: ignoring the input after the third empty line. Each empty line ends a section.");
+            throw new CommandException(
+                ExitCode.InvalidInput,
+                "there is text after the third empty line, so nothing was run. Each empty line ends a section");
         }
 
         return await session.PrintAsync(txn.CommitAsync(), static r => new TxnAnswer(r));
@@ -90,9 +92,9 @@ internal static class TxnCommand
         }
     }
 
-    private static RequestOp OperationOf(CtlContext context, string line)
+    private static RequestOp OperationOf(string line)
     {
-        List<string> words = ShellWords.Split(line, requiresClosedQuotes: true);
+        List<string> words = ShellWords.Split(line);
         if (words.Count < 2)
         {
             throw new CommandException(ExitCode.InvalidInput, "invalid txn compare request: " + line);
@@ -101,12 +103,13 @@ internal static class TxnCommand
         CommandPath<CtlContext> path = CommandPath<CtlContext>.Find(Operations, words);
         var flags = new FlagValues(path.OwnFlags);
         var arguments = new List<string>();
-        if (path.Chain.Count == 1 || FlagParser.Parse(path.Rest, flags, arguments).Length > 0)
+        if (path.Chain.Count == 1 || FlagParser.Parse(path.Rest, flags, arguments).Length > 0
+            || flags.Bool(FlagParser.Help))
         {
             throw new CommandException(ExitCode.InvalidInput, "invalid txn request: " + line);
         }
 
-        context.Complain(SurplusArguments.Warning(arguments, path.Command.UsedArguments));
+        SurplusArguments.Refuse(flags, arguments, path.Command.UsedArguments);
         var operation = new Invocation(flags, arguments, words);
         return path.Command.Name switch
         {

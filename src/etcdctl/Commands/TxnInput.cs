@@ -16,7 +16,7 @@ internal sealed class TxnInput(Stream input)
     public bool HasMoreText => _unread.Span.IndexOfAnyExcept(" \t\r\n"u8) >= 0;
 
     /// <summary>Returns the lines of the next section.</summary>
-    /// <exception cref="CommandException">The input is in UTF-16.</exception>
+    /// <exception cref="CommandException">The input is in UTF-16, or a line ends ambiguously.</exception>
     public IEnumerable<string> ReadSection()
     {
         while (!HasEnded && ReadLine() is { Length: > 0 } line)
@@ -45,6 +45,18 @@ internal sealed class TxnInput(Stream input)
 
         int byteOrderMark = _isFirstLine && line is [0xef, 0xbb, 0xbf, ..] ? 3 : 0;
         _isFirstLine = false;
-        return ArgumentBytes.Decode([.. line.Skip(byteOrderMark)]).Trim();
+        return Trim(ArgumentBytes.Decode([.. line.Skip(byteOrderMark)]));
+    }
+
+    /// <summary>etcd also drops a wide space from the last word, and so acts on another key or value.</summary>
+    private static string Trim(string line)
+    {
+        string text = line.Trim();
+        char next = line.TrimStart().ElementAtOrDefault(text.Length);
+        return next == default || ShellWords.IsBlank(next) || text is [.., '"' or '\'']
+            ? text
+            : throw new CommandException(
+                ExitCode.InvalidInput,
+                $"this line ends with the space U+{(int)next:X4}; remove it, or put its word in quotes: {text}");
     }
 }

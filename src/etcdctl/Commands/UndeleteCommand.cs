@@ -6,6 +6,7 @@ using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
 using Netcd.Etcdctl.Transfer;
+using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
@@ -60,7 +61,8 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
 
     private string BackupAdvice =>
         ". Get them from a continuous backup, or from a snapshot (without --at):\n"
-        + $"  etcdctl export {TerminalText.Printable(ShellText.Quote(argument))} --from BACKUP --at TIME | {Import} -";
+        + $"  etcdctl export {(argument.StartsWith('-') ? "--prefix=" : "")}{ShellText.Quote(_key.Span)} "
+        + $"--from BACKUP --at TIME | {Import} {(_isPrefix ? "" : $"--only={ShellText.Quote(_key.Span)} ")}-";
 
     private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
     {
@@ -153,7 +155,7 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
             // The writes so far may have set off a compaction, after which a second run would find nothing.
             if (restoration.Finished > 0 && restoration.Finished < keys.Count)
             {
-                string path = TerminalText.Printable(ShellText.Quote(Save(restoration.Remaining)));
+                string path = ShellText.Quote(Save(restoration.Remaining));
                 context.Warn(
                     $"The {keys.Count - restoration.Finished} remaining keys are saved, unencrypted, in case their "
                     + $"history is compacted. To write them, run:\n  {Import} {path}");

@@ -54,7 +54,6 @@ internal static class WatchCommand
 
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         WatchCreateRequest request = target.ToRequest(invocation.Flags);
-        context.Complain(target.Warning);
         await session.Outages.DuringAsync(FollowAsync(context, session, request, target.Command, null), session.Client);
         throw new CommandException(ExitCode.Interrupted, "watch is canceled by the server");
     }

@@ -73,7 +73,6 @@ internal sealed class WatchDialogue(CtlContext context, IReadOnlyList<string> en
         try
         {
             WatchCreateRequest request = target.ToRequest(values);
-            context.Complain(target.Warning);
             var progress = new WatchProgress();
             _running.Add(progress);
             return WatchCommand.FollowAsync(context, session, request, target.Command, progress);

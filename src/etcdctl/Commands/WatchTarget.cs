@@ -49,9 +49,6 @@ internal sealed record WatchTarget(IReadOnlyList<string> Keys, IReadOnlyList<str
         return new WatchTarget(environment.Count > 0 ? environment : keys, command);
     }
 
-    /// <summary>A warning about ignored keys, or an empty string. As in etcd, a third key voids the range.</summary>
-    public string Warning => SurplusArguments.Warning(Keys, Keys.Count > 2 ? 1 : 2);
-
     /// <summary>The request.</summary>
     /// <exception cref="CommandException">Keys and flags make no sense together.</exception>
     public WatchCreateRequest ToRequest(FlagValues flags)
@@ -62,13 +59,21 @@ internal sealed record WatchTarget(IReadOnlyList<string> Keys, IReadOnlyList<str
         }
 
         bool isPrefix = flags.Bool("prefix");
-        if (Keys.Count == 2 && isPrefix)
+        SurplusArguments.Refuse(flags, Keys, 2);
+        if (Keys.Count > 1)
+        {
+            SurplusArguments.RefuseSwitchValues(flags, [.. Keys.Take(2)]);
+        }
+
+        if (Keys.Count > 1 && isPrefix)
         {
             throw CommandException.BadArguments("`range_end` and `--prefix` are mutually exclusive");
         }
 
         EtcdBytes key = KvArguments.BytesOf(Keys[0]);
-        KeyRange range = isPrefix ? KeyRange.Prefix(key) : Keys.Count == 2 ? KeyRange.Between(key, KvArguments.BytesOf(Keys[1])) : KeyRange.One(key);
+        KeyRange range = isPrefix ? KeyRange.Prefix(key)
+            : Keys.Count > 1 ? KeyRange.Between(key, KvArguments.BytesOf(Keys[1]))
+            : KeyRange.One(key);
         return new WatchCreateRequest
         {
             Key = range.Start,

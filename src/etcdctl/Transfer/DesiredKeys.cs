@@ -56,6 +56,11 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
     {
         Input = new ImportParser(new JsonTokens(input), (key, value, lease, line) =>
         {
+            if (options.OnlyKey?.AsSpan().SequenceEqual(key) == false)
+            {
+                return;
+            }
+
             if (key.AsSpan().StartsWith(options.Prefix))
             {
                 _entries.Add(new Entry(key, _values.Add(value), value.Length, line, lease));
@@ -68,6 +73,11 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
             progress(Count + Ignored);
         });
         Input.Parse();
+        if (Count == 0 && options.OnlyKey is { } only)
+        {
+            throw Refusal($"the input does not have the key {GoQuote.Quote(only)}");
+        }
+
         if (Count == 0 && Ignored > 0)
         {
             throw Refusal($"no key of the input begins with {GoQuote.Quote(options.Prefix)}: check --prefix");

@@ -12,6 +12,9 @@ internal sealed record ImportOptions(
     /// <summary>Whether pruning skips the checks for slips, and deletes leased keys.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>The one key to take from the input, or null.</summary>
+    public byte[]? OnlyKey { get; init; }
+
     /// <summary>The revision to which the named keys return, or 0 if the import has an input.</summary>
     public long UndoRevision { get; init; }
 

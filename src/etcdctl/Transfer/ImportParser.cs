@@ -15,7 +15,11 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
 {
     private const string Example = "write each key as {\"key\":\"NAME\",\"value\":\"TEXT\"}";
 
+    private const string KeepList =
+        "filter the output of `get -w json` inside its list, as in jq '.kvs |= map(select(CONDITION))'";
+
     private readonly List<byte[]> _prefixes = [];
+    private readonly Base64Suspicion _base64 = new();
     private int? _openExport;
     private Fields? _lowest;
     private Fields? _highest;
@@ -58,6 +62,15 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
         while (json.Next() != JsonTokenType.None);
 
         RequireClosed(lastLine);
+        if (!HasEnd && _base64.Key is { } decoded)
+        {
+            throw JsonTokens.Error(
+                1,
+                $"all keys and values look like base64, such as the key for {GoQuote.Quote(decoded)}: {KeepList}, or "
+                + "rename the fields to key_base64 and value_base64. If they are meant as text, put them between the "
+                + "lines {\"export\":\"begin\"} and {\"export\":\"end\"}");
+        }
+
         FindStray();
     }
 
@@ -92,7 +105,9 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
             : ["key", "value", "lease"];
         if (fields.Names.Find(name => !known.Contains(name)) is { } unknown)
         {
-            throw fields.Error($"unknown field {GoQuote.Quote(unknown)}: {Example}");
+            throw fields.Error(fields.Has("create_revision") || fields.Has("mod_revision")
+                ? $"this is a single entry of `get`, whose key and value are base64: {KeepList}"
+                : $"unknown field {GoQuote.Quote(unknown)}: {Example}");
         }
 
         if (isDocument)
@@ -106,6 +121,7 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
         else
         {
             AcceptKey(fields, fields.Value ?? throw fields.Error($"the value is missing: {Example}"));
+            _base64.Add(fields.Key!, fields.Value, fields.NamesEncoding);
         }
     }
 
@@ -177,6 +193,7 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
             }
 
             fields.Names.Add(name);
+            fields.NamesEncoding |= isEncoded;
             json.Next();
             switch (name)
             {
@@ -249,6 +266,8 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
         public long Lease { get; set; }
 
         public long Count { get; set; }
+
+        public bool NamesEncoding { get; set; }
 
         public bool HasMore { get; set; }
 

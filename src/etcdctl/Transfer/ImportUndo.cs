@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Netcd.CommandLine.Commands;
-using Netcd.CommandLine.Output;
-using Netcd.Etcdctl.Output;
+using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
 
@@ -29,8 +28,8 @@ internal static class ImportUndo
             bool fits = keys.Sum(static key => key.Length + 1L) <= MaxListedBytes
                 && !keys.Any(static key => key.Span.Contains((byte)0));
             string arguments = fits
-                ? "-- " + string.Join(' ', keys.Select(static key => KeyArgument.Quote(key.Span)))
-                : $"--{FileFlag}={TerminalText.Printable(ShellText.Quote(Save(keys)))}";
+                ? "-- " + string.Join(' ', keys.Select(static key => ShellText.Quote(key.Span)))
+                : $"--{FileFlag}={ShellText.Quote(Save(keys))}";
             return $"Until revision {revision} is compacted, you can undo the import, and any later change of the "
                 + $"keys that it wrote, with:\n  {import} --{RevisionFlag}={revision} {arguments}";
         }
@@ -89,7 +88,7 @@ internal static class ImportUndo
 
         ByteString? mistake = unknown.Find(static key => key.Span is [.., (byte)'/'] or [(byte)'-']
             || File.Exists(key.ToStringUtf8()));
-        string problem = $"the key {KeyArgument.Quote((mistake ?? unknown[0]).Span)} exists neither at revision "
+        string problem = $"the key {ShellText.Quote((mistake ?? unknown[0]).Span)} exists neither at revision "
             + $"{revision} nor now";
         return mistake is null && unknown.Count < past.Count
             ? $"Warning: {problem}{(unknown.Count > 1 ? $", nor do {unknown.Count - 1} others" : "")}."

@@ -34,6 +34,21 @@ public sealed class InputTests(SharedServer server)
     [InlineData("", Hex, "lease", "revoke", Decimal)]
     [InlineData("", Hex, "member", "remove", Decimal)]
     [InlineData("", Hex, "move-leader", Decimal)]
+    [InlineData("\nput name v\u00a0\n\n\n", "U+00A0", "txn")]
+    [InlineData("\nput \"na\"me\n\n\n", "after a closing quote", "txn")]
+    [InlineData("\nput name v --help\n\n\n", "invalid txn request", "txn")]
+    [InlineData("ver(\"name\") = \"0\" && ver(\"b\") = \"9\"\n\nput name v\n", "a line of its own", "txn")]
+    [InlineData("\nput name v\n\n\nput other v\n", "after the third empty line", "txn")]
+    [InlineData("", "--ignore-lease=false", "put", "name", "v", "--ignore-lease", "false")]
+    [InlineData("", "--prev-kv=true", "put", "--prev-kv", "true", "name", "true")]
+    [InlineData("", "--prev-kv=true", "del", "name", "--prev-kv", "true")]
+    [InlineData("", "--prev-kv=true", "del", "name", "--prev-kv", "yes")]
+    [InlineData("", "--keys-only=true", "get", "name", "--keys-only", "True")]
+    [InlineData("", "--prev-kv=true", "watch", "name", "--prev-kv", "true")]
+    [InlineData("", "--debug=true", "role", "grant-permission", "r", "read", "name", "--debug", "true")]
+    [InlineData("", "surplus argument", "get", "name", "b", "c")]
+    [InlineData("", "surplus argument", "watch", "name", "b", "c")]
+    [InlineData("", "--endpoints", "endpoint", "health", "127.0.0.1:1")]
     public async Task Bad_input_is_explained_and_stores_nothing(string input, string cause, params string[] words)
     {
         ToolRun run = await RunAsync(Encoding.UTF8.GetBytes(input), words);
@@ -46,13 +61,56 @@ public sealed class InputTests(SharedServer server)
     public async Task A_transaction_in_UTF16_is_refused() =>
         Assert.Contains("UTF-16", (await RunAsync(Encoding.Unicode.GetBytes("\uFEFF\nput a b\n"), "txn")).Error);
 
-    [LinuxFact]
-    public async Task Operations_after_the_third_section_cause_a_warning() =>
-        Assert.Contains("ignoring the input", (await RunAsync("\n\n\nput a b\n"u8.ToArray(), "txn")).Error);
+    [LinuxTheory]
+    [InlineData("put", "switch", "v", "--prev-kv", "true")]
+    [InlineData("put", "switch", "--prev-kv", "false")]
+    [InlineData("del", "--prev-kv", "true")]
+    [InlineData("del", "--range", "--", "tr", "true")]
+    [InlineData("get", "--keys-only", "0", "1")]
+    [InlineData("member", "list", "--hex", "true")]
+    [InlineData("endpoint", "health", "")]
+    public async Task Words_that_only_resemble_a_slip_are_accepted(params string[] words) =>
+        Assert.Equal(0, (await RunAsync([], words)).ExitCode);
 
-    [LinuxFact]
-    public async Task A_word_after_a_switch_is_not_a_part_of_the_value() =>
-        Assert.Equal(0, (await RunAsync([], "put", "switch", "v", "--prev-kv", "true")).ExitCode);
+    [LinuxTheory]
+    [InlineData("a\u3000z")]
+    [InlineData("a\u00a0z")]
+    [InlineData("a\vz")]
+    public async Task Only_ASCII_blanks_separate_the_words_of_a_transaction(string name)
+    {
+        string key = $"{Guid.NewGuid()}/";
+        await RunAsync(Encoding.UTF8.GetBytes($"\nput {key}{name} 1\nput {key}b 2\n"), "txn");
+
+        ToolRun run = await RunAsync(Encoding.UTF8.GetBytes($"\ndel {key}{name}\n"), "txn");
+
+        Assert.Equal("SUCCESS\n\n1\n", run.Output);
+        Assert.Equal($"{key}b\n2\n", (await RunAsync([], "get", "--prefix", key)).Output);
+    }
+
+    [LinuxTheory]
+    [InlineData("old", "set KEY new --swap-with-value wrong")]
+    [InlineData("old", "set KEY new -swap-with-index=1")]
+    [InlineData("old", "set KEY new --swap-with-valeu wrong")]
+    [InlineData("old", "set KEY new --swap-with-value=")]
+    [InlineData("old", "set KEY new --ttl=-1")]
+    [InlineData("old", "rm KEY --with-value wrong")]
+    [InlineData("old", "rm KEY /other")]
+    [InlineData("new", "set KEY new --swap-with-value old")]
+    [InlineData("-5", "set KEY -5")]
+    [InlineData("--ttl", "set KEY -- --ttl")]
+    public async Task A_v2_write_keeps_its_condition_in_any_position(string value, string line)
+    {
+        string key = $"/{Guid.NewGuid()}";
+        await RunV2Async($"set {key} old");
+
+        ToolRun run = await RunV2Async(line.Replace("KEY", key));
+
+        Assert.Equal(value == "old", run.ExitCode != 0);
+        Assert.Equal(value + "\n", (await RunV2Async($"get {key}")).Output);
+
+        Task<ToolRun> RunV2Async(string words) => new ToolRun { Environment = { ["ETCDCTL_API"] = "2" } }.RunAsync(
+            ["etcdctl", server.Flags[0], "--timeout=30s", "--total-timeout=30s", .. words.Split(' ')]);
+    }
 
     private Task<ToolRun> RunAsync(byte[] input, params string[] words) =>
         new ToolRun { Input = input }.RunAsync(["etcdctl", .. server.Flags, .. words]);

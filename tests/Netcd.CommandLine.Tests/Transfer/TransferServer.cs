@@ -51,9 +51,12 @@ public sealed class TransferServer : IAsyncLifetime, ICollectionFixture<Transfer
         run.RunAsync(["etcdctl", $"--endpoints={_process.ClientUrl}", "--command-timeout=60s", .. words]);
 
     /// <summary>Runs the command that a run has printed. Bash splits its words, and the tools run in process.</summary>
-    internal static async Task FollowAdviceAsync(ToolRun adviser)
+    internal static Task FollowAdviceAsync(ToolRun adviser) => FollowAdviceAsync(adviser.Error);
+
+    /// <inheritdoc cref="FollowAdviceAsync(ToolRun)"/>
+    internal static async Task FollowAdviceAsync(string advice)
     {
-        string line = adviser.Error.Split('\n').Single(static l => l.StartsWith("  etcdctl", StringComparison.Ordinal));
+        string line = advice.Split('\n').Single(static l => l.StartsWith("  etcdctl", StringComparison.Ordinal));
         foreach (string pipeline in line.Split(" && "))
         {
             byte[] piped = [];

@@ -3,7 +3,7 @@ using Netcd.TestSupport;
 
 namespace Netcd.Interop.Tests.Classic;
 
-/// <summary>etcdctl 3.4 with <c>ETCDCTL_API=2</c> prints the same for netcd as for its own server.</summary>
+/// <summary>etcdctl 3.4 with <c>ETCDCTL_API=2</c> prints the same for both servers, and so does ours.</summary>
 public sealed class CtlV2Tests
 {
     private static readonly string[] Lines =
@@ -17,11 +17,15 @@ public sealed class CtlV2Tests
     [ExtendedFact]
     public async Task Every_command_prints_and_ends_the_same()
     {
-        List<string>[] outcomes = await Task.WhenAll(RunAsync(RealEtcd.V34.Etcd), RunAsync(NetcdServer.Path));
+        List<string>[] outcomes = await Task.WhenAll(
+            RunAsync(RealEtcd.V34.Etcd, RealEtcd.V34.Etcdctl),
+            RunAsync(NetcdServer.Path, RealEtcd.V34.Etcdctl),
+            RunAsync(NetcdServer.Path, OwnCtl.Path));
         Assert.Equal(string.Join("\n--\n", outcomes[0]), string.Join("\n--\n", outcomes[1]));
+        Assert.Equal(string.Join("\n--\n", outcomes[0]), string.Join("\n--\n", outcomes[2]));
     }
 
-    private static async Task<List<string>> RunAsync(string program)
+    private static async Task<List<string>> RunAsync(string program, string etcdctl)
     {
         await using EtcdProcess server = await EtcdProcess.StartAsync(program, new EtcdOptions { Arguments = ["--enable-v2=true"] });
         await ClusterVersion.IsDecidedAsync(server);
@@ -29,7 +33,7 @@ public sealed class CtlV2Tests
         foreach (string line in Lines)
         {
             CommandResult result = await Task.Run(() => ProcessRunner.Run(
-                RealEtcd.V34.Etcdctl,
+                etcdctl,
                 ["--endpoints", server.ClientUrl, .. line.Split(' ')],
                 TimeSpan.FromSeconds(30),
                 environment: new Dictionary<string, string> { ["ETCDCTL_API"] = "2" }));

@@ -14,4 +14,11 @@ internal static class OwnCheck
         Assert.Equal(report.GetProperty("ok").GetBoolean() ? 0 : 1, result.ExitCode);
         return report;
     }
+
+    /// <summary>Returns the errors of the report, one to a line.</summary>
+    public static string Errors(string directory, params string[] flags) => string.Join(
+        '\n',
+        from finding in Run(directory, flags).GetProperty("findings").EnumerateArray()
+        where finding.GetProperty("kind").GetString() == "error"
+        select finding.GetProperty("text").GetString());
 }

@@ -10,7 +10,7 @@ internal static class QuotaRuleParser
     public static QuotaRule[] Parse(string text)
     {
         var rules = new SortedDictionary<string, QuotaRule>(StringComparer.Ordinal);
-        foreach ((int index, string line) in text.ReplaceLineEndings("\n").Split('\n').Index())
+        foreach ((int index, string line) in text.Split(["\r\n", "\n", "\r"], StringSplitOptions.None).Index())
         {
             try
             {
@@ -31,10 +31,10 @@ internal static class QuotaRuleParser
     private static List<string> WordsOf(string line)
     {
         var words = new List<string>();
-        for (line = line.Trim(); line is [not '#', ..]; line = line.TrimStart())
+        for (line = line.Trim(); line is [not '#', ..]; line = line.TrimStart(' ', '\t'))
         {
             int quote = line[0] is '"' or '\'' ? 1 : 0;
-            int end = quote > 0 ? line.IndexOf(line[0], 1) : line.TakeWhile(static c => !char.IsWhiteSpace(c)).Count();
+            int end = quote > 0 ? line.IndexOf(line[0], 1) : line.TakeWhile(static c => c is not (' ' or '\t')).Count();
             words.Add(end >= 0 ? line[quote..end] : throw new FormatException("a quote is not closed"));
             line = line[(end + quote)..];
         }
