@@ -63,7 +63,7 @@ def restores(location, revision):
         run(
             *(BIN / "etcdutl", "restore", location, f"--revision={revision}", f"--data-dir={location}-0"),
             *(f"--name={location}-0", f"--initial-cluster={location}-0=https://localhost:2480"),
-            "--initial-advertise-peer-urls=https://localhost:2480",
+            *("--initial-advertise-peer-urls=https://localhost:2480", "--bump-revision=0"),
         )
     except RuntimeError as error:
         print(error, flush=True)

@@ -76,7 +76,7 @@ restore:
   # Alternatively, a file from `etcdctl snapshot save` in extraVolumeMounts.
   snapshot: ""
   keySecret: ""
-  # More arguments of `etcdutl restore`, such as --at=... or --bump-revision=...
+  # More arguments of `etcdutl restore`, such as --at=..., or --bump-revision=0 to keep the revisions.
   args: []
 
 serviceAccount:

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Primitives;
 
 namespace Netcd.Backup.Stores;
 
@@ -96,7 +97,7 @@ internal sealed class CredentialSources(string location, AwsSettings settings, H
             throw Invalid(
                 name,
                 $"uses {interactive}, which needs a login: use another profile with "
-                + $"credential_process = aws configure export-credentials --profile {name}");
+                + $"credential_process = aws configure export-credentials --profile {ShellText.Quote(name)}");
         }
 
         if (profile.TryGetValue("role_arn", out string? role))

@@ -3,8 +3,8 @@ using Netcd.Backup.Format;
 using Netcd.Backup.Restoring;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
-using Netcd.CommandLine.Output;
 using Netcd.Core.Host.Offline;
+using Netcd.Primitives;
 
 namespace Netcd.CommandLine.Offline;
 
@@ -104,6 +104,6 @@ internal static class BackupSelection
         string moment = target.Time is { } time
             ? $"--at={BackupTime.Show(time)}"
             : $"--revision={target.Revision ?? chain.LastRevision}";
-        return $"{TerminalText.Printable(again)} {moment} --timeline={chain.Timeline.Name}";
+        return $"{again} {moment} --timeline={chain.Timeline.Name}";
     }
 }

@@ -42,7 +42,8 @@ internal static class SnapshotFileCommands
         SnapshotRestoreOptions options = SnapshotRestoreFlags.ToOptions(invocation.Flags, invocation.Arguments[0]);
         return await new OfflineWork(context, lockTimeout).RunAsync("restore", isBytes: true, progress =>
         {
-            new SnapshotRestore(options, new LocalDisk(), context.Clock, context.Log).Run(progress.Invoke);
+            var disk = new LocalDisk();
+            new SnapshotRestore(options, disk, context.Clock, context.Log).Run(progress.Invoke, new ToolWorld(disk));
             return ExitCode.Success;
         });
     }

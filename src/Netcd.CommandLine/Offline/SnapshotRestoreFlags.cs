@@ -7,6 +7,13 @@ namespace Netcd.CommandLine.Offline;
 /// <summary>Flags of snapshot restore.</summary>
 internal static class SnapshotRestoreFlags
 {
+    /// <summary>What the help of snapshot restore says about its defaults.</summary>
+    public const string Description =
+        """
+        For the data of Kubernetes, it raises the revision and marks the history as compacted, unless you give
+        --bump-revision. For a member's database, it includes the writes that are only in the WAL beside the file.
+        """;
+
     private static readonly Flag DataDirectory = Flag.Text("data-dir", "data directory to create (default: NAME.etcd)");
 
     /// <summary>Those that describe the member to make, wherever its data comes from.</summary>
@@ -21,7 +28,9 @@ internal static class SnapshotRestoreFlags
         Flag.Text("initial-advertise-peer-urls",
             "peer URLs of the restored member, comma-separated", "http://localhost:2380"),
         Flag.Text("name", "name of the restored member", "default"),
-        new("bump-revision", FlagKind.UInt64, "0", "amount by which to increase the latest revision"),
+        new("bump-revision", FlagKind.UInt64, "0",
+            "amount by which to increase the latest revision; if not given, 1000000000 where the description says "
+            + "so (0 keeps the revisions and the history)"),
         Flag.Switch("mark-compacted",
             "mark all revisions before the new latest revision as compacted (required with --bump-revision)"),
     ];
@@ -41,7 +50,20 @@ internal static class SnapshotRestoreFlags
 
     /// <summary>The settings.</summary>
     /// <exception cref="CommandException">The flags make no sense together.</exception>
-    public static SnapshotRestoreOptions ToOptions(FlagValues flags, string snapshot) => ToNewMember(flags, snapshot) with { SkipHashCheck = flags.Bool("skip-hash-check") };
+    public static SnapshotRestoreOptions ToOptions(FlagValues flags, string snapshot) =>
+        ToNewMember(flags, snapshot) with
+        {
+            SkipHashCheck = flags.Bool("skip-hash-check"),
+            BumpsKubernetes = !ChoosesBump(flags),
+        };
+
+    /// <summary>Whether a flag says what happens to the revisions, which is otherwise up to the command.</summary>
+    public static bool ChoosesBump(FlagValues flags) => flags.IsSet("bump-revision") || flags.IsSet("mark-compacted");
+
+    /// <summary>Describes a bump that the command has chosen.</summary>
+    public static string BumpNotice(SnapshotRestoreOptions options) =>
+        $"The revision was raised by {options.BumpRevision} and the history was marked as compacted, so that clients "
+        + "read their keys again. --bump-revision=0 keeps both.";
 
     /// <summary>The settings of <see cref="NewMember"/>.</summary>
     /// <exception cref="CommandException">The flags make no sense together.</exception>

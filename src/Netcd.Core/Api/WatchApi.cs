@@ -32,6 +32,9 @@ internal sealed class WatchApi
     /// <summary>The owner of the background tasks.</summary>
     public required MemberTasks Tasks { get; init; }
 
+    /// <summary>Checks each new watcher if this member was restored, and is otherwise null.</summary>
+    public required FutureWatchCheck? FutureWatches { get; init; }
+
     /// <summary>
     /// Opens a stream for the watches of one client. The caller must end it with <see cref="Close"/>.
     /// </summary>
@@ -95,7 +98,11 @@ internal sealed class WatchApi
         _users[stream] = caller.Name;
         WatchRange range = WatchRange.Normalize(request);
         EtcdError error = view.PermitOf(caller).Read(range.Key.Span, range.RangeEnd.Span);
-        stream.Create(request, error);
+        if (stream.Create(request, error) is { } watcher)
+        {
+            FutureWatches?.Begin(watcher);
+        }
+
         if (view != _auth.View)
         {
             EndForbidden(stream, caller.Name);

@@ -78,6 +78,9 @@ internal sealed record BootstrappedMember
     /// <summary>Whether the member had data before this start.</summary>
     public bool IsRestart { get; init; }
 
+    /// <summary>Whether a restore created this member's data, so that clients may know later revisions.</summary>
+    public bool IsRestored { get; init; }
+
     /// <summary>Commit index at the start: everything up to it is replayed before the member takes part.</summary>
     public required ulong CommitIndex { get; init; }
 }

@@ -48,7 +48,25 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
                 + "member is set to bootstrap a new cluster. Start it with --initial-cluster-state=existing");
         }
 
-        return options.Discovery is { } service ? await DiscoverAsync(service, cluster.SelfId, cancellation) : cluster;
+        if (options.Discovery is { } service)
+        {
+            cluster = await DiscoverAsync(service, cluster.SelfId, cancellation);
+        }
+
+        if (options.FindRecorders is { } find && await find(cluster.ClusterId, cancellation) is [_, ..] recorders)
+        {
+            // The others may have formed the cluster only just now, so they are asked after the listing.
+            PeerMembers?[] others = await new PeerSurvey(calls, log).MembersAsync(
+                cluster.Members.RemoveAll(member => member.Id == cluster.SelfId), SurveyTimeout, cancellation);
+            bool isRunning = others.Any(
+                other => other is { Standing: not PeerStanding.Empty } && other.ClusterId == cluster.ClusterId);
+            if (EarlierBackup.FindRefusal(options, cluster, recorders, isRunning) is { } refusal)
+            {
+                throw new BootstrapException(refusal);
+            }
+        }
+
+        return cluster;
     }
 
     private async Task<FormedCluster> DiscoverAsync(IClusterDiscovery service, ulong selfId, CancellationToken cancellation)

@@ -63,6 +63,7 @@ internal sealed class MemberBootstrap
                         LostDataVerdict.FileIn(_world.Disk, _options.DataDirectory).Delete();
                     }
 
+                    new ForcedStart(_world.Disk, _options).OnStarted();
                     return member;
                 }
             }

@@ -17,8 +17,6 @@ namespace Netcd.Core.Bootstrap;
 /// <summary>Where the files of a member are, and how each is opened.</summary>
 internal sealed class MemberFiles
 {
-    private const long MaxDeferrableBytes = 256 << 10;
-
     private readonly MemberOptions _options;
     private readonly IWorld _world;
     private readonly MetricRegistry _metrics;
@@ -62,11 +60,6 @@ internal sealed class MemberFiles
 
     /// <summary>Settings of the log.</summary>
     public WalOptions WalOptions { get; }
-
-    /// <summary>The size of deferred writes is only estimated, so they must be a small part of the quota.</summary>
-    private long DeferrableBytes => _options.QuotaBackendBytes is > 0 and var quota
-        ? Math.Min(quota / 1000, MaxDeferrableBytes)
-        : MaxDeferrableBytes;
 
     /// <summary>Where the key index is saved.</summary>
     public static string KeyIndexPath(MemberOptions options) => options.DataDirectory + "/member/key-index";
@@ -131,7 +124,9 @@ internal sealed class MemberFiles
             ChecksumPath = ChecksumPath(_options),
             ReceivedChecksumPath = ReceivedChecksumPath(_options),
             BatchInterval = _options.BackendBatchInterval,
-            DeferrableBytes = _options.DefersCommits ? DeferrableBytes : 0,
+            CommitsSettingsAtOnce = _options.CommitsSettingsAtOnce,
+            BeforeReplacing = (current, received) =>
+                new DivergentCopies(_world.Disk, DataDirectory).SaveIfContradicted(current, received, _log),
             BatchLimit = _options.BackendBatchLimit,
             Bolt = new BoltOptions
             {

@@ -186,6 +186,9 @@ internal sealed record MemberOptions
     /// <summary>The arguments with which <c>etcdutl restore</c> finds the continuous backup, for messages.</summary>
     public string BackupArguments { get; init; } = "";
 
+    /// <summary>Lists the members whose keys of a cluster are in the backup location. Null without a backup.</summary>
+    public Func<ulong, CancellationToken, Task<ulong[]>>? FindRecorders { get; init; }
+
     /// <summary>Whether a damaged database is replaced from another member. Offline tools turn this off.</summary>
     internal bool RepairsDatabase { get; init; } = true;
 
@@ -243,8 +246,8 @@ internal sealed record MemberOptions
     /// <summary><c>--backend-batch-interval</c>.</summary>
     public TimeSpan BackendBatchInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Whether small commits may wait longer, because <c>--backend-batch-interval</c> is not set.</summary>
-    internal bool DefersCommits { get; init; }
+    /// <summary>Whether changes of members, users and alarms skip the batch interval. A server sets it.</summary>
+    internal bool CommitsSettingsAtOnce { get; init; }
 
     /// <summary><c>--backend-batch-limit</c>.</summary>
     public int BackendBatchLimit { get; init; } = 10_000;

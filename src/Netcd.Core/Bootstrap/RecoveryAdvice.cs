@@ -1,4 +1,5 @@
 using Netcd.Core.State.Membership;
+using Netcd.Primitives;
 using Netcd.Storage;
 
 namespace Netcd.Core.Bootstrap;
@@ -14,7 +15,7 @@ internal sealed class RecoveryAdvice(string? databasePath)
     public string AsNewCluster => databasePath is null
         ? "restore a backup (`etcdutl snapshot restore`)"
         : "restore a backup, or create a new data directory from this database (`etcdutl snapshot restore "
-          + $"{databasePath} --skip-hash-check --data-dir NEW`)";
+          + $"{ShellText.Path(databasePath)} --skip-hash-check --data-dir NEW`)";
 
     /// <summary>Returns the advice for inspected files.</summary>
     public static RecoveryAdvice For(StartFacts facts) =>
@@ -50,12 +51,29 @@ internal sealed class RecoveryAdvice(string? databasePath)
         ? $"etcdutl restore {options.BackupArguments} --data-dir NEW"
         : "etcdutl snapshot restore BACKUP-FILE --data-dir NEW";
 
+    /// <summary>Returns the flags with which a restore creates this member of its initial cluster.</summary>
+    public static string RestoreFlags(MemberOptions options) =>
+        $"--data-dir={ShellText.Quote(options.DataDirectory)} "
+        + (options.WalDirectory is { } wal ? $"--wal-dir={ShellText.Quote(wal)} " : "")
+        + $"--name={ShellText.Quote(options.Name)} "
+        + $"--initial-advertise-peer-urls={ShellText.Quote(string.Join(',', options.PeerUrls))} "
+        + $"--initial-cluster={ShellText.Quote(options.InitialCluster)}";
+
+    /// <summary>Returns the command that replaces a member. Without URLs, it keeps those of the old one.</summary>
+    public static string ReplaceCommand(string name, IEnumerable<string> peerUrls)
+    {
+        string urls = string.Join(',', peerUrls) is [_, ..] all ? $" --peer-urls={ShellText.Quote(all)}" : "";
+        return name.StartsWith('-')
+            ? $"etcdctl member replace{urls} -- {ShellText.Quote(name)}"
+            : $"etcdctl member replace {ShellText.Quote(name)}{urls}";
+    }
+
     /// <summary>Adds the remedy to damage that stops a member which has no peer to repair it.</summary>
     public static InvalidDatabaseException ForDamage(InvalidDatabaseException damage, MemberOptions options) => new(
         $"{damage.Message}. No other member can repair it, so check the disk and restore a backup "
         + $"(`{RestoreCommand(options)}`)");
 
     private static string Replace(string id, string? name = null) =>
-        $"replace it (`etcdctl member replace {name ?? id}`; with etcd's tools `etcdctl member remove {id}` and "
+        $"replace it (`{ReplaceCommand(name ?? id, [])}`; with etcd's tools `etcdctl member remove {id}` and "
         + $"`member add`), {MoveAside}, and start it with --initial-cluster-state=existing";
 }

@@ -1,4 +1,5 @@
 using Netcd.Core.State.Membership;
+using Netcd.Primitives;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -39,7 +40,7 @@ internal sealed class RemovalMark(IDisk disk, MemberOptions options, ILog log)
             $"keep the data of this removed member, because {reason}",
             [
                 ("path", options.DataDirectory),
-                ("to-read-it", $"etcdutl recover {options.DataDirectory} --data-dir NEW"),
+                ("to-read-it", $"etcdutl recover {ShellText.Path(options.DataDirectory)} --data-dir NEW"),
             ]);
     }
 

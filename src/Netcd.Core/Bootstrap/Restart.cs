@@ -186,6 +186,7 @@ internal sealed class Restart(
             AppliedTerm = applied.Term,
             ConfState = _confState,
             IsRestart = true,
+            IsRestored = RestoreMark.Update(disk, facts),
             Takeover = _takeover,
             Repairs = repair,
             RepairCause = repairCause,

@@ -55,6 +55,12 @@ internal sealed class RestartCheck(StartFacts facts, InspectedLog log)
             throw RecoveryAdvice.ForDamage(damage, facts.Options);
         }
 
+        bool hasPeers = _configuration.Voters.Concat(_configuration.Learners).Any(id => id != self);
+        if ((hasPeers ? facts.ForgottenForce : facts.SeparateCluster) is { } split)
+        {
+            throw new BootstrapException(split);
+        }
+
         bool isForced = facts.Options.ForceNewCluster || facts.Takeover.HasWon;
         Check(
             !isForced || !(log.Membership.IsRemoved(self) || _configuration.HasLeft(self)),

@@ -1,4 +1,5 @@
 using Netcd.Core.State.Mvcc;
+using Netcd.Primitives;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -73,7 +74,7 @@ internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
 
         log.Warn(
             "moved the data of a former member aside; keep it, because it may have writes that the cluster lacks",
-            [("path", Removed), ("to-read-it", $"etcdutl recover {Removed} --data-dir NEW")]);
+            [("path", Removed), ("to-read-it", $"etcdutl recover {ShellText.Path(Removed)} --data-dir NEW")]);
     }
 
     /// <summary>Compares a former member's data with a store, and records it if the store has every write.</summary>

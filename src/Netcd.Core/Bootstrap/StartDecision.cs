@@ -51,6 +51,7 @@ internal static class StartDecision
         FormedCluster cluster = facts.Cluster ?? ClusterFormation.Describe(options);
         return facts.LostData?.Owner == cluster.Identity
             ? RefuseLostId(facts)
+            : cluster.Remotes.IsEmpty && !facts.HasLegacyKeys && facts.MisplacedData is { } nearby ? Refuse(nearby)
             : Enter(facts, cluster) with { AsksPeers = facts.Cluster is null };
     }
 

@@ -37,5 +37,14 @@ internal sealed record StartFacts(MemberOptions Options)
 
     public WalException? LogDamage { get; init; }
 
+    /// <summary>Why a member without a WAL must not bootstrap, according to <see cref="NearbyData"/>.</summary>
+    public string? MisplacedData { get; init; }
+
+    /// <summary>Why a member with peers must not start, according to <see cref="ForcedStart"/>.</summary>
+    public string? ForgottenForce { get; init; }
+
+    /// <summary>Why a member without peers must not start, according to <see cref="SeparateRestore"/>.</summary>
+    public string? SeparateCluster { get; init; }
+
     public bool MayRepair => Options.RepairsDatabase && !Options.ForceNewCluster;
 }

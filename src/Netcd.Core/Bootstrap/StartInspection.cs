@@ -41,6 +41,9 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
             HasReplacement = repair is { Step: RepairStep.Install } && HasReceived(repair.Number),
             HasLegacyKeys = new LegacyDirectory(disk, directory, log).Exists,
             NewestSnapshotName = _snapshots.NewestIndex(),
+            MisplacedData = hasWal ? null : NearbyData.FindRefusal(disk, directory),
+            ForgottenForce = new ForcedStart(disk, options).FindRefusal(),
+            SeparateCluster = new SeparateRestore(disk, options).FindRefusal(),
         };
         if (facts.HasReplacement)
         {

@@ -113,7 +113,11 @@ internal sealed partial class EtcdMember
             Durations = shared.Durations,
             Scans = options.MaxConcurrentScans > 0 ? new SemaphoreSlim(options.MaxConcurrentScans) : null,
         };
-        Watches = new WatchApi(Auth, _watchHub) { Tasks = Tasks };
+        Watches = new WatchApi(Auth, _watchHub)
+        {
+            Tasks = Tasks,
+            FutureWatches = files.IsRestored ? new FutureWatchCheck(_watchHub, Raft.Reads, Tasks, clock) : null,
+        };
         Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, shared.Ids, leader, calls, clock)
         {
             Writes = Kv.Writes,

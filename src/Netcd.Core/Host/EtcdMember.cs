@@ -253,6 +253,12 @@ internal sealed partial class EtcdMember
     public Task<string?> CheckCorruptionAsync(CancellationToken cancellation) =>
         _environment.Files.IsRestart ? _corruption.CheckAtStartAsync(cancellation) : Task.FromResult<string?>(null);
 
+    /// <summary>Runs the check of <see cref="SeparateRestore"/>. Call it when this member responds to peers.</summary>
+    /// <exception cref="BootstrapException">The member must not serve clients.</exception>
+    public Task RequireNoRivalAsync(CancellationToken cancellation) =>
+        new SeparateRestore(_environment.World.Disk, _environment.Options)
+            .RequireNoRivalAsync(_environment.Files, _environment.Calls, cancellation);
+
     /// <summary>Says what the member waits for and what an operator can do, while <see cref="IsRepairing"/>.</summary>
     public string DescribeRepair() =>
         $"etcdserver: the member is repairing its database ({_environment.Files.RepairCause}), and is waiting for "

@@ -67,6 +67,7 @@ internal sealed class IntegrityTasks
         metrics.Repairing.Set(Repair is null ? 0 : 1);
         metrics.Progress.Set(1);
         _setAside = new SetAsideMonitor(environment, store);
+        files.Backend.Replaced += _setAside.OnAdded;
         _agreement = agreement.Outcome;
         _divergenceResponse = new DivergenceResponse(options, files.Backend, _agreement, environment.State, world, log)
         {

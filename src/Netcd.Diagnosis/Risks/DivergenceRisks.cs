@@ -122,7 +122,7 @@ internal static class DivergenceRisks
 
     private static string Save(MemberSample member) =>
         $"etcdctl --endpoints={AdviceText.Argument(member.Member.ClientURLs.FirstOrDefault(), "URL")} snapshot save "
-        + $"divergent-{member.Id}.db";
+        + $"divergent-{member.Id}.db --consistency=s";
 
     private static string Refusers(IEnumerable<MemberSample> members) =>
         members.Where(static m => m.RefusesKeys).Select(static m => m.Name).ToArray()

@@ -45,7 +45,9 @@ internal static class HistoryRisks
         {
             yield return new(
                 Severity.Warning,
-                "The history was never compacted",
+                members.Any(static member => member.Compacted > 0)
+                    ? "The history is not compacted regularly"
+                    : "The history was never compacted",
                 $"It fills more than half of the quota, at which the cluster rejects writes. {AddRetention}");
         }
     }

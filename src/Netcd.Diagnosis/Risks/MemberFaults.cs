@@ -49,7 +49,7 @@ internal static class MemberFaults
                 ? "If too few members with their data remain for a quorum, stop all members and restore the newest "
                     + "snapshot with etcdutl snapshot restore."
                 : $"Then stop it, and run `etcdctl member replace {member.Id}`."),
-            $"etcdctl --endpoints={url} snapshot save rescued-{member.Id}.db",
+            $"etcdctl --endpoints={url} snapshot save rescued-{member.Id}.db --consistency=s",
             member.Name);
     }
 

@@ -102,6 +102,35 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
             "--initial-cluster-state is existing, but --initial-cluster lists no other member to join. Use the "
             + "settings that `etcdctl member add` prints, or the state new for a new cluster");
         Report(preview);
+        if (plan is { Kind: StartKind.Bootstrap, AsksPeers: true, Cluster: { } cluster })
+        {
+            report.Try(() => CheckBackups(preview.Facts.Options, cluster, hasFinalIds), "--backup-to: ");
+        }
+    }
+
+    private void CheckBackups(MemberOptions member, FormedCluster cluster, bool hasFinalIds)
+    {
+        string location = options.Backup.Location;
+        if (location.Length == 0 || !hasFinalIds || location.Contains("://", StringComparison.Ordinal))
+        {
+            AddIf(
+                location.Length > 0, FindingKind.Unchecked,
+                "whether the backup location has keys of this cluster, beside which the member would not bootstrap");
+            return;
+        }
+
+        ulong[] recorders = new BackupSurvey(new FolderStore(disk, location), report).Read(cluster.ClusterId);
+        if (EarlierBackup.FindRefusal(member, cluster, recorders, isRunning: cluster.Members.Length > 1) is { } refusal)
+        {
+            report.Plan = ("refuse", Describe(StartKind.Refuse));
+            report.Add(FindingKind.Error, refusal);
+        }
+        else
+        {
+            AddIf(
+                recorders.Length > 0, FindingKind.Warning,
+                "the backup location has keys of this cluster, so this member starts only while another one runs");
+        }
     }
 
     private bool ListsOnlyItself(EtcdOptions complete) =>
@@ -155,6 +184,12 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
             options.Member.TakeOverFrom.Length > 0 && plan.Kind != StartKind.TakeOver, FindingKind.Unchecked,
             "the outcome of --take-over-from, which the surviving members negotiate after their restart");
         AddAll(FindingKind.Warning, plan.Warnings);
+        string[] unknown = new SeparateRestore(disk, preview.Facts.Options)
+            .UnknownUrls(preview.Facts.Database.Membership, RestoreMark.IsRestored(disk, preview.Facts));
+        AddIf(
+            unknown.Length > 0 && plan.Kind != StartKind.Refuse, FindingKind.Warning,
+            "the data was restored as a cluster of this member alone, so it refuses to serve if another cluster "
+            + $"responds at {string.Join(" or ", unknown)}");
         if (preview.IsOfEtcd)
         {
             AddAll(FindingKind.Precaution, MigrationNotes.Precautions(preview));

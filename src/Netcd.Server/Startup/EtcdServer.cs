@@ -132,6 +132,7 @@ public sealed class EtcdServer : IAsyncDisposable
             {
                 AuthTokens = AuthTokenSettings.Build(options.Auth, dependencies.ExpiryClock, log),
                 Discovery = InitialClusterSource.Of(options, log),
+                FindRecorders = outputs.Backups is { } backups ? new BackupSurvey(backups.Store, log).WaitAsync : null,
             };
             if (dependencies.Peers is not null)
             {
@@ -209,6 +210,7 @@ public sealed class EtcdServer : IAsyncDisposable
 
         // This entry is applied only when the cluster has a quorum and this member has caught up with it.
         await PublishAsync(cancellation);
+        await Member.RequireNoRivalAsync(cancellation);
         if (_options.Auth.RootPassword is { } password)
         {
             await WaitAsync(EnableRootAsync(password(), cancellation), cancellation);

@@ -31,7 +31,7 @@ internal sealed class ReadOnlyDisk(IDisk disk) : IDisk
 
     public IDiskFile OpenUncached(string path) => Open(path, OpenMode.Read);
 
-    public bool IsLocked(string path) => false;
+    public bool IsLocked(string path) => disk.IsLocked(path);
 
     private static InvalidOperationException Refusal(string path) => new($"{path} must only be read");
 

@@ -107,8 +107,8 @@ internal static partial class FlagTable
             "Defragment and clear the NOSPACE alarm once a compaction or a larger quota has made room.")
             { Set = Into.Member((o, v) => o with { AutoDisarmNoSpace = v.IsTrue }) },
         new("auto-compaction-size", FlagKind.UInt64, "auto", FlagGroup.Clustering,
-            "With auto, a cluster that has a retention or was compacted before discards its oldest history when it "
-            + "nears the quota. A number also compacts the older half of the history whenever more than this many "
+            "With auto, a cluster that has a retention or is compacted regularly discards its oldest history when "
+            + "it nears the quota. A number also compacts the older half of the history whenever more than this many "
             + "bytes of the database are in use, unless that would free little. 0 disables both.")
         {
             Unit = FlagUnit.Bytes,

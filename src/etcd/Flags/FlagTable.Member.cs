@@ -64,8 +64,7 @@ internal static partial class FlagTable
             "Freelist type of the database: map or array. Accepted for compatibility and ignored.")
             { NoEffect = "netcd has one freelist implementation, and the file format is the same" },
         new("backend-batch-interval", FlagKind.Duration, "0s", FlagGroup.Member,
-            "Maximum time before writes are committed to the database file (0 means 100ms, or 4s while little is "
-            + "written).")
+            "Maximum time before writes are committed to the database file (0 means 100ms).")
             { Set = Into.Storage((o, v) => o with { BatchInterval = v.Duration }) },
         new("backend-batch-limit", FlagKind.Int, "0", FlagGroup.Member,
             "Maximum number of writes before they are committed to the database file (0 means 10000).")

@@ -16,9 +16,6 @@ namespace Netcd.Etcdutl.Commands;
 /// <summary>backup list, backup verify, restore: continuous backups.</summary>
 internal static class BackupCommands
 {
-    // Clients may have seen revisions that the backup never received, so a bump goes well beyond its newest one.
-    private const long BumpMargin = 1_000_000_000;
-
     private static readonly Flag Revision = Flag.Number("revision", "the revision to restore");
 
     /// <summary>backup list.</summary>
@@ -56,6 +53,7 @@ internal static class BackupCommands
         Description =
             $"""
             Restores the newest state unless you give --at or --revision. {ArchiveFlags.LocationHelp}
+            It raises the revision and marks the history as compacted, unless you give --bump-revision.
 
             Examples:
               etcdutl restore /backup/etcd --at "10 minutes ago" --data-dir restored
@@ -153,13 +151,18 @@ internal static class BackupCommands
         }
 
         var disk = new LocalDisk();
-        var restore = new SnapshotRestore(options, disk, context.Clock, NullLog.Instance);
         string? warning = null;
         context.Out.Line(await GlobalFlags.Work(context, flags).RunAsync("restore", isBytes: true, progress =>
         {
             BackupCatalog catalog = CatalogOf(archive);
             Chain chain = Choose(catalog, archive, target, "etcdutl restore", invocation);
             WarnOfOtherHistories(catalog, archive, chain, context, flags);
+            if (!SnapshotRestoreFlags.ChoosesBump(flags))
+            {
+                options = options.WithBump(BumpFor(target.Revision ?? chain.LastRevision, catalog.NewestRevision));
+            }
+
+            var restore = new SnapshotRestore(options, disk, context.Clock, NullLog.Instance);
             if (restore.MemberCount > 1)
             {
                 RequireFixedMoment(flags, target, chain);
@@ -171,7 +174,8 @@ internal static class BackupCommands
                 reached = new ChainReplay(archive, disk, progress.Invoke).WriteTo(path, chain, target);
                 return $"/{chain.Timeline.Folder}/{reached.Revision}/{reached.Time.UtcTicks}/{options.BumpRevision}";
             });
-            warning = BumpWarning(reached.Revision, options.BumpRevision, catalog.NewestRevision);
+            warning = BumpWarning(reached.Revision, options.BumpRevision, catalog.NewestRevision)
+                ?? (SnapshotRestoreFlags.ChoosesBump(flags) ? null : SnapshotRestoreFlags.BumpNotice(options) + "\n");
             return $"Restored revision {reached.Revision} of {BackupTime.Show(reached.Time)} from timeline {chain.Timeline.Name} into {restore.DataDirectory}";
         }));
         if (warning is not null)
@@ -182,12 +186,22 @@ internal static class BackupCommands
         return ExitCode.Success;
     }
 
+    /// <summary>
+    /// Also skips the revisions of earlier restores in the location. The result is rounded, so that it stays the same
+    /// for all members while the backup grows.
+    /// </summary>
+    private static ulong BumpFor(long restored, long newest)
+    {
+        const ulong Step = SnapshotRestoreOptions.DefaultBump;
+        return ((((ulong)Math.Max(0, newest - restored) + (Step / 2)) / Step) + 1) * Step;
+    }
+
     /// <summary>Returns a warning if the restored cluster would use revisions again that clients have seen.</summary>
     private static string? BumpWarning(long restored, ulong bump, long newest) =>
         restored >= newest || bump > (ulong)(newest - restored) ? null : $"""
         Warning: the cluster had already reached revision {newest}. Watchers and Kubernetes API servers that have seen
         it will keep showing the undone state. If you have such clients, delete the new data directory and restore
-        every member again with: --bump-revision {newest - restored + BumpMargin} --mark-compacted
+        every member again without --bump-revision.
 
         """;
 

@@ -5,6 +5,7 @@ using Netcd.CommandLine.Offline;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
 using Netcd.Etcdutl.Answers;
+using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Storage.Disk.Local;
 using Shared = Netcd.CommandLine.Offline.DirectoryCommands;
@@ -155,7 +156,8 @@ internal static class DirectoryCommands
             () => new LegacyMigration(new LocalDisk(), context.Clock, context.Log).Run(flags.Text(DataDir), flags.Text("name")));
         context.Warn(member is null
             ? "the directory is already in the current format"
-            : $"start it with --name {member.Value.Name} --initial-advertise-peer-urls {member.Value.PeerUrl}");
+            : $"start it with --name {ShellText.Quote(member.Value.Name)} --initial-advertise-peer-urls "
+                + ShellText.Quote(member.Value.PeerUrl));
         return ExitCode.Success;
     }
 

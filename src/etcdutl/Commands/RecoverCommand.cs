@@ -15,7 +15,7 @@ internal static class RecoverCommand
         """
         Warning: clients may have seen later revisions, which the new cluster will use again. Their watches would miss
         changes, and their comparisons could succeed against values that they never read. If you have such clients,
-        recover every member again into another directory, with: --bump-revision 1000000000 --mark-compacted
+        recover every member again into another directory, without --bump-revision.
         """;
 
     /// <summary>The command.</summary>
@@ -28,6 +28,7 @@ internal static class RecoverCommand
             """
             Stop the members first. Their directories are not modified.
             Without --data-dir, the command only compares the directories and reports which writes may be lost.
+            If any may be, it raises the revision and marks the history as compacted, unless you give --bump-revision.
             If the remaining members can still run, `etcd --take-over-from` recovers in place and keeps the cluster ID.
 
             Examples:
@@ -66,6 +67,8 @@ internal static class RecoverCommand
         }
 
         SnapshotRestoreOptions options = SnapshotRestoreFlags.ToNewMember(invocation.Flags, recovery.Best.Directory);
+        bool bumps = !recovery.IsComplete && !SnapshotRestoreFlags.ChoosesBump(invocation.Flags);
+        options = bumps ? options.WithBump(SnapshotRestoreOptions.DefaultBump) : options;
         context.Warn(await work.RunAsync("recover", isBytes: false, progress =>
         {
             long revision = 0;
@@ -77,7 +80,11 @@ internal static class RecoverCommand
             });
             return $"Recovered revision {revision} into {restore.DataDirectory}. Start member {options.Name} on it.";
         }));
-        if (!recovery.IsComplete && options.BumpRevision == 0)
+        if (bumps)
+        {
+            context.Warn(SnapshotRestoreFlags.BumpNotice(options));
+        }
+        else if (!recovery.IsComplete && options.BumpRevision == 0)
         {
             context.Warn(ReuseWarning);
         }

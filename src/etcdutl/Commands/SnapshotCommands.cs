@@ -23,6 +23,7 @@ internal static class SnapshotCommands
             {
                 Usage = "restore <filename> --data-dir {output dir} [options]",
                 Summary = "Restores a snapshot into a new data directory",
+                Description = SnapshotRestoreFlags.Description,
                 Flags = SnapshotRestoreFlags.All,
                 Run = RestoreAsync,
             },

@@ -20,7 +20,17 @@ public sealed class RestoreTests : IDisposable
     public async Task It_keeps_opening_with_the_hash_that_its_member_had()
     {
         Assert.Contains("\"firstRevision\":1,\"lastRevision\":5", await UtlRun.OutputOfAsync("backup", "list", _folder + "/backup", "-w", "json"));
-        Assert.Contains("revision 5, compacted at 3, HashKV 2496403218", await RestoreAsync("new", 5));
+        Assert.Contains(
+            "revision 5, compacted at 3, HashKV 2496403218", await RestoreAsync("new", 5, "--bump-revision=0"));
+    }
+
+    [Fact]
+    public async Task By_default_the_revision_is_raised_and_the_history_is_compacted()
+    {
+        string raised = await RestoreAsync("a", 3);
+
+        Assert.Contains("revision 1000000003, compacted at 1000000003", raised);
+        Assert.NotEqual(raised.Split(',')[0], (await RestoreAsync("b", 3, "--bump-revision=0")).Split(',')[0]);
     }
 
     [Fact]
@@ -51,9 +61,11 @@ public sealed class RestoreTests : IDisposable
     }
 
     /// <returns>What verify says of the directory.</returns>
-    private async Task<string> RestoreAsync(string name, int revision)
+    private async Task<string> RestoreAsync(string name, int revision, params string[] flags)
     {
-        await UtlRun.OutputOfAsync("restore", _folder + "/backup", "--key-file", _folder + "/key", $"--revision={revision}", "--data-dir", $"{_folder}/{name}");
+        await UtlRun.OutputOfAsync([
+            "restore", _folder + "/backup", "--key-file", _folder + "/key", $"--revision={revision}",
+            "--data-dir", $"{_folder}/{name}", .. flags]);
         return await UtlRun.OutputOfAsync("verify", "--data-dir", $"{_folder}/{name}");
     }
 }

@@ -18,14 +18,15 @@ public sealed class RestoreWarningTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData(true, "--revision=3")]
+    [InlineData(false, "--revision=3")]
+    [InlineData(true, "--revision=3", "--bump-revision=0")]
     [InlineData(true, "--revision=3", "--bump-revision=1", "--mark-compacted")]
     [InlineData(false, "--revision=3", "--bump-revision=1000000002", "--mark-compacted")]
     [InlineData(false)]
-    public async Task A_restore_that_takes_revisions_back_prints_the_bump(bool warns, params string[] flags)
+    public async Task A_restore_that_takes_revisions_back_says_so(bool warns, params string[] flags)
     {
         UtlRun run = await RunAsync(["restore", "--data-dir", _folder + "/new", .. flags]);
-        Assert.Equal((0, warns), (run.ExitCode, run.Error.Contains("--bump-revision 1000000002 --mark-compacted")));
+        Assert.Equal((0, warns), (run.ExitCode, run.Error.Contains("again without --bump-revision")));
     }
 
     [Fact]

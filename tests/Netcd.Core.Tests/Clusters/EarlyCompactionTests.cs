@@ -29,14 +29,14 @@ public sealed class EarlyCompactionTests
         Assert.True(Write(liveKeys, static i => $"live/{i}"));
         if (!hasRetention)
         {
-            Propose(InternalRequestKind.Compaction, new CompactionRequest { Revision = 1 });
+            Compact(times: 2);
         }
 
         for (int i = 0; i < 400; i++)
         {
             Assert.True(Write(1), $"write {i} failed");
             long compacted = Leader.Store.CompactedRevision;
-            Assert.True(compacted <= 1 || Leader.Store.CurrentRevision - compacted >= keptRevisions);
+            Assert.True(compacted <= 3 || Leader.Store.CurrentRevision - compacted >= keptRevisions);
         }
 
         Assert.Equal([_cluster.Leader!], _cluster.Members.Where(static m => m.Log.Has("compacted early")));
@@ -45,22 +45,38 @@ public sealed class EarlyCompactionTests
 
     [Theory]
     [InlineData("never compacted")]
+    [InlineData("compacted once")]
     [InlineData("turned off")]
     [InlineData("live keys")]
     public void History_stays_without_consent_or_benefit(string reason)
     {
-        Start(o => reason == "never compacted"
+        bool lacksRetention = reason.Contains("compacted", StringComparison.Ordinal);
+        Start(o => lacksRetention
             ? o with { AutoCompactionPeriod = default }
             : o with { CompactsEarly = reason != "turned off" });
+        Compact(times: reason == "compacted once" ? 1 : 0);
+        long compacted = Leader.Store.CompactedRevision;
         Assert.True(Write(20));
 
         Assert.False(Write(300, i => reason == "live keys" ? $"live/{i}" : "hot"));
         Pass(30);
 
-        Assert.Equal((-1, true), (Leader.Store.CompactedRevision, Leader.Alarms.AnyActive));
+        Assert.Equal((compacted, true), (Leader.Store.CompactedRevision, Leader.Alarms.AnyActive));
         Assert.Equal(
-            reason == "never compacted" ? 1 : 0,
+            lacksRetention ? 1 : 0,
             Follower.Log.Texts.Count(static line => line.Contains("--auto-compaction-retention")));
+    }
+
+    [Fact]
+    public void One_compaction_by_Kubernetes_is_consent_even_after_a_restart()
+    {
+        Start(static o => o with { AutoCompactionPeriod = default });
+        Assert.True(Write(1, static _ => "compact_rev_key"));
+        Compact(times: 1);
+        _cluster.Members.ToList().ForEach(static member => member.Stop());
+        _cluster.Start();
+
+        Assert.True(Write(400));
     }
 
     [Theory]
@@ -261,6 +277,16 @@ public sealed class EarlyCompactionTests
 
     private void Propose(InternalRequestKind kind, IMessage request) =>
         Assert.Equal(EtcdError.None, _cluster.Do(async () => await Leader.Proposer.ProposeAsync(kind, request)).Error);
+
+    private void Compact(int times)
+    {
+        for (int i = 0; i < times; i++)
+        {
+            Assert.True(Write(1));
+            Propose(InternalRequestKind.Compaction, new CompactionRequest { Revision = Leader.Store.CurrentRevision });
+            Pass(2);
+        }
+    }
 
     private bool Write(int count, Func<int, string>? key = null, int bytes = ValueBytes, int pauseMs = 100) =>
         Enumerable.Range(0, count).All(i =>

@@ -38,7 +38,7 @@ public sealed class LastCopyTests
     [InlineData("role", "users or roles differ")]
     public void Writes_that_a_forced_cluster_lacks_survive_further_removals(string write, string reason)
     {
-        Start();
+        Start(commitsLate: write == "key in the WAL");
         First.Kill();
         Pass(5);
         if (write == "role")
@@ -116,18 +116,16 @@ public sealed class LastCopyTests
     }
 
     [Fact]
-    public void A_restore_from_a_crashed_member_names_the_command_that_includes_its_WAL()
+    public void An_export_from_a_crashed_member_names_the_command_that_includes_its_WAL()
     {
-        Start(members: 1);
+        Start(members: 1, commitsLate: true);
         Assert.Null(AdjacentWal.FindWarning(First.Disk.Clone(), "/data/member/snap/db"));
         Put("only in the WAL");
         KillAll();
-        SnapshotRestoreOptions options =
-            new() { SnapshotPath = "/data/member/snap/db", DataDirectory = "/new", SkipHashCheck = true };
 
-        new SnapshotRestore(options, First.Disk, First.Clock, First.Log).Run();
-
-        Assert.True(First.Log.Has($"etcdutl recover {Path.DirectorySeparatorChar}data "));
+        Assert.Contains(
+            "etcdutl snapshot restore /data/member/snap/db",
+            AdjacentWal.FindWarning(First.Disk, "/data/member/snap/db"));
     }
 
     [Fact]
@@ -205,15 +203,16 @@ public sealed class LastCopyTests
         Assert.InRange(First.Member!.Store.CompactedRevision, -1, 0);
     }
 
-    private void Start(int members = 3, int snapshotCount = 10_000)
+    private void Start(int members = 3, int snapshotCount = 10_000, bool commitsLate = false)
     {
         _cluster = new TestCluster(3, members, o => o with
         {
             AutoJoin = true,
             AutoRejoin = true,
             AutoPromoteLearners = true,
-            DefersCommits = true,
+            CommitsSettingsAtOnce = true,
             SnapshotCount = (ulong)snapshotCount,
+            BackendBatchInterval = commitsLate ? TimeSpan.FromSeconds(4) : o.BackendBatchInterval,
         }).Start();
         Pass(10);
     }

@@ -21,7 +21,7 @@ public sealed class QuietCostTests
     private static readonly byte[] Put =
         new PutRequest { Key = Key, Value = ByteString.CopyFrom(new byte[256]) }.ToByteArray();
 
-    private readonly TestCluster _cluster = new(1, 1, static o => o with { DefersCommits = true });
+    private readonly TestCluster _cluster = new(1, 1);
     private readonly MeteredDisk _disk;
 
     public QuietCostTests()
@@ -71,22 +71,18 @@ public sealed class QuietCostTests
     }
 
     [Fact]
-    public void Small_writes_share_a_later_commit_but_count_in_the_size_immediately()
+    public void A_small_write_reaches_the_database_file_within_the_batch_interval()
     {
         _cluster.RunFor(TimeSpan.FromSeconds(10));
-        (ulong committed, long size) = (Member.Backend.DurableIndex, Member.Backend.SizeInUse);
 
-        Repeat(PutAsync, 100);
-        _cluster.RunFor(TimeSpan.FromSeconds(2));
+        Repeat(PutAsync, 1);
+        _cluster.RunFor(TimeSpan.FromMilliseconds(110));
 
-        Assert.Equal(committed, Member.Backend.DurableIndex);
-        Assert.InRange(Member.Backend.SizeInUse - size, 24_000, 50_000);
-        _cluster.RunFor(TimeSpan.FromSeconds(3));
         Assert.Equal(Member.AppliedIndex.Value, Member.Backend.DurableIndex);
     }
 
     [Fact]
-    public void Snapshot_and_a_crash_keep_writes_whose_commit_is_deferred()
+    public void Snapshot_and_a_crash_keep_writes_that_are_not_committed_yet()
     {
         TestMember member = _cluster.Members[0];
         Repeat(PutAsync, 1);

@@ -101,7 +101,8 @@ public sealed class BackupTests : IDisposable
 
     private async Task<string> RestoredStateAsync(Toolset kind, params string[] moment)
     {
-        CommandResult restored = OwnUtl.Run(["restore", Backup, "--key-file", Key, "--data-dir", _folder["new"], .. moment]);
+        CommandResult restored = OwnUtl.Run(
+            ["restore", Backup, "--key-file", Key, "--data-dir", _folder["new"], "--bump-revision=0", .. moment]);
         Assert.True(restored.ExitCode == 0, restored.StderrText);
         await using EtcdProcess server = await EtcdProcess.StartAsync(kind.Etcd, new EtcdOptions { DataDirectory = _folder["new"] });
         return StateOf(server);

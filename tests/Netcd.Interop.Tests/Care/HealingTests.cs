@@ -70,7 +70,8 @@ public sealed class HealingTests
 
         Assert.Contains("may be lost", OwnUtl.Run("recover", behind).StdoutText);
         using var folder = new TempFolder();
-        Assert.Contains("--bump-revision", OwnUtl.Run("recover", behind, "--data-dir", folder["partial"]).StderrText);
+        Assert.Equal(0, OwnUtl.Run("recover", behind, "--data-dir", folder["partial"]).ExitCode);
+        Assert.Contains("compacted at 1000000", OwnUtl.Run("verify", "--data-dir", folder["partial"]).StdoutText);
         var untouched = DirectoryDigest.Of(best);
         CommandResult recovered = OwnUtl.Run("recover", behind, best, "--data-dir", folder["new"]);
         Assert.True(recovered.ExitCode == 0, recovered.StderrText);

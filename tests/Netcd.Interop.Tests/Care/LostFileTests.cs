@@ -18,9 +18,9 @@ public sealed class LostFileTests
         await File.WriteAllTextAsync(database + ".copy", "another file");
         File.Move(database + ".copy", database, overwrite: true);
         await server.Log.LineAsync("the data directory is lost");
-        Assert.Matches("snapshot save rescued-[0-9a-f]+[.]db", string.Concat(server.Log.Lines));
+        Assert.Matches("snapshot save rescued-[0-9a-f]+[.]db --consistency=s", string.Concat(server.Log.Lines));
         await Soon.TrueAsync(() => Ctl("put", "late", "v").StderrText.Contains("deleted or replaced"));
-        Assert.Equal(0, Ctl("snapshot", "save", folder["rescued"]).ExitCode);
+        Assert.Equal(0, Ctl("snapshot", "save", folder["rescued"], "--consistency=s").ExitCode);
         await server.TerminateAsync();
         Directory.Delete(server.DataDirectory, recursive: true);
         string[] restore = ["snapshot", "restore", folder["rescued"], "--data-dir", server.DataDirectory];

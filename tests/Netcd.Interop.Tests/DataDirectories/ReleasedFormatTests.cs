@@ -77,7 +77,8 @@ public sealed class ReleasedFormatTests
         {
             string revision = state.GetProperty("revision").ToString();
             CommandResult restored = OwnUtl.Run(
-                ["restore", backup, "--revision", revision, "--data-dir", folder[revision], .. key]);
+                ["restore", backup, "--revision", revision, "--bump-revision=0", "--data-dir", folder[revision],
+                    .. key]);
             Assert.True(restored.ExitCode == 0, restored.StderrText);
             await AssertContentAsync(folder[revision], state);
         }

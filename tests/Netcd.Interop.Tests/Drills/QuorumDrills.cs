@@ -58,11 +58,15 @@ internal static class QuorumDrills
         });
         Assert.Matches("(?s)--initial-cluster.*--bump-revision", await cluster.RunAsync(
             "rm -r out/?/data; for m in a b c; do etcdutl snapshot restore backup.db --data-dir out/$m/data; done"));
-        await cluster.RestartAsync("abc");
+        await cluster.RestartAsync("a");
+        await cluster['a'].LineAsync("ready to serve client");
+        Advice[] refusals = [await person.FailToStartAsync('b'), await person.FailToStartAsync('c')];
         await person.ConsoleAsync("degraded", "a was restored as a separate cluster");
-        Advice split = await GiveUpAsync(person, "bc", clusters: 3);
         await cluster.RunAsync((await person.DoctorAsync("degraded", "a was restored")).Command("member update"));
-        await AddAsync(person, "bc", split);
+        foreach ((char member, Advice refusal) in "bc".Zip(refusals))
+        {
+            await person.ReplaceAsync(member, refusal.Command("member replace"));
+        }
     }
 
     /// <summary>Two members return to disk images, and reuse the third's terms and indexes for other writes.</summary>

@@ -161,7 +161,7 @@ internal sealed record ClusterSettings
         SnapshotCount = SnapshotCount,
         SnapshotCatchUpEntries = CatchUpEntries,
         BackendBatchInterval = BatchInterval,
-        DefersCommits = BatchInterval == TimeSpan.FromMilliseconds(100),
+        CommitsSettingsAtOnce = BatchInterval == TimeSpan.FromMilliseconds(100),
         BackendBatchLimit = BatchLimit,
         CompactionBatchLimit = CompactionBatch,
         CompactionSleepInterval = CompactionPause,

@@ -1,5 +1,6 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.State.Membership;
+using Netcd.Primitives;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -97,14 +98,15 @@ internal sealed class DataDirectoryMonitor
         const string Restore = "stop all members, find the snapshot with the highest revision (`etcdutl snapshot "
             + "status`), and restore it with `etcdutl snapshot restore`";
         BootstrappedMember files = _environment.Files;
-        string endpoint = _environment.Options.ClientUrls.FirstOrDefault() ?? "URL";
+        string endpoint = ShellText.Quote(_environment.Options.ClientUrls.FirstOrDefault() ?? "URL");
         _environment.Log.Error(
             "the data directory is lost, so this member has stopped voting and accepting writes. Its data lasts only "
             + "as long as this process, so save a snapshot before you stop it",
             [
                 ("error", loss),
                 ("if-moved", "move the directory back, and the member resumes by itself"),
-                ("save-command", $"etcdctl --endpoints={endpoint} snapshot save rescued-{files.MemberId:x}.db"),
+                ("save-command",
+                    $"etcdctl --endpoints={endpoint} snapshot save rescued-{files.MemberId:x}.db --consistency=s"),
                 ("then", files.Membership.HasOtherVoters
                     ? "if the other members serve, stop this one and run `etcdctl member replace "
                       + $"{MemberIds.ToText(files.MemberId)}`; if they have lost their data too, {Restore}"

@@ -104,8 +104,8 @@ internal sealed class DivergenceResponse(
         {
             _copyFailedAt = world.Clock.GetTimestamp();
             log.Error(
-                "failed to keep a copy of the database; save one now with `etcdctl snapshot save`, because later "
-                + "writes and compactions can destroy the writes that only this member has",
+                "failed to keep a copy of the database; save one now with `etcdctl snapshot save --consistency=s`, "
+                + "because later writes and compactions can destroy the writes that only this member has",
                 [("error", e.Message)]);
         }
     }

@@ -10,7 +10,7 @@ using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Duties.Space;
 
-/// <summary>Compacts when the space loop asks for it, and warns about history that is never compacted.</summary>
+/// <summary>Compacts when the space loop asks for it, and warns about history that nothing compacts.</summary>
 internal sealed class EarlyCompactor(
     MemberEnvironment environment, MvccStore store, SpaceAlarmTracker alarm, Proposer proposer, SpaceLevels levels)
 {
@@ -21,40 +21,30 @@ internal sealed class EarlyCompactor(
         "netcd_last_early_compaction_timestamp_seconds", "When this member last compacted early, or 0 if it has not.");
 
     private readonly Gauge _needsRetention = environment.Metrics.Gauge(
-        "netcd_history_needs_retention", "1 if history that is never compacted fills half of the quota, otherwise 0.");
+        "netcd_history_needs_retention", "1 if history without a retention fills half of the quota, otherwise 0.");
 
     private readonly TimeProvider _clock = environment.Clock;
     private readonly RecentWrites _recent = new(environment.Clock);
     private readonly long _sizeLimit = environment.Options.AutoCompactionBytes;
-    private long _examined;
-    private bool _wasCompacted;
+    private readonly ClientCompactions _clients = new(store, environment.Clock);
 
     public required HistoryMeter Meter { get; init; }
 
     public required BackupHold Backups { get; init; }
 
-    public bool DiscardsHistory => environment.Options.HasRetention || _wasCompacted;
+    public bool DiscardsHistory => environment.Options.HasRetention || _clients.AreRegular;
 
     private EarlyCompactionRule Rule => field ??= new(Meter, _recent, levels, _sizeLimit, _clock);
-
-    // A restore with --mark-compacted and a takeover with loss mark a revision at which nothing was written. That is
-    // no consent to discard history. A requested compaction keeps the writes of its own revision.
-    private void ExamineLastCompaction()
-    {
-        long compacted = store.CompactedRevision;
-        if (!DiscardsHistory && compacted > _examined)
-        {
-            _wasCompacted = compacted == 1;
-            store.ScanHistory(compacted, compacted, (_, _, pair) => !(_wasCompacted = !pair.IsEmpty));
-            _examined = compacted;
-        }
-    }
 
     /// <summary>Notes the recent writes and compactions, and warns if a retention is needed.</summary>
     public async Task SampleAsync(CancellationToken cancellation)
     {
         _recent.Sample(store.CurrentRevision, store.Backend.SizeInUse);
-        ExamineLastCompaction();
+        if (!environment.Options.HasRetention)
+        {
+            _clients.Sample();
+        }
+
         long half = levels.Quota / 2;
         if (DiscardsHistory || _sizeLimit > 0)
         {
@@ -65,8 +55,8 @@ internal sealed class EarlyCompactor(
         {
             _needsRetention.Set(1);
             environment.Log.Warn(
-                "history fills half of the quota and is never compacted, so the cluster will reject writes; set "
-                + "--auto-compaction-retention=1h on every member, or Compaction.AutoRetention if it is embedded",
+                "history fills half of the quota and is not compacted regularly, so the cluster will reject writes; "
+                + "set --auto-compaction-retention=1h on every member, or Compaction.AutoRetention if it is embedded",
                 [("history-size-bytes", Meter.History), ("quota-size-bytes", levels.Quota)]);
         }
     }
@@ -103,6 +93,7 @@ internal sealed class EarlyCompactor(
 
     private async Task ProposeAsync(long revision, bool isForQuota)
     {
+        _clients.Own = revision;
         ApplyResult result =
             await proposer.ProposeAsync(InternalRequestKind.Compaction, new CompactionRequest { Revision = revision });
         if (result.Error == EtcdError.None)

@@ -1,6 +1,4 @@
 using Netcd.Core.State.Membership;
-using Netcd.Storage.Disk;
-using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Host.Offline;
 
@@ -70,14 +68,7 @@ internal sealed class ClusterRecovery
     /// <exception cref="IOException">Reading or writing failed.</exception>
     public long WriteDatabase(IToolWorld world, string path, Action<long, long>? progress = null)
     {
-        string copy = path + ".survivor";
-        CopyFolder(world.Disk, Best.Directory + "/member/snap", copy + "/member/snap");
-        CopyFolder(world.Disk, OfflineDatabase.WalIn(Best.Directory), OfflineDatabase.WalIn(copy));
-        EtcdMember member = OfflineMember.Run(world, OfflineMember.OptionsFor(copy) with { ForceNewCluster = true, QuotaBackendBytes = -1 }, NullLog.Instance, running =>
-        {
-            progress?.Invoke((long)Math.Min(running.AppliedIndex.Value, Best.Last.Index), (long)Best.Last.Index);
-            return running.AppliedIndex.Value >= Best.Last.Index;
-        });
+        EtcdMember member = WalReplay.Run(world, Best.Directory + "/member", Best.Last.Index, path, progress);
         if (member.V2.Store.View.HoldsKeys)
         {
             throw new OfflineException(
@@ -85,8 +76,6 @@ internal sealed class ClusterRecovery
                 + "--force-new-cluster");
         }
 
-        world.Disk.Rename(OfflineDatabase.PathIn(copy), path);
-        world.Disk.DeleteDirectory(copy);
         return member.Store.CurrentRevision;
     }
 
@@ -121,17 +110,6 @@ internal sealed class ClusterRecovery
                 + "image, and each side may have the only copy of some writes. Keep all directories, and pass only "
                 + "those of one side. To get keys from the other side, recover it into another directory and use "
                 + "`etcdctl export --from`");
-        }
-    }
-
-    private static void CopyFolder(IDisk disk, string from, string to)
-    {
-        disk.CreateDirectory(to);
-        foreach (string name in disk.List(from).Where(name => disk.FileExists($"{from}/{name}")))
-        {
-            using IDiskFile source = disk.Open($"{from}/{name}", OpenMode.Read);
-            using IDiskFile target = disk.Open($"{to}/{name}", OpenMode.CreateNew);
-            source.CopyTo(target);
         }
     }
 }

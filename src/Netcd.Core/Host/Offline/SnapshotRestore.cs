@@ -24,6 +24,10 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
 {
     private const string UnfinishedSuffix = ".restoring";
 
+    // How a restore has changed the data of its snapshot. This alters only the cluster ID, so that the database stays
+    // the one that etcd's tool writes, and members with other changes refuse this one.
+    private string _changes = "";
+
     /// <summary>How many members the new cluster has.</summary>
     /// <exception cref="OfflineException">The settings make no sense.</exception>
     public int MemberCount => FormCluster().Length;
@@ -35,25 +39,39 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
 
     /// <summary>Restores.</summary>
     /// <param name="progress">Called with the bytes of the file that are done, and of all; null: not called.</param>
+    /// <param name="world">Runs the replay of a WAL beside the file. With null, the file alone is restored.</param>
     /// <exception cref="OfflineException">File or settings make no sense. Nothing was changed.</exception>
     /// <exception cref="IOException">Reading or writing failed. Nothing was changed.</exception>
-    public void Run(Action<long, long>? progress = null) => RunFrom(path =>
+    public void Run(Action<long, long>? progress = null, IToolWorld? world = null) => RunFrom(path =>
     {
         if (!disk.FileExists(options.SnapshotPath))
         {
             throw OfflineDatabase.Missing(disk, "open", options.SnapshotPath);
         }
 
-        new SnapshotCopy(disk, options.SnapshotPath, options.SkipHashCheck).WriteTo(path, progress);
-        if (options.SkipHashCheck)
+        long? replayed = options.SkipHashCheck && world is not null
+            ? AdjacentWal.Replay(world, options.SnapshotPath, path, log, progress)
+            : null;
+        if (replayed is null)
         {
-            WarnIfDamaged(path);
-            if (AdjacentWal.FindWarning(disk, options.SnapshotPath) is { } warning)
-            {
-                log.Warn(warning);
-            }
+            new SnapshotCopy(disk, options.SnapshotPath, options.SkipHashCheck).WriteTo(path, progress);
         }
 
+        if (replayed is null && options.SkipHashCheck)
+        {
+            WarnIfDamaged(path);
+        }
+
+        if (options.BumpsKubernetes && KubernetesData.IsIn(disk, path))
+        {
+            options = options.WithBump(SnapshotRestoreOptions.DefaultBump);
+            log.Warn(
+                "the data belongs to Kubernetes, so the revision is raised and the history is marked as compacted, "
+                + "which makes the API servers read it again. Restore all members in the same way; --bump-revision=0 "
+                + "keeps the revisions");
+        }
+
+        _changes = replayed is null && options.BumpRevision == 0 ? "" : $"/{replayed}/{options.BumpRevision}";
         return "";
     });
 
@@ -154,10 +172,12 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
     private void Build(MemberOutput output, Func<string, string> writeDatabase)
     {
         string snap = output.BeginSnap();
-        ImmutableArray<Member> members = FormCluster(writeDatabase(snap + "/db"));
+        string state = writeDatabase(snap + "/db");
+        ImmutableArray<Member> members = FormCluster(state);
+        ulong cluster = MemberIds.ComputeCluster([.. FormCluster(state + _changes).Select(static m => m.Id)]);
         Member self = members.First(m => m.Name == options.Name);
         var v2 = new V2Store();
-        var membership = new ClusterMembership(self.Id, MemberIds.ComputeCluster([.. members.Select(static m => m.Id)]), EtcdRelease.Newest, v2, log);
+        var membership = new ClusterMembership(self.Id, cluster, EtcdRelease.Newest, v2, log);
         MembershipChange[] additions = [.. members.Select(MembershipChange.Add)];
         WriteDatabase(snap + "/db", membership, additions);
         FoundingLog.Write(disk, clock, output.BeginWal(options.WalDirectory), snap, membership, additions, v2, log);
@@ -175,7 +195,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
 
             using WriteTransaction transaction = database.BeginWrite();
             bool hasDefaultPeerUrl = options.InitialCluster == $"{options.Name}=http://localhost:2380";
-            RestoreWarnings.Write(transaction, hasDefaultPeerUrl, options.BumpRevision > 0, log);
+            RestoreWarnings.Write(transaction, hasDefaultPeerUrl, log);
             log.Info("Trimming membership information from the backend...");
             transaction.DeleteBucket(BucketNames.Of(BucketId.Members));
             transaction.DeleteBucket(BucketNames.Of(BucketId.MembersRemoved));

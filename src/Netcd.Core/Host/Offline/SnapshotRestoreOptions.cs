@@ -3,6 +3,9 @@ namespace Netcd.Core.Host.Offline;
 /// <summary>Settings of a restore.</summary>
 internal sealed record SnapshotRestoreOptions
 {
+    /// <summary>Exceeds the revisions that follow a backup. It is a constant, so that all members agree.</summary>
+    public const ulong DefaultBump = 1_000_000_000;
+
     /// <summary>The snapshot file.</summary>
     public required string SnapshotPath { get; init; }
 
@@ -30,6 +33,12 @@ internal sealed record SnapshotRestoreOptions
     /// <summary>Added to the newest revision, so that watchers cannot see one twice; 0: nothing.</summary>
     public ulong BumpRevision { get; init; }
 
+    /// <summary>Whether the data of Kubernetes gets <see cref="DefaultBump"/>, because no flag has chosen.</summary>
+    public bool BumpsKubernetes { get; init; }
+
     /// <summary>Marks everything up to the new newest revision as compacted; needed for <see cref="BumpRevision"/>.</summary>
     public bool MarkCompacted { get; init; }
+
+    /// <summary>Returns these settings with a bump, and with the history marked as compacted.</summary>
+    public SnapshotRestoreOptions WithBump(ulong amount) => this with { BumpRevision = amount, MarkCompacted = true };
 }

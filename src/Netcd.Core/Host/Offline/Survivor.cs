@@ -1,5 +1,6 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.State.Membership;
+using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
@@ -78,8 +79,8 @@ internal sealed record Survivor(string Directory)
     {
         string database = disk.FileExists(item.Path) ? item.Path : item.Path + "/snap/db";
         string command = item.State == SetAsideState.Unverified
-            ? $"recover {item.Path}"
-            : $"snapshot restore {database} --skip-hash-check";
+            ? $"recover {ShellText.Path(item.Path)}"
+            : $"snapshot restore {ShellText.Path(database)} --skip-hash-check";
         return $"{item.Path} was moved aside, and may have other writes. To read it, run `etcdutl {command} "
             + "--data-dir NEW`.";
     }
@@ -126,7 +127,7 @@ internal sealed record Survivor(string Directory)
     internal Survivor AsRemoved() => this with
     {
         Problem = "its member was removed from the cluster; to use its database anyway, run `etcdutl snapshot restore "
-            + $"{OfflineDatabase.PathIn(Directory)} --skip-hash-check`",
+            + $"{ShellText.Path(OfflineDatabase.PathIn(Directory))} --skip-hash-check`",
     };
 
     private static ulong BootstrapIdOf(IDisk disk, string directory, WalContent content, WalSnapshotMark start)

@@ -75,7 +75,7 @@ internal sealed class BackendLoop
         _committer.JobWrites.Abandon(reason);
     }
 
-    /// <summary>Commits, and completes the callers that wait for it. Backend loop only.</summary>
+    /// <summary>Commits, and completes the callers that wait for it. Requires the write lock.</summary>
     public void CommitPending()
     {
         Trigger.Reset();

@@ -11,8 +11,8 @@ internal sealed record BackendOptions
     /// <summary>The maximum time that a write waits to be committed (<c>--backend-batch-interval</c>).</summary>
     public TimeSpan BatchInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A buffer below this size may wait for some seconds instead of <see cref="BatchInterval"/>.</summary>
-    internal long DeferrableBytes { get; init; }
+    /// <summary>Whether a change of members, users or alarms is committed immediately, as in etcd.</summary>
+    internal bool CommitsSettingsAtOnce { get; init; }
 
     /// <summary>The number of operations that triggers an immediate commit (<c>--backend-batch-limit</c>).</summary>
     public int BatchLimit { get; init; } = 10_000;
@@ -42,6 +42,9 @@ internal sealed record BackendOptions
 
     /// <summary>The file that holds the page checksums of a received database.</summary>
     internal string? ReceivedChecksumPath { get; init; }
+
+    /// <summary>Sees the current database and the received one that is about to replace it, or is null.</summary>
+    internal Action<BackendImage, BoltReader>? BeforeReplacing { get; init; }
 
     /// <summary>The options for opening the database file.</summary>
     public BoltOptions Bolt { get; init; } = new();

@@ -62,15 +62,16 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
         remove => _committer.Frozen -= value;
     }
 
+    /// <summary>Raised after a received database has replaced the file.</summary>
+    public event Action? Replaced;
+
     /// <summary>
     /// The size of the database in bytes, including free pages. etcd reports this size, and the quota applies to it.
-    /// It includes an estimate for the writes whose commit is deferred.
     /// </summary>
-    public long Size => Math.Max(_file.Size, SizeInUse);
+    public long Size => _file.Size;
 
     /// <summary>Bytes of <see cref="Size"/> that hold data.</summary>
-    public long SizeInUse =>
-        _file.SizeInUse + (Math.Min(_buffered.Bytes, _options.DeferrableBytes) & -_file.Database.PageSize);
+    public long SizeInUse => _file.SizeInUse;
 
     /// <summary>The snapshot for new readers. Acquire it before use.</summary>
     public BackendSnapshot Snapshot => _buffered.Snapshot;
@@ -205,13 +206,7 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     /// </summary>
     public Task<BackendImage> OpenImageAsync()
     {
-        var request = new BackendRequest<BackendImage>(() => new BackendImage(
-            _file.Database.BeginImage(),
-            DurableIndex,
-            Term,
-            _world.Clock,
-            _metrics.Snapshot,
-            new PacedTransfer(Pace, _world)));
+        var request = new BackendRequest<BackendImage>(OpenImage);
         _loop.AddRequest(request);
         return request.Task;
     }
@@ -244,10 +239,22 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
         lock (_file.WriteLock)
         {
             BoltDatabase received = _file.OpenReceived(receivedPath);
+            try
+            {
+                Inspect(received);
+            }
+            catch
+            {
+                received.Dispose();
+                throw;
+            }
+
             _buffered.BeginReplacing();
             _loop.AbandonJobs(new OperationCanceledException("the database was replaced by a received snapshot"));
             _committer.Install(received, receivedPath);
         }
+
+        Replaced?.Invoke();
     }
 
     /// <summary>
@@ -298,7 +305,7 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
         _isEntryUrgent = false;
         (int operations, long bytes) = _buffered.End(completed);
         _loop.Trigger.OnBuffered(operations, bytes);
-        if (isUrgent && _options.DeferrableBytes > 0)
+        if (isUrgent && _options.CommitsSettingsAtOnce)
         {
             _loop.Trigger.RequestNow();
         }
@@ -323,6 +330,21 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     /// <inheritdoc cref="DatabaseFile.Scrub"/>
     internal int Scrub(long offset, int length) => _file.Scrub(offset, length);
 
-    // Tools read members, users and alarms from the file of a member that was killed, so those are never deferred.
+    private BackendImage OpenImage() => new(
+        _file.Database.BeginImage(), DurableIndex, Term, _world.Clock, _metrics.Snapshot,
+        new PacedTransfer(Pace, _world));
+
+    private void Inspect(BoltDatabase received)
+    {
+        if (_options.BeforeReplacing is { } inspect)
+        {
+            _loop.CommitPending();
+            using BackendImage current = OpenImage();
+            using ReadTransaction read = received.BeginRead();
+            inspect(current, new BoltReader(read));
+        }
+    }
+
+    // Tools read members, users and alarms from the file of a member that was killed, so those do not wait.
     private static bool IsUrgent(BucketId bucket) => bucket is not (BucketId.Lease or BucketId.Meta);
 }

@@ -28,6 +28,13 @@ internal sealed class BoltReader(ReadTransaction transaction) : IBackendReader
             ? (cursor.Key.ToArray(), cursor.Value.ToArray())
             : null;
 
+    /// <summary>Returns the last record of a bucket whose key is at most this one, or null if there is none.</summary>
+    public (byte[] Key, byte[] Value)? LastUpTo(BucketId bucket, ReadOnlySpan<byte> key) =>
+        transaction.TryGetBucket(BucketNames.Of(bucket), out ReadBucket found) && found.OpenCursor() is var cursor
+        && (cursor.Seek(key) ? cursor.Key.SequenceEqual(key) || cursor.Prev() : cursor.Last())
+            ? (cursor.Key.ToArray(), cursor.Value.ToArray())
+            : null;
+
     /// <summary>A number of bucket <c>meta</c>; 0 when there is none.</summary>
     public ulong Number(ReadOnlySpan<byte> key) =>
         Get(BucketId.Meta, key) is { Length: sizeof(ulong) } value ? BinaryPrimitives.ReadUInt64BigEndian(value) : 0;

@@ -4,19 +4,14 @@ namespace Netcd.Core.State.Backend;
 
 /// <summary>
 /// Decides when a commit is due: on request, when the buffer is large, or an interval after the first buffered write.
-/// A commit writes several pages however little has changed, so a small buffer may wait longer. Its writes are already
-/// durable in the WAL. Thread-safe.
+/// Even a small buffer waits no longer, because operators restore from copies of the file. Thread-safe.
 /// </summary>
 internal sealed class CommitTrigger : IDisposable
 {
-    private static readonly TimeSpan DeferralTime = TimeSpan.FromSeconds(4);
-
     private readonly IWorld _world;
     private readonly BackendOptions _options;
     private readonly ILoop _loop;
     private readonly ITimer _timer;
-    private readonly ITimer _deferral;
-    private bool _isDeferring;
     private bool _isDue;
     private bool _isTimerArmed;
 
@@ -24,7 +19,6 @@ internal sealed class CommitTrigger : IDisposable
     {
         (_world, _options, _loop) = (world, options, loop);
         _timer = world.Clock.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _deferral = world.Clock.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Whether the loop must commit in its next turn.</summary>
@@ -61,13 +55,9 @@ internal sealed class CommitTrigger : IDisposable
                 RequestNow();
             }
         }
-        else if (bytes >= _options.DeferrableBytes)
+        else
         {
             RequestSoon();
-        }
-        else if (!Interlocked.Exchange(ref _isDeferring, true))
-        {
-            _deferral.Change(DeferralTime, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -79,14 +69,9 @@ internal sealed class CommitTrigger : IDisposable
     {
         Volatile.Write(ref _isDue, false);
         Volatile.Write(ref _isTimerArmed, false);
-        Volatile.Write(ref _isDeferring, false);
     }
 
-    public void Dispose()
-    {
-        _timer.Dispose();
-        _deferral.Dispose();
-    }
+    public void Dispose() => _timer.Dispose();
 
     private void OnTimer()
     {

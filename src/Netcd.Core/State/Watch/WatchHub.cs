@@ -186,16 +186,16 @@ internal sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposa
         }
     }
 
-    internal void Add(WatchStream stream, WatchRange range, WatchCreateRequest request)
+    internal Watcher? Add(WatchStream stream, WatchRange range, WatchCreateRequest request)
     {
         // The store may have published revisions that the hub has not received yet. A watch from "now" must start after
         // everything that a reader could have seen.
         long newest = _history.CurrentRevision;
         bool isSynced;
+        Watcher? watcher;
         lock (_table.Lock)
         {
             newest = Math.Max(newest, _table.Revision);
-            Watcher? watcher;
             lock (stream.Lock)
             {
                 watcher = stream.Register(range, request, newest);
@@ -203,7 +203,7 @@ internal sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposa
 
             if (watcher is null)
             {
-                return;
+                return null;
             }
 
             watcher.Next = watcher.Start == 0 ? newest + 1 : watcher.Start;
@@ -218,6 +218,36 @@ internal sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposa
         if (!isSynced)
         {
             _loop.Wake();
+        }
+
+        return watcher;
+    }
+
+    /// <summary>Returns whether a live watcher starts later than the next revision.</summary>
+    internal bool IsAhead(Watcher watcher)
+    {
+        long newest = NewestRevision();
+        lock (_table.Lock)
+        {
+            return watcher.State is WatcherState.Synced or WatcherState.Lagging && watcher.Start - 1 > newest;
+        }
+    }
+
+    /// <summary>Ends such a watcher as if the history were compacted at the current revision.</summary>
+    internal void EndIfAhead(Watcher watcher)
+    {
+        long newest = NewestRevision();
+        lock (_table.Lock)
+        {
+            lock (watcher.Stream.Lock)
+            {
+                if (watcher.State is WatcherState.Synced or WatcherState.Lagging && watcher.Start - 1 > newest)
+                {
+                    _table.Forget(watcher);
+                    watcher.State = WatcherState.Compacted;
+                    watcher.Stream.AnswerCompacted(watcher.Id, newest);
+                }
+            }
         }
     }
 

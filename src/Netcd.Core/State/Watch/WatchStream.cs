@@ -58,7 +58,8 @@ internal sealed partial class WatchStream : IDisposable
     /// <param name="permission">
     /// The result of the permission check on the range that <see cref="WatchRange.Normalize"/> returns.
     /// </param>
-    public void Create(WatchCreateRequest request, EtcdError permission)
+    /// <returns>The watcher, or null if it was rejected.</returns>
+    public Watcher? Create(WatchCreateRequest request, EtcdError permission)
     {
         WatchRange range = WatchRange.Normalize(request);
         string? refusal = request.StartRevision < 0 ? EtcdError.Compacted.Message()
@@ -67,8 +68,7 @@ internal sealed partial class WatchStream : IDisposable
             : null;
         if (refusal is null)
         {
-            _hub.Add(this, range, request);
-            return;
+            return _hub.Add(this, range, request);
         }
 
         long revision = _hub.NewestRevision();
@@ -76,6 +76,8 @@ internal sealed partial class WatchStream : IDisposable
         {
             Refuse(revision, refusal);
         }
+
+        return null;
     }
 
     /// <summary>
@@ -166,6 +168,10 @@ internal sealed partial class WatchStream : IDisposable
     /// <summary>Queues the cancellation of a watcher, with an optional reason. Requires both locks.</summary>
     internal void AnswerCancel(long watchId, long revision, string? reason) =>
         Answer(new WatchMessage(WatchMessageKind.Answer | WatchMessageKind.Canceled, watchId, revision, cancelReason: reason));
+
+    /// <summary>Queues the end of a watcher whose history is missing. Requires both locks.</summary>
+    internal void AnswerCompacted(long watchId, long compacted) =>
+        Answer(new WatchMessage(WatchMessageKind.Answer | WatchMessageKind.Canceled, watchId, revision: 0, compacted));
 
     /// <summary>Queues the response to a progress request. Requires both locks.</summary>
     internal void AnswerProgress(long revision) => Answer(new WatchMessage(WatchMessageKind.Answer, NoWatch, revision));

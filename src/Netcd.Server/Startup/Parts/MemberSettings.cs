@@ -1,6 +1,7 @@
 using System.Net;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.State.Watch;
+using Netcd.Primitives;
 using Netcd.Rpc.Connections;
 using Netcd.Server.Hosting;
 using Netcd.Server.Options;
@@ -46,7 +47,7 @@ internal static class MemberSettings
         MaxWals = ToInt(o.Storage.MaxWals),
         QuotaBackendBytes = o.Storage.QuotaBytes,
         BackendBatchInterval = OrDefault(o.Storage.BatchInterval, Defaults.BackendBatchInterval),
-        DefersCommits = o.Storage.BatchInterval <= TimeSpan.Zero,
+        CommitsSettingsAtOnce = true,
         BackendBatchLimit = OrDefault(o.Storage.BatchLimit, Defaults.BackendBatchLimit),
         UnsafeNoFsync = o.Storage.UnsafeNoFsync,
         MaxRequestBytes = ToInt(o.Limits.MaxRequestBytes),
@@ -122,8 +123,6 @@ internal static class MemberSettings
 
     private static string BackupArguments(ContinuousBackupOptions backup) =>
         backup.Location.Length == 0 ? ""
-        : backup.KeyFile.Length == 0 ? Quoted(backup.Location)
-        : $"{Quoted(backup.Location)} --key-file {Quoted(backup.KeyFile)}";
-
-    private static string Quoted(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        : backup.KeyFile.Length == 0 ? ShellText.Path(backup.Location)
+        : $"{ShellText.Path(backup.Location)} --key-file {ShellText.Quote(backup.KeyFile)}";
 }

@@ -1,6 +1,7 @@
 using Netcd.Backup.Stores;
 using Netcd.Core.Api;
 using Netcd.Core.State.Membership;
+using Netcd.Primitives;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
@@ -68,7 +69,7 @@ internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster, P
                 + "doctor` with all of their endpoints",
                 [
                     ("recorded-peer-url", DefaultPeerUrl),
-                    ("command", $"etcdctl member update {MemberIds.ToText(cluster.MemberId)} --peer-urls={_peerUrls}"),
+                    ("command", $"etcdctl member update {cluster.MemberId:x} --peer-urls={ShellText.Quote(_peerUrls)}"),
                 ]);
         }
 

@@ -26,7 +26,6 @@ internal static class StartAdvice
     }
 
     private static string Join(EtcdOptions options) =>
-        $"run `etcdctl member replace {options.Name} --peer-urls="
-        + $"{string.Join(',', options.Urls.AdvertisePeer.Select(static url => url.Text))}`. Start this member with the "
-        + "settings that the command prints, including --initial-cluster-state=existing";
+        $"run `{RecoveryAdvice.ReplaceCommand(options.Name, options.Urls.AdvertisePeer.Select(static u => u.Text))}`. "
+        + "Start this member with the settings that the command prints, including --initial-cluster-state=existing";
 }

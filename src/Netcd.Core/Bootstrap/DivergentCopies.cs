@@ -1,8 +1,9 @@
-using Netcd.Core.Bootstrap;
 using Netcd.Core.State.Backend;
+using Netcd.Storage;
 using Netcd.Storage.Disk;
+using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Duties.Integrity;
+namespace Netcd.Core.Bootstrap;
 
 /// <summary>Copies the database of a running member to <c>DATA/divergent</c>. All calls block on the disk.</summary>
 internal sealed class DivergentCopies(IDisk disk, string dataDirectory)
@@ -13,6 +14,30 @@ internal sealed class DivergentCopies(IDisk disk, string dataDirectory)
     private const int ChunkBytes = 1 << 20;
 
     private readonly string _directory = SetAsideData.DivergentDirectory(dataDirectory);
+
+    /// <summary>Saves the database before a snapshot replaces it, if that snapshot lacks some of its writes.</summary>
+    /// <exception cref="IOException">It cannot be saved, so it must not be replaced.</exception>
+    public void SaveIfContradicted(BackendImage image, BoltReader received, ILog log)
+    {
+        const string Cause = "the leader's snapshot lacks writes of this member, so the others were probably restarted "
+            + "from older copies of their data";
+        try
+        {
+            if (StoredRevisions.Contradict(new BoltReader(image.Read), received)
+                && Save(image, image.ConsistentIndex, CancellationToken.None) is { } path)
+            {
+                log.Error($"{Cause}. This member keeps its database; run `etcdctl doctor`", [("path", path)]);
+            }
+        }
+        catch (InvalidDatabaseException e)
+        {
+            log.Warn("replacing a damaged database without comparing it to the snapshot", [("error", e.Message)]);
+        }
+        catch (IOException e)
+        {
+            throw new IOException($"{Cause}. This member stops, because it cannot keep its database: {e.Message}", e);
+        }
+    }
 
     /// <summary>Durably saves an image, unless the difference at this index has a copy already.</summary>
     /// <returns>The path of the new copy, or null.</returns>
