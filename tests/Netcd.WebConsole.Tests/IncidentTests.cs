@@ -91,6 +91,8 @@ public sealed class IncidentTests : IDisposable
 
         if (wasCompacted)
         {
+            // One compaction is consent to more only if it comes from Kubernetes.
+            await client.Kv.PutAsync("compact_rev_key", "1");
             await client.Kv.CompactAsync(1);
         }
 

@@ -135,6 +135,6 @@ public sealed class FoundingTests : IAsyncLifetime
     {
         Run(server, "put", "k", "v");
         return Soon.TrueAsync(
-            () => BackupCatalog.Read(new FolderStore(new LocalDisk(), _files["backup"])).NewestRevision == 2);
+            () => Chain.AllIn(new FolderStore(new LocalDisk(), _files["backup"])).Any(static c => c.LastRevision == 2));
     }
 }
