@@ -21,7 +21,8 @@ internal sealed class ClassicGuard(IHttpHandler next, MemberFitness fitness) : I
 
     /// <inheritdoc/>
     public ValueTask HandleAsync(HttpExchange exchange) =>
-        (fitness.Service.Refusal is null && !MayWait(exchange)) || !IsOfKeys(exchange.Path)
+        (fitness is { Service.Refusal: null, Conditions.IsCutOff: false } && !MayWait(exchange))
+        || !IsOfKeys(exchange.Path)
             ? next.HandleAsync(exchange)
             : GuardAsync(exchange);
 
@@ -54,6 +55,11 @@ internal sealed class ClassicGuard(IHttpHandler next, MemberFitness fitness) : I
         if (isWatch)
         {
             _watches.Add(exchange);
+        }
+        else if (!isLocal && fitness.Conditions.IsCutOff)
+        {
+            // The request waits for a leader as in etcd. Behind a load balancer, the next one may find another member.
+            exchange.ResponseHeaders.Connection = "close";
         }
 
         try

@@ -30,6 +30,8 @@ public sealed class OperatorAtSickMemberTests
 
             using HttpResponseMessage timedOut = await http.PutAsync("/v2/keys/other?value=lost", null);
             Assert.Contains("\"errorCode\":300", await timedOut.Content.ReadAsStringAsync());
+            using HttpResponseMessage again = await http.PutAsync("/v2/keys/other?value=lost", null);
+            Assert.True(again.Headers.ConnectionClose);
             Assert.Contains("before", await http.GetStringAsync("/v2/keys/k"));
             Assert.Equal("k\nbefore\n", ctl.Run("get", "k", "--consistency=s", Patient).StdoutText);
             Assert.Contains("no leader", ctl.Run("endpoint", "status", Patient).StdoutText);
@@ -68,7 +70,7 @@ public sealed class OperatorAtSickMemberTests
             var all = new Ctl(RealEtcd.V35.Etcdctl, string.Join(',', cluster.Urls));
             using var folder = new TempFolder();
 
-            Assert.Equal(0, alone.Run(["snapshot", "save", folder["db"], .. login]).ExitCode);
+            Assert.Equal(0, alone.Run(["snapshot", "save", folder["db"], "--consistency=s", .. login]).ExitCode);
             Assert.Equal(0, alone.Run(["endpoint", "status", .. login]).ExitCode);
             Assert.Contains(fault, alone.Run(["put", "k", "v", .. login]).StderrText);
             var upstream = new Ctl(RealEtcd.V35.Etcdctl, cluster.Victim.Process.Endpoint);
