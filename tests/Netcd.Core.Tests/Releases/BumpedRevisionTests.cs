@@ -43,6 +43,16 @@ public sealed class BumpedRevisionTests
     }
 
     [Fact]
+    public void Members_that_are_restored_from_a_snapshot_file_elect_a_leader()
+    {
+        _cluster.Restore(bump: 1000, asFile: true);
+        _cluster.Settle();
+        _cluster.Do(() => First.PutAsync("x", "y"));
+        _cluster.Agree();
+        Assert.All(_cluster.Members, static member => Assert.Equal(2006, member.Member!.Store.AppliedRevision));
+    }
+
+    [Fact]
     public void Second_restore_has_the_same_hash_before_and_after_its_compaction()
     {
         _cluster.Restore(bump: 1000);

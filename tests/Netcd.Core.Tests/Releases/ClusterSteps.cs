@@ -49,7 +49,8 @@ internal static class ClusterSteps
     }
 
     /// <summary>Stops all members, and restores each from the database of the first.</summary>
-    public static void Restore(this TestCluster cluster, ulong bump)
+    /// <remarks>It is restored like a continuous backup, or like a copied file with <paramref name="asFile"/>.</remarks>
+    public static void Restore(this TestCluster cluster, ulong bump, bool asFile = false)
     {
         cluster.Running.ToList().ForEach(static member => member.Stop());
         using IDiskFile source = cluster.Members[0].Disk.Open(DatabasePath, OpenMode.Read);
@@ -57,7 +58,8 @@ internal static class ClusterSteps
         {
             var options = new SnapshotRestoreOptions
             {
-                SnapshotPath = "snapshot",
+                SnapshotPath = "/snapshot",
+                SkipHashCheck = asFile,
                 Name = member.Options.Name,
                 DataDirectory = "/data",
                 InitialCluster = cluster.InitialCluster,
@@ -66,12 +68,23 @@ internal static class ClusterSteps
                 MarkCompacted = bump > 0,
             };
             member.Disk = new MemoryDisk();
-            new SnapshotRestore(options, member.Disk, cluster.Clock, NullLog.Instance).RunFrom(path =>
+            var restore = new SnapshotRestore(options, member.Disk, cluster.Clock, NullLog.Instance);
+            if (asFile)
+            {
+                Copy(options.SnapshotPath);
+                restore.Run();
+            }
+            else
+            {
+                restore.RunFrom(Copy);
+            }
+
+            string Copy(string path)
             {
                 using IDiskFile copy = member.Disk.Open(path, OpenMode.CreateNew);
                 source.CopyTo(copy);
                 return "restored";
-            });
+            }
         }
     }
 

@@ -24,10 +24,6 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
 {
     private const string UnfinishedSuffix = ".restoring";
 
-    // How a restore has changed the data of its snapshot. This alters only the cluster ID, so that the database stays
-    // the one that etcd's tool writes, and members with other changes refuse this one.
-    private string _changes = "";
-
     /// <summary>How many members the new cluster has.</summary>
     /// <exception cref="OfflineException">The settings make no sense.</exception>
     public int MemberCount => FormCluster().Length;
@@ -71,8 +67,8 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
                 + "keeps the revisions");
         }
 
-        _changes = replayed is null && options.BumpRevision == 0 ? "" : $"/{replayed}/{options.BumpRevision}";
-        return "";
+        // An unchanged snapshot gets the IDs of etcd's tool. Members with other changes must refuse this one.
+        return replayed is null && options.BumpRevision == 0 ? "" : $"/{replayed}/{options.BumpRevision}";
     });
 
     /// <summary>Restores a database that comes from somewhere else; the path of the snapshot only names the origin in messages.</summary>
@@ -174,7 +170,9 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         string snap = output.BeginSnap();
         string state = writeDatabase(snap + "/db");
         ImmutableArray<Member> members = FormCluster(state);
-        ulong cluster = MemberIds.ComputeCluster([.. FormCluster(state + _changes).Select(static m => m.Id)]);
+
+        // FirstStartRule takes any other ID for the sign of an earlier history, and would never let the members vote.
+        ulong cluster = MemberIds.ComputeCluster([.. members.Select(static m => m.Id)]);
         Member self = members.First(m => m.Name == options.Name);
         var v2 = new V2Store();
         var membership = new ClusterMembership(self.Id, cluster, EtcdRelease.Newest, v2, log);
