@@ -8,17 +8,13 @@ public sealed class ReverseNamesTests
     [Fact]
     public void Every_name_in_the_hosts_file_and_in_dns_is_found()
     {
-        using var server = new TestNameServer(static question =>
-        {
-            const string pointer = "c00c" + "000c" + "0001" + "00000000" + "0003";
-            byte[] answer = [.. question, .. Convert.FromHexString($"{pointer}016300{pointer}016400")];
-            (answer[2], answer[3], answer[7]) = (0x81, 0x80, 2);
-            return answer;
-        });
+        const string Pointer = "00" + "000c" + "0001" + "00000000" + "0003";
+        byte[] answer = Convert.FromHexString($"123481800000000200000000{Pointer}016300{Pointer}016400");
         string[] hosts = ["127.0.0.1\ta b. # comment", "127.0.0.2 other", "# 127.0.0.1 disabled"];
 
-        ResolverSettings settings = ResolverSettings.For([server.EndPoint]);
-        Assert.Equal(["a", "b", "c", "d"], ReverseNames.Find(IPAddress.Loopback, hosts, settings));
+        Assert.Equal(
+            ["a", "b", "c", "d"],
+            ReverseNames.Find(IPAddress.Loopback, hosts, (name, _) => name.EndsWith(".arpa.") ? answer : null));
     }
 
     [Theory]

@@ -30,56 +30,14 @@ public sealed class ServiceRecordsTests
         Assert.Empty(ServiceRecords.Read(message));
     }
 
-    [Fact]
-    public void A_name_server_is_asked_by_datagram()
-    {
-        using var server = new TestNameServer(TestNameServer.Answer);
-        Assert.Equal(["b.d.example:2380"], ServiceRecords.Find("etcd-server", "d.example", [server.EndPoint]));
-    }
-
     [Theory]
-    [InlineData(2, "SERVFAIL")]
-    [InlineData(5, "REFUSED")]
-    public void A_name_server_that_cannot_tell_is_followed_by_the_next_one(byte code, string name)
+    [InlineData("etcd-client", "http://a:1")]
+    [InlineData("etcd-client-ssl", "https://a:1")]
+    public void One_client_service_is_enough_if_the_other_cannot_be_looked_up(string known, string url)
     {
-        using var first = new TestNameServer(question => TestNameServer.Failure(question, code));
-        using var second = new TestNameServer(TestNameServer.Answer);
-        Assert.Equal(["b.d.example:2380"], ServiceRecords.Find("etcd-server", "d.example", [first.EndPoint, second.EndPoint]));
-        IOException e = Assert.Throws<IOException>(() => ServiceRecords.Find("etcd-server", "d.example", [first.EndPoint]));
-        Assert.Equal($"name server {first.EndPoint} answers {name}", e.Message);
-    }
+        var found = ServiceRecords.FindClientUrls(
+            "d", "", (service, _) => service == known ? [new("a:1", 0, 0)] : throw new IOException("refused"));
 
-    [Fact]
-    public void A_name_that_does_not_exist_has_no_records_and_nobody_else_is_asked()
-    {
-        using var first = new TestNameServer(static question => TestNameServer.Failure(question, 3));
-        using var second = new TestNameServer(TestNameServer.Answer);
-        Assert.Empty(ServiceRecords.Find("etcd-server", "d.example", [first.EndPoint, second.EndPoint]));
-        Assert.Equal(0, second.Asked);
-    }
-
-    [Fact]
-    public void A_lost_datagram_is_repeated()
-    {
-        int lost = 0;
-        using var server = new TestNameServer(question => lost++ == 0 ? null : TestNameServer.Answer(question));
-        var settings = new ResolverSettings([server.EndPoint], TimeSpan.FromMilliseconds(300), 5);
-        Assert.Equal("b.d.example:2380", Assert.Single(ServiceRecords.FindRecords("etcd-server", "d.example", settings)).Target);
-    }
-
-    [Fact]
-    public void An_answer_that_does_not_fit_into_a_datagram_comes_over_a_connection()
-    {
-        using var server = new TestNameServer(TestNameServer.Cut, TestNameServer.Answer);
-        Assert.Equal(["b.d.example:2380"], ServiceRecords.Find("etcd-server", "d.example", [server.EndPoint]));
-    }
-
-    [Fact]
-    public void Settings_are_read_as_other_resolvers_read_them()
-    {
-        ResolverSettings settings = ResolverSettings.Read(["# nameserver 10.0.0.9", "nameserver 10.0.0.1", "search a b", "nameserver\t::1 ", "options ndots:5 timeout:1 attempts:99"]);
-        Assert.Equal(["10.0.0.1:53", "[::1]:53"], settings.Servers.Select(static server => server.ToString()));
-        Assert.Equal((TimeSpan.FromSeconds(1), 5), (settings.Timeout, settings.Attempts));
-        Assert.Equal((TimeSpan.FromSeconds(5), 2), (ResolverSettings.Read([]).Timeout, ResolverSettings.Read(["options timeout:x"]).Attempts));
+        Assert.Equal(url, Assert.Single(found).Url);
     }
 }

@@ -13,10 +13,11 @@ internal static class ReverseNames
     /// <summary>Returns the names from the hosts file, and then those from DNS. Blocks for the network.</summary>
     /// <exception cref="IOException">No name server responds. It is thrown after the names from the file.</exception>
     public static IEnumerable<string> Find(IPAddress address) =>
-        Find(address, File.Exists(HostsFile) ? File.ReadLines(HostsFile) : [], ResolverSettings.OfMachine());
+        Find(address, File.Exists(HostsFile) ? File.ReadLines(HostsFile) : [], SystemResolver.Search);
 
-    /// <summary>Returns the names from the lines of a hosts file, and then those from the given name servers.</summary>
-    public static IEnumerable<string> Find(IPAddress address, IEnumerable<string> hosts, ResolverSettings settings)
+    /// <summary>Returns the names from the lines of a hosts file, and then those from the given resolver.</summary>
+    public static IEnumerable<string> Find(
+        IPAddress address, IEnumerable<string> hosts, Func<string, byte, byte[]?> search)
     {
         foreach (string line in hosts)
         {
@@ -30,8 +31,13 @@ internal static class ReverseNames
             }
         }
 
-        byte[] answer = DnsQuery.Send(PointerName(address), PointerType, settings);
-        foreach (string name in DnsQuery.Records(answer, PointerType, offset => DnsQuery.Name(answer, ref offset)))
+        // The final dot keeps the search list out of it.
+        if (search(PointerName(address) + ".", PointerType) is not { } answer)
+        {
+            yield break;
+        }
+
+        foreach (string name in DnsResponse.Records(answer, PointerType, at => DnsResponse.Name(answer, ref at)))
         {
             yield return name;
         }

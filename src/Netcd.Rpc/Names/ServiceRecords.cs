@@ -1,46 +1,63 @@
-using System.Net;
-
 namespace Netcd.Rpc.Names;
 
-/// <summary>Looks up SRV records, which .NET's own resolver cannot. A server that does not answer or cannot tell is followed by the next one.</summary>
+/// <summary>Looks up SRV records, which .NET's own resolver cannot.</summary>
 internal static class ServiceRecords
 {
     private const byte ServiceType = 33;
 
     /// <summary>Targets as <c>host:port</c>, best priority first; none when the name does not exist.</summary>
     /// <exception cref="IOException">No name server gives an answer that makes sense.</exception>
-    public static IReadOnlyList<string> Find(string service, string domain) => Targets(FindRecords(service, domain));
+    public static IReadOnlyList<string> Find(string service, string domain) =>
+        [.. FindRecords(service, domain).Select(static r => r.Target)];
 
     /// <summary>Records with priority and weight, best priority first; none when the name does not exist.</summary>
     /// <exception cref="IOException">No name server gives an answer that makes sense.</exception>
     public static IReadOnlyList<ServiceRecord> FindRecords(string service, string domain) =>
-        FindRecords(service, domain, ResolverSettings.OfMachine());
+        SystemResolver.Search($"_{service}._tcp.{domain}", ServiceType) is { } answer ? Read(answer) : [];
 
-    /// <summary>The same, from given name servers.</summary>
-    /// <exception cref="IOException">No name server gives an answer that makes sense.</exception>
-    public static IReadOnlyList<string> Find(string service, string domain, IEnumerable<IPEndPoint> servers) =>
-        Targets(FindRecords(service, domain, ResolverSettings.For(servers)));
+    /// <summary>Returns a cluster's client URLs, those with TLS first. One of the two services is enough.</summary>
+    /// <param name="domain">The domain.</param>
+    /// <param name="name">The suffix of the service names, or an empty string.</param>
+    /// <param name="find">Looks up the records of a service in a domain.</param>
+    /// <exception cref="IOException">Neither service has a record.</exception>
+    public static List<(string Url, ServiceRecord Record)> FindClientUrls(
+        string domain, string name, Func<string, string, IReadOnlyList<ServiceRecord>> find)
+    {
+        var found = new List<(string, ServiceRecord)>();
+        var problems = new List<string>();
+        foreach (string scheme in (string[])["https", "http"])
+        {
+            string service = (scheme == "https" ? "etcd-client-ssl" : "etcd-client") + (name == "" ? "" : "-" + name);
+            string problem = "no such host";
+            try
+            {
+                found.AddRange(find(service, domain).Select(record => ($"{scheme}://{record.Target}", record)));
+            }
+            catch (IOException e)
+            {
+                problem = e.Message;
+            }
 
-    /// <summary>The same, with given patience.</summary>
-    /// <exception cref="IOException">No name server gives an answer that makes sense.</exception>
-    internal static IReadOnlyList<ServiceRecord> FindRecords(string service, string domain, ResolverSettings settings) =>
-        Read(DnsQuery.Send($"_{service}._tcp.{domain}", ServiceType, settings));
+            problems.Add($"lookup _{service}._tcp.{domain}: {problem}");
+        }
+
+        return found.Count > 0 ? found : throw new IOException($"dns lookup errors: {problems[0]} and {problems[1]}");
+    }
 
     /// <summary>Reads the records of an answer.</summary>
     /// <exception cref="IOException">It makes no sense.</exception>
     internal static IReadOnlyList<ServiceRecord> Read(byte[] answer)
     {
-        List<ServiceRecord> found = DnsQuery.Records(answer, ServiceType, offset =>
+        List<ServiceRecord> found = DnsResponse.Records(answer, ServiceType, offset =>
         {
             int name = offset + 6;
-            string target = $"{DnsQuery.Name(answer, ref name)}:{DnsQuery.Number(answer, offset + 4)}";
-            return new ServiceRecord(target, DnsQuery.Number(answer, offset), DnsQuery.Number(answer, offset + 2));
+            string target = $"{DnsResponse.Name(answer, ref name)}:{DnsResponse.Number(answer, offset + 4)}";
+            return new ServiceRecord(
+                target, DnsResponse.Number(answer, offset), DnsResponse.Number(answer, offset + 2));
         });
 
         // The root as target says that the service is not offered here (RFC 2782).
         found.RemoveAll(static r => r.Target.StartsWith(':'));
         return [.. found.OrderBy(static r => r.Priority).ThenByDescending(static r => r.Weight)];
     }
-
-    private static string[] Targets(IReadOnlyList<ServiceRecord> records) => [.. records.Select(static r => r.Target)];
 }

@@ -9,12 +9,14 @@ namespace Netcd.Server.Discovery;
 
 /// <summary><c>--discovery-srv DOMAIN</c>: the founders as DNS SRV records name them. The record of this member's own address gets its name, the others are numbered.</summary>
 /// <param name="find">Looks up the <c>host:port</c> targets of a service in a domain.</param>
+/// <param name="resolve">Looks up the addresses of a host.</param>
 /// <param name="log">Log of what was found.</param>
-internal sealed class ServiceRecordSource(Func<string, string, IReadOnlyList<string>> find, ILog log)
+internal sealed class ServiceRecordSource(
+    Func<string, string, IReadOnlyList<string>> find, Func<string, IPAddress[]> resolve, ILog log)
 {
     /// <summary>Asks the machine's name servers.</summary>
     public ServiceRecordSource(ILog log)
-        : this(ServiceRecords.Find, log)
+        : this(ServiceRecords.Find, Dns.GetHostAddresses, log)
     {
     }
 
@@ -28,6 +30,7 @@ internal sealed class ServiceRecordSource(Func<string, string, IReadOnlyList<str
         string domain = options.Cluster.DiscoverySrv;
         var parts = new List<string>();
         var problems = new List<string>();
+        var stale = new List<string>();
         int number = 0;
         cluster = "";
         error = "";
@@ -44,17 +47,43 @@ internal sealed class ServiceRecordSource(Func<string, string, IReadOnlyList<str
 
         foreach ((string scheme, string service) in ((string, string)[])[("https", "etcd-server-ssl" + suffix), ("http", "etcd-server" + suffix)])
         {
+            IReadOnlyList<string> targets = [];
             try
             {
-                foreach (string target in find(service, domain))
-                {
-                    parts.Add(Named(target, scheme, own, options.Name, ref number));
-                }
+                targets = find(service, domain);
             }
-            catch (Exception e) when (e is IOException or SocketException or ArgumentException)
+            catch (IOException e)
             {
                 problems.Add($"error querying DNS SRV records for _{service} {e.Message}");
             }
+
+            foreach (string target in targets)
+            {
+                try
+                {
+                    parts.Add(Named(target, scheme, own, options.Name, ref number));
+                }
+                catch (SocketException e) when (e.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData)
+                {
+                    stale.Add(target);
+                    log.Warn("ignored an SRV record whose target has no address", [("target", target)]);
+                }
+                catch (Exception e) when (e is SocketException or ArgumentException)
+                {
+                    // The other members may have got an answer, and would then bootstrap a different cluster.
+                    error = $"error setting up initial cluster: cannot resolve the SRV target {target}: {e.Message}; "
+                        + "start again when DNS works, or remove the record";
+                    return false;
+                }
+            }
+        }
+
+        // Members that start before each other's addresses are published must not each bootstrap their own cluster.
+        if (stale.Count > parts.Count && options.Cluster.IsNew)
+        {
+            error = $"error setting up initial cluster: most SRV targets have no address ({string.Join(", ", stale)}); "
+                + "add their addresses, or remove their records";
+            return false;
         }
 
         if (parts.Count == 0)
@@ -75,7 +104,7 @@ internal sealed class ServiceRecordSource(Func<string, string, IReadOnlyList<str
         return true;
     }
 
-    private static string Named(string target, string scheme, Dictionary<string, EtcdUrl> own, string ownName, ref int number)
+    private string Named(string target, string scheme, Dictionary<string, EtcdUrl> own, string ownName, ref int number)
     {
         int colon = target.LastIndexOf(':');
         string host = target[..colon].TrimEnd('.');
@@ -84,7 +113,7 @@ internal sealed class ServiceRecordSource(Func<string, string, IReadOnlyList<str
         return $"{(isOwn ? ownName : (number++).ToString(System.Globalization.CultureInfo.InvariantCulture))}={scheme}://{host}:{port}";
     }
 
-    private static Dictionary<string, EtcdUrl> OwnAddresses(EtcdOptions options)
+    private Dictionary<string, EtcdUrl> OwnAddresses(EtcdOptions options)
     {
         var own = new Dictionary<string, EtcdUrl>();
         foreach (EtcdUrl url in options.Urls.AdvertisePeer.Where(static url => !url.IsUnixSocket))
@@ -95,7 +124,7 @@ internal sealed class ServiceRecordSource(Func<string, string, IReadOnlyList<str
         return own;
     }
 
-    private static IPAddress Resolve(string host) => IPAddress.TryParse(host, out IPAddress? address) ? address
-        : Dns.GetHostAddresses(host) is { Length: > 0 } found ? found.FirstOrDefault(a => a.AddressFamily == AddressFamily.InterNetwork) ?? found[0]
+    private IPAddress Resolve(string host) => IPAddress.TryParse(host, out IPAddress? address) ? address
+        : resolve(host) is { Length: > 0 } found ? found.FirstOrDefault(a => a.AddressFamily == AddressFamily.InterNetwork) ?? found[0]
         : throw new SocketException((int)SocketError.HostNotFound);
 }

@@ -38,8 +38,7 @@ internal sealed class DiscoveredEndpoints(Func<string, string, IReadOnlyList<Ser
             return [];
         }
 
-        string suffix = serviceSuffix.Length > 0 ? "-" + serviceSuffix : "";
-        List<(string Url, ServiceRecord Record)> found = LookUp(domain, suffix);
+        List<(string Url, ServiceRecord Record)> found = ServiceRecords.FindClientUrls(domain, serviceSuffix, find);
         string[] urls = [.. found.Select(static f => f.Url)];
         log.Info("discovered cluster from SRV", [("srv-server", domain), ("endpoints", urls)]);
         if (acceptInsecure)
@@ -73,30 +72,6 @@ internal sealed class DiscoveredEndpoints(Func<string, string, IReadOnlyList<Ser
         }
 
         return valid;
-    }
-
-    private List<(string Url, ServiceRecord Record)> LookUp(string domain, string suffix)
-    {
-        var found = new List<(string, ServiceRecord)>();
-        var problems = new List<string>();
-        foreach ((string scheme, string service) in ((string, string)[])[("https", "etcd-client-ssl" + suffix), ("http", "etcd-client" + suffix)])
-        {
-            try
-            {
-                int before = found.Count;
-                found.AddRange(find(service, domain).Select(record => ($"{scheme}://{record.Target}", record)));
-                if (found.Count == before)
-                {
-                    problems.Add($"lookup _{service}._tcp.{domain}: no such host");
-                }
-            }
-            catch (IOException e)
-            {
-                problems.Add($"lookup _{service}._tcp.{domain}: {e.Message}");
-            }
-        }
-
-        return problems.Count < 2 ? found : throw new IOException($"dns lookup errors: {problems[0]} and {problems[1]}");
     }
 
     private static async Task<string?> WhyInvalidAsync(string url, string target, string domain, string caFile)

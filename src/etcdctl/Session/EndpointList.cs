@@ -22,20 +22,10 @@ internal static class EndpointList
     public static List<string> Discover(CtlContext context, FlagValues flags, string domain)
     {
         string suffix = flags.Text(GlobalFlags.DiscoverySrvName);
-        string service = suffix.Length > 0 ? "etcd-client-ssl-" + suffix : "etcd-client-ssl";
-        string plain = suffix.Length > 0 ? "etcd-client-" + suffix : "etcd-client";
         try
         {
-            List<string> endpoints =
-            [
-                .. ServiceRecords.Find(service, domain).Select(static target => "https://" + target),
-                .. ServiceRecords.Find(plain, domain).Select(static target => "http://" + target),
-            ];
-            if (endpoints.Count == 0)
-            {
-                throw new CommandException(ExitCode.Error, $"error querying DNS SRV records for _etcd-client(-ssl)._tcp.{domain}: no such host");
-            }
-
+            List<string> endpoints = ServiceRecords.FindClientUrls(domain, suffix, ServiceRecords.FindRecords)
+                .ConvertAll(static found => found.Url);
             if (flags.Bool(GlobalFlags.InsecureDiscovery))
             {
                 return endpoints;
@@ -50,7 +40,7 @@ internal static class EndpointList
         }
         catch (IOException e)
         {
-            throw new CommandException(ExitCode.Error, $"error querying DNS SRV records for {domain}: {e.Message}");
+            throw new CommandException(ExitCode.Error, e.Message);
         }
     }
 }

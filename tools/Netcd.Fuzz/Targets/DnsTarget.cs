@@ -16,7 +16,7 @@ internal sealed class DnsTarget : FuzzTarget
 
     protected override bool Run(byte[] input) =>
         Accepts<IOException>(() => ServiceRecords.Read(input))
-        & Accepts<IOException>(() => DnsQuery.Records(input, Pointer, at => DnsQuery.Name(input, ref at)));
+        & Accepts<IOException>(() => DnsResponse.Records(input, Pointer, at => DnsResponse.Name(input, ref at)));
 
     private static byte[] Response(byte type, params byte[][] records) =>
     [

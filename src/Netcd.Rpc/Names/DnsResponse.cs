@@ -1,51 +1,13 @@
 using System.Buffers.Binary;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Text;
 
 namespace Netcd.Rpc.Names;
 
-/// <summary>Sends DNS queries that .NET's resolver does not support, and reads their responses (RFC 1035).</summary>
-internal static class DnsQuery
+/// <summary>Reads the records in a DNS response (RFC 1035).</summary>
+internal static class DnsResponse
 {
     private const string Malformed = "the answer of the name server is malformed";
     private const int MaxNameBytes = 255;
-    private const int Success = 0;
-    private const int NoSuchName = 3;
-    private static readonly string[] Codes = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
-
-    /// <summary>Returns the response of the first server that knows whether the name exists.</summary>
-    /// <exception cref="IOException">No server does.</exception>
-    public static byte[] Send(string name, byte type, ResolverSettings settings)
-    {
-        byte[] question = Question(name, type);
-        string problem = "no name server is configured";
-        for (int attempt = 0; attempt < settings.Attempts; attempt++)
-        {
-            foreach (IPEndPoint server in settings.Servers)
-            {
-                try
-                {
-                    byte[] answer = NameServer.Ask(server, question, settings.Timeout);
-                    int code = answer[3] & 0xf;
-                    if (code is Success or NoSuchName)
-                    {
-                        return answer;
-                    }
-
-                    string text = code < Codes.Length ? Codes[code] : $"with code {code}";
-                    problem = $"name server {server} answers {text}";
-                }
-                catch (Exception e) when (e is SocketException or IOException)
-                {
-                    problem = $"name server {server}: {e.Message}";
-                }
-            }
-        }
-
-        throw new IOException(problem);
-    }
 
     /// <summary>Reads the records of one type from a response.</summary>
     /// <param name="answer">The response.</param>
@@ -122,21 +84,5 @@ internal static class DnsQuery
         }
 
         throw new IOException(Malformed);
-    }
-
-    private static byte[] Question(string name, byte type)
-    {
-        var message = new List<byte>();
-        message.AddRange(RandomNumberGenerator.GetBytes(2));
-        message.AddRange([1, 0, 0, 1, 0, 0, 0, 0, 0, 0]);
-        foreach (string label in name.TrimEnd('.').Split('.'))
-        {
-            byte[] bytes = Encoding.ASCII.GetBytes(label);
-            message.Add((byte)Math.Min(bytes.Length, 63));
-            message.AddRange(bytes.Take(63));
-        }
-
-        message.AddRange([0, 0, type, 0, 1]);
-        return [.. message];
     }
 }
