@@ -10,6 +10,7 @@ using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
 using Netcd.Server.Startup;
 using Netcd.Server.Startup.Process;
+using Netcd.Server.World;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -63,8 +64,13 @@ internal sealed class EtcdCommand(
 
     private async Task<int> ServeAsync(LoadedConfiguration loaded)
     {
-        AppDomain.CurrentDomain.UnhandledException += (_, e) =>
-            loaded.Log.Fatal("unhandled exception", [("error", (e.ExceptionObject as Exception)?.Message), ("stacktrace", e.ExceptionObject.ToString())]);
+        AppDomain.CurrentDomain.UnhandledException += (_, e) => loaded.Log.Fatal(
+            "unhandled exception",
+            [
+                ("error", (e.ExceptionObject as Exception)?.Message),
+                .. ProcessHeap.LimitBehind(e.ExceptionObject as Exception),
+                ("stacktrace", e.ExceptionObject.ToString()),
+            ]);
         BackgroundTasks.ObserveDiscarded(loaded.Log);
         using IDisposable dump = QuitDump.Listen(loaded.Log);
         GoVariables.Report(environment, loaded.Log);

@@ -6,6 +6,7 @@ using Netcd.Server.Lifecycle;
 using Netcd.Server.Options.Validation;
 using Netcd.Server.Startup.Parts;
 using Netcd.Server.Startup.Process;
+using Netcd.Server.World;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -199,7 +200,7 @@ internal sealed class ServerProcess(
         log.Fatal(
             "the member cannot continue and is stopping; fix the cause and restart it",
             [
-                ("error", e.Message), .. StartAdvice.For(e.Message, options),
+                ("error", e.Message), .. StartAdvice.For(e.Message, options), .. ProcessHeap.LimitBehind(e),
                 ("stacktrace", e.InnerException?.ToString()),
             ]);
 

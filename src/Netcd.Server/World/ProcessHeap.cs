@@ -1,3 +1,5 @@
+using Netcd.Telemetry.Logging;
+
 namespace Netcd.Server.World;
 
 /// <summary>
@@ -17,6 +19,14 @@ internal static class ProcessHeap
         get => Volatile.Read(ref _limit);
         set => Volatile.Write(ref _limit, value);
     }
+
+    /// <summary>What sets <see cref="Limit"/>.</summary>
+    public static string LimitSource { get; set; } = "the runtime";
+
+    /// <summary>Returns the limit and its source if a failure is a lack of memory, and otherwise nothing.</summary>
+    public static LogField[] LimitBehind(Exception? failure) => failure?.GetBaseException() is OutOfMemoryException
+        ? [("heap-limit-bytes", Limit), ("limit-source", LimitSource)]
+        : [];
 
     public static void OnReleased(long bytes) => Released?.Invoke(bytes);
 }

@@ -22,6 +22,15 @@ internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, s
 
     public HeapVariables Variables { get; } = new(variable, initial);
 
+    /// <summary>What sets the heap's limit at present, for the messages about it.</summary>
+    public string Source => (Variables.GoLimit, cgroup()) switch
+    {
+        _ when Variables.IsExplicit => HeapVariables.Runtime,
+        ({ } go, var group) when !(group < go) && ShareOf(go) <= initial => HeapVariables.Go,
+        (_, { } group) when ShareOf(group) <= initial + Rounding => "the container or service (cgroup)",
+        _ => "the machine's memory",
+    };
+
     private static long Current => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <summary>Applies the current limit, and returns the bytes that the heap may use. Not thread-safe.</summary>
@@ -61,7 +70,7 @@ internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, s
         if (cgroup() is { } limit && heap > limit)
         {
             log.Warn(
-                "the heap may exceed the memory limit, so the kernel can kill this member; remove "
+                "the heap may exceed the memory limit of the cgroup, so the kernel can kill this member; remove "
                 + HeapVariables.Runtime,
                 [("heap-limit-bytes", heap), ("memory-limit-bytes", limit)]);
         }
@@ -69,7 +78,11 @@ internal sealed class HeapLimit(long initial, Func<long?> cgroup, Func<string, s
         {
             log.Warn(
                 "this memory limit suits only small loads; protection from overload needs 1 GiB",
-                [("heap-limit-bytes", heap)]);
+                [("heap-limit-bytes", heap), ("limit-source", Source)]);
+        }
+        else if (Source == HeapVariables.Go)
+        {
+            log.Info("the heap has a hard limit", [("heap-limit-bytes", heap), ("limit-source", Source)]);
         }
     }
 

@@ -14,6 +14,7 @@ internal sealed class HeapOwner : IDisposable
     public HeapOwner(TimeProvider clock, ILog log)
     {
         (_shrinker, _monitor) = (new HeapShrinker(clock), MemoryLimitMonitor.OfProcess(log));
+        ProcessHeap.LimitSource = HeapLimit.OfProcess.Source;
         HeapLimit.OfProcess.Report(ProcessHeap.Limit, log);
         _timer = clock.CreateTimer(_ => CheckLimit(), null, MemoryLimitMonitor.Interval, MemoryLimitMonitor.Interval);
         ProcessHeap.Released += Shrink;
@@ -34,7 +35,10 @@ internal sealed class HeapOwner : IDisposable
     {
         lock (_monitor)
         {
-            ProcessHeap.Limit = _monitor.Check() ?? ProcessHeap.Limit;
+            if (_monitor.Check() is { } bytes)
+            {
+                (ProcessHeap.Limit, ProcessHeap.LimitSource) = (bytes, HeapLimit.OfProcess.Source);
+            }
         }
     }
 }

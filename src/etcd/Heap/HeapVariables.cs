@@ -9,14 +9,17 @@ namespace Netcd.Etcd.Heap;
 internal sealed class HeapVariables(Func<string, string?> variable, long initial)
 {
     public const string Runtime = "DOTNET_GCHeapHardLimit";
+    public const string Go = "GOMEMLIMIT";
 
-    private const string Go = "GOMEMLIMIT";
     private const long MiB = 1 << 20;
+
+    // Go's limit is soft, so a value that is far too small goes unnoticed under etcd. Here it would end the member.
+    private const long MinGoLimit = 256 * MiB;
 
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB"];
 
-    /// <summary>The bytes in <c>GOMEMLIMIT</c>, or null if it sets no limit.</summary>
-    public long? GoLimit { get; } = ParseSize(variable(Go)?.Trim() ?? "");
+    /// <summary>The bytes in <c>GOMEMLIMIT</c>, or null if it sets no limit that can work.</summary>
+    public long? GoLimit { get; } = ParseSize(variable(Go)?.Trim() ?? "") is >= MinGoLimit and var size ? size : null;
 
     /// <summary>Whether the user has set the heap's own limit in a way that the runtime has accepted.</summary>
     public bool IsExplicit => variable(Runtime + "Percent") is [_, ..] || IsRuntimeApplied;
@@ -36,7 +39,10 @@ internal sealed class HeapVariables(Func<string, string?> variable, long initial
         const string Remedy = $"to limit memory, set {Go} instead, for example to 2GiB";
         if (variable(Go)?.Trim() is [_, ..] and not "off" and var text && GoLimit is null)
         {
-            log.Warn($"{Go} has no effect; write a whole number with B, KiB, MiB, GiB or TiB", [("value", text)]);
+            log.Warn(
+                $"{Go} has no effect; write at least {MinGoLimit / MiB}MiB, as a whole number with B, KiB, MiB, GiB "
+                + "or TiB. A number without a unit is bytes",
+                [("value", text)]);
         }
         else if (GoLimit is not null && IsExplicit)
         {

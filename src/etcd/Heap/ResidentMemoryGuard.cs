@@ -52,7 +52,8 @@ internal sealed class ResidentMemoryGuard(Func<long> resident, Action compact, T
             _restUntil = start + ((1 + RestPerPause) * (clock.GetTimestamp() - start));
             _lowestSinceCompaction = resident();
             log.Warn(
-                "compacted the heap close to the memory limit; raise the limit or use fewer TLS connections",
+                "compacted the heap close to the memory limit of the container or machine; raise the limit or use "
+                + "fewer TLS connections",
                 [("bytes-before", bytes), ("bytes-after", _lowestSinceCompaction)]);
         }
     }

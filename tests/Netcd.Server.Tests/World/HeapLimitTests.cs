@@ -57,6 +57,9 @@ public sealed class HeapLimitTests
     [InlineData("GOMEMLIMIT=2147483648", 1536, null)]
     [InlineData("GOMEMLIMIT=8GiB", 3072, null)]
     [InlineData("GOMEMLIMIT=off", 3072, null)]
+    [InlineData("GOMEMLIMIT=512", 3072, "GOMEMLIMIT has no effect; write at least 256MiB")]
+    [InlineData("GOMEMLIMIT=255MiB", 3072, "GOMEMLIMIT has no effect")]
+    [InlineData("GOMEMLIMIT=256MiB", 192, "limit-source=GOMEMLIMIT")]
     [InlineData("GOMEMLIMIT=2G", 3072, "GOMEMLIMIT has no effect")]
     [InlineData("DOTNET_GCHeapHardLimit=512MiB", 3072, "GCHeapHardLimit has no effect")]
     [InlineData("DOTNET_GCHeapHardLimit=0x20000000", 3072, "GCHeapHardLimit has no effect")]
@@ -88,6 +91,8 @@ public sealed class HeapLimitTests
     [InlineData(1024, 768, "", null)]
     [InlineData(1024, 2048, "DOTNET_GCHeapHardLimit", "may exceed the memory limit")]
     [InlineData(256, 192, "", "only small loads")]
+    [InlineData(256, 192, "", "limit-source=the container")]
+    [InlineData(1024, 192, "DOTNET_GCHeapHardLimit", "limit-source=DOTNET_GCHeapHardLimit")]
     public void Other_limits_stay_and_risky_ones_are_reported(int memory, int heap, string variable, string? warning)
     {
         var log = new RecordingLog();

@@ -10,7 +10,8 @@ public sealed class MemoryLimitMonitorTests
     {
         long? limit = 100;
         var monitor = new MemoryLimitMonitor(
-            () => limit ?? throw new InvalidOperationException(), addressSpace: 500, new RecordingLog());
+            () => limit ?? throw new InvalidOperationException(), static () => "", addressSpace: 500,
+            new RecordingLog());
 
         long?[] seen = [.. new long?[] { 100, 200, 200, null, 1000, 80 }.Select(next =>
         {
