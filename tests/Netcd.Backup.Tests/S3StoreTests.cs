@@ -97,6 +97,18 @@ public sealed class S3StoreTests : SdkTest, IDisposable
         Assert.DoesNotContain("start-after", _server.Requests.Last());
     }
 
+    [ExtendedTheory]
+    [InlineData("", 1)]
+    [InlineData("same", 2)]
+    public void A_list_that_makes_no_progress_fails(string token, int requests)
+    {
+        string more = $"<IsTruncated>true</IsTruncated><NextContinuationToken>{token}</NextContinuationToken>";
+        _server.Respond = _ => Task.FromResult((200, $"<List>{more}</List>"));
+
+        Assert.Contains("continuation token", Assert.Throws<IOException>(() => _store.List("")).Message);
+        Assert.Equal(requests, _server.Requests.Count());
+    }
+
     [ExtendedFact]
     public void A_request_is_tried_seven_times_with_the_pause_that_the_server_asks_for()
     {

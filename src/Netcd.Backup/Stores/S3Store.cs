@@ -44,6 +44,7 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
     private IEnumerable<ListObjectsV2Response> Pages(string start, string name)
     {
         string? token = null;
+        HashSet<string?> used = [null, ""];
         do
         {
             ListObjectsV2Response page = client.Call(s3 => s3.ListObjectsV2Async(new()
@@ -63,7 +64,9 @@ internal sealed class S3Store(string location, S3Bucket bucket, string prefix, S
             }
 
             yield return page;
-            token = page.IsTruncated == true ? page.NextContinuationToken ?? throw Lacks("continuation token") : null;
+            token = page.IsTruncated != true ? null
+                : used.Add(page.NextContinuationToken) ? page.NextContinuationToken
+                : throw Lacks("new continuation token");
         }
         while (token is not null);
     }
