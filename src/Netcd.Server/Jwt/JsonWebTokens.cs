@@ -185,14 +185,13 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
             }
 
             if (!TryNumber(body, "exp", double.PositiveInfinity, out double expires)
-                || !TryNumber(body, "nbf", double.NegativeInfinity, out double notBefore)
-                || !TryNumber(body, "iat", double.NegativeInfinity, out double issued))
+                || !TryNumber(body, "nbf", double.NegativeInfinity, out double notBefore))
             {
                 return "a timestamp in the token is not a number";
             }
 
             string? password = body.TryGetProperty(PasswordClaim, out JsonElement digest) ? digest.GetString() : null;
-            claims = new Claims(username.GetString()!, (ulong)revision, password, Math.Max(notBefore, issued), expires);
+            claims = new Claims(username.GetString()!, (ulong)revision, password, notBefore, expires);
             return null;
         }
 

@@ -72,7 +72,6 @@ public sealed class JwtTests : IDisposable
     [InlineData("""{"alg":"HS256"}""", """{"username":"root","revision":1,"exp":1}""")]
     [InlineData("""{"alg":"HS256"}""", """{"username":"root","revision":1,"exp":"later"}""")]
     [InlineData("""{"alg":"HS256"}""", """{"username":"root","revision":1,"nbf":9999999998,"exp":9999999999}""")]
-    [InlineData("""{"alg":"HS256"}""", """{"username":"root","revision":1,"iat":9999999998,"exp":9999999999}""")]
     [InlineData("""{"alg":"HS256"}""", "[]")]
     [InlineData("""{"alg":"HS256"}""", "nonsense")]
     public void A_token_that_lacks_something_is_refused(string header, string claims)
@@ -81,6 +80,15 @@ public sealed class JwtTests : IDisposable
         Assert.True(tokens.TryFind(Signed("""{"alg":"HS256"}""", """{"username":"root","revision":1,"exp":9999999999}"""), At(1), out _));
         Assert.False(tokens.TryFind(Signed(header, claims), At(1), out _));
         Assert.False(tokens.TryFind(Signed(header, claims), At(1), out _));
+    }
+
+    [Fact]
+    public void A_token_from_an_issuer_whose_clock_is_ahead_is_accepted()
+    {
+        JsonWebTokens tokens = Tokens($"jwt,sign-method=HS256,priv-key={Secret()}");
+        string token = Signed("""{"alg":"HS256"}""", """{"username":"root","revision":1,"iat":9999999998}""");
+
+        Assert.True(tokens.TryFind(token, At(1), out _));
     }
 
     [Theory]
