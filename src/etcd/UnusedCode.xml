@@ -1,6 +1,6 @@
 <linker>
   <!--
-    YamlDotNet passes options to the constructor of Regex, so the compiler keeps the engine for
+    SharpYaml passes options to the constructor of Regex, so the compiler keeps the engine for
     RegexOptions.NonBacktracking. Nothing uses that option, and the native program throws if it is given.
   -->
   <assembly fullname="System.Text.RegularExpressions">

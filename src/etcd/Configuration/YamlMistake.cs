@@ -1,5 +1,5 @@
 using Netcd.Etcd.Flags;
-using YamlDotNet.Core;
+using SharpYaml;
 
 namespace Netcd.Etcd.Configuration;
 
@@ -8,38 +8,17 @@ internal static class YamlMistake
 {
     private const string Tab = "found character that cannot start any token: a tab; indent with spaces";
 
-    /// <summary>The parser takes a tab before the very first content and refuses those in later lines; etcd's refuses both.</summary>
-    /// <exception cref="SettingsFileException">There is one.</exception>
-    public static void RefuseTabAtBeginning(string text)
-    {
-        int number = 0;
-        foreach (ReadOnlySpan<char> line in text.AsSpan().EnumerateLines())
-        {
-            number++;
-            ReadOnlySpan<char> content = line.TrimStart(" \t");
-            if (content.IsEmpty || content[0] == '#')
-            {
-                continue;
-            }
-
-            if (IsIndentedByTab(line))
-            {
-                throw At(number, Tab);
-            }
-
-            return;
-        }
-    }
-
     /// <summary>What the parser found.</summary>
     /// <param name="found">Its exception.</param>
     /// <param name="text">The whole text.</param>
     /// <param name="bracket">Line of the innermost open bracket; 0 for none.</param>
     public static SettingsFileException Of(YamlException found, string text, int bracket)
     {
-        string cause = found.InnerException?.Message ?? found.Message;
-        int line = (int)found.Start.Line;
-        return cause.Contains(" tab ", StringComparison.Ordinal) ? At(LineOfTab(text, line), Tab, inner: found) : At(line, Words(cause), bracket, found);
+        string cause = Words(found.Message.Split("): ", 2)[^1]);
+
+        // The end of the range is where the scanner met the character.
+        bool isTab = found.End.Index < text.Length && text[found.End.Index] == '\t';
+        return isTab ? At(found.End.Line + 1, Tab, inner: found) : At(found.Start.Line + 1, cause, bracket, found);
     }
 
     /// <summary>A mistake in a line.</summary>
@@ -58,27 +37,8 @@ internal static class YamlMistake
     {
         int comma = cause.StartsWith("While ", StringComparison.Ordinal) ? cause.IndexOf(", ", StringComparison.Ordinal) : -1;
         string words = cause[(comma < 0 ? 0 : comma + 2)..].Trim().TrimEnd('.');
-        return words switch
-        {
-            "found invalid mapping" => "mapping values are not allowed in this context",
-            "found unexpected end of stream" => "found unexpected end of stream: the quote that begins here is not closed",
-            _ => words,
-        };
+        words = char.ToLowerInvariant(words[0]) + words[1..];
+        words = words.StartsWith("find ", StringComparison.Ordinal) ? "found" + words[4..] : words;
+        return words == "found unexpected end of stream" ? $"{words}: the quote that begins here is not closed" : words;
     }
-
-    private static int LineOfTab(string text, int from)
-    {
-        int number = 0;
-        foreach (ReadOnlySpan<char> line in text.AsSpan().EnumerateLines())
-        {
-            if (++number >= from && IsIndentedByTab(line))
-            {
-                return number;
-            }
-        }
-
-        return from;
-    }
-
-    private static bool IsIndentedByTab(ReadOnlySpan<char> line) => line[..^line.TrimStart(" \t").Length].Contains('\t');
 }

@@ -1,6 +1,6 @@
 using Netcd.Etcd.Flags;
-using YamlDotNet.Core;
-using YamlDotNet.Core.Events;
+using SharpYaml;
+using SharpYaml.Events;
 
 namespace Netcd.Etcd.Configuration;
 
@@ -13,12 +13,12 @@ internal sealed class YamlReader
     private const int MaxNodes = 100_000;
     private const int MaxDepth = 100;
 
-    private readonly IParser _parser;
+    private readonly EventReader _parser;
     private readonly Dictionary<string, YamlNode> _anchors = new(StringComparer.Ordinal);
     private readonly Stack<int> _open = new();
     private int _nodes;
 
-    private YamlReader(IParser parser) => _parser = parser;
+    private YamlReader(IParser parser) => _parser = new EventReader(parser);
 
     /// <summary>Line of the innermost bracket or brace that is open; 0 for none.</summary>
     private int OpenBracket => _open.TryPeek(out int line) ? line : 0;
@@ -27,22 +27,16 @@ internal sealed class YamlReader
     /// <exception cref="SettingsFileException">The text is no YAML, or holds more than 100,000 nodes.</exception>
     public static YamlNode Read(string text)
     {
-        YamlMistake.RefuseTabAtBeginning(text);
-        var scanner = new Scanner(new StringReader(text));
-        var reader = new YamlReader(new Parser(scanner));
+        // This parser descends from libyaml, as etcd's does, so it accepts the same departures from the standard.
+        var reader = new YamlReader(Parser.CreateParser(new StringReader(text), 2 * MaxDepth));
         try
         {
-            reader._parser.Consume<StreamStart>();
-            return reader._parser.TryConsume<DocumentStart>(out _) ? reader.ReadNode(0) : YamlNode.Null;
+            reader._parser.Expect<StreamStart>();
+            return reader._parser.Allow<DocumentStart>() is not null ? reader.ReadNode(0) : YamlNode.Null;
         }
         catch (YamlException e)
         {
             throw YamlMistake.Of(e, text, reader.OpenBracket);
-        }
-        catch (InvalidOperationException e)
-        {
-            // How the scanner ends when a key follows a bracket that nobody closed.
-            throw YamlMistake.At((int)scanner.CurrentPosition.Line, "did not find expected ',' or the closing bracket", reader.OpenBracket, e);
         }
     }
 
@@ -53,28 +47,28 @@ internal sealed class YamlReader
             throw new SettingsFileException("error converting YAML to JSON: yaml: document is too large or too deep");
         }
 
-        if (_parser.TryConsume<AnchorAlias>(out AnchorAlias? alias))
+        if (_parser.Allow<AnchorAlias>() is { } alias)
         {
-            return _anchors.TryGetValue(alias.Value.Value, out YamlNode? target)
+            return _anchors.TryGetValue(alias.Value, out YamlNode? target)
                 ? target
-                : throw YamlMistake.At((int)alias.Start.Line, $"unknown anchor '{alias.Value.Value}' referenced");
+                : throw YamlMistake.At(alias.Start.Line + 1, $"unknown anchor '{alias.Value}' referenced");
         }
 
-        if (_parser.TryConsume<Scalar>(out Scalar? scalar))
+        if (_parser.Allow<Scalar>() is { } scalar)
         {
             return Keep(scalar, YamlScalar.Resolve(scalar));
         }
 
-        if (_parser.TryConsume<SequenceStart>(out SequenceStart? sequence))
+        if (_parser.Allow<SequenceStart>() is { } sequence)
         {
             var items = new List<YamlNode>();
-            Open(sequence.Style == SequenceStyle.Flow, sequence);
-            while (!_parser.TryConsume<SequenceEnd>(out _))
+            Open(sequence.Style == YamlStyle.Flow, sequence);
+            while (_parser.Allow<SequenceEnd>() is null)
             {
                 items.Add(ReadNode(depth + 1));
             }
 
-            Close(sequence.Style == SequenceStyle.Flow);
+            Close(sequence.Style == YamlStyle.Flow);
             return Keep(sequence, new YamlNode(YamlKind.Array, "") { Items = items });
         }
 
@@ -83,14 +77,14 @@ internal sealed class YamlReader
 
     private YamlNode ReadMapping(int depth)
     {
-        MappingStart start = _parser.Consume<MappingStart>();
+        MappingStart start = _parser.Expect<MappingStart>();
         var members = new SortedDictionary<string, YamlNode>(StringComparer.Ordinal);
         var merged = new List<YamlNode>();
-        Open(start.Style == MappingStyle.Flow, start);
-        while (!_parser.TryConsume<MappingEnd>(out _))
+        Open(start.Style == YamlStyle.Flow, start);
+        while (_parser.Allow<MappingEnd>() is null)
         {
-            bool isMerge = _parser.Current is Scalar { IsPlainImplicit: true, Value: "<<" };
-            int line = (int)(_parser.Current?.Start.Line ?? 0);
+            bool isMerge = _parser.Peek<Scalar>() is { IsPlainImplicit: true, Value: "<<" };
+            int line = _parser.Peek<ParsingEvent>()!.Start.Line + 1;
             YamlNode key = ReadNode(depth + 1);
             YamlNode value = ReadNode(depth + 1);
             if (isMerge)
@@ -107,7 +101,7 @@ internal sealed class YamlReader
             members[key.Text] = value with { Line = line };
         }
 
-        Close(start.Style == MappingStyle.Flow);
+        Close(start.Style == YamlStyle.Flow);
         foreach ((string key, YamlNode value) in merged.SelectMany(m => m.Members))
         {
             members.TryAdd(key, value);
@@ -120,7 +114,7 @@ internal sealed class YamlReader
     {
         if (isFlow)
         {
-            _open.Push((int)start.Start.Line);
+            _open.Push(start.Start.Line + 1);
         }
     }
 
@@ -134,9 +128,9 @@ internal sealed class YamlReader
 
     private YamlNode Keep(NodeEvent start, YamlNode node)
     {
-        if (!start.Anchor.IsEmpty)
+        if (start.Anchor is not null)
         {
-            _anchors[start.Anchor.Value] = node;
+            _anchors[start.Anchor] = node;
         }
 
         return node;

@@ -1,20 +1,24 @@
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using Netcd.Etcd.Flags;
 using Netcd.Primitives.GoText;
-using YamlDotNet.Core.Events;
+using SharpYaml.Events;
 
 namespace Netcd.Etcd.Configuration;
 
 /// <summary>Type and JSON text of a YAML scalar, as the YAML 1.1 rules of etcd's library have it. Pure.</summary>
 internal static class YamlScalar
 {
-    /// <summary>Resolves a scalar; quoted and tagged ones are texts.</summary>
+    /// <summary>Resolves a scalar; a quoted or tagged one is text unless its tag names another type.</summary>
     public static YamlNode Resolve(Scalar scalar)
     {
         string text = scalar.Value;
-        if (!scalar.IsPlainImplicit)
+        string? type = scalar.Tag?.Replace("tag:yaml.org,2002:", "", StringComparison.Ordinal);
+        if (type is null ? !scalar.IsPlainImplicit : type is not ("int" or "float" or "bool" or "null"))
         {
+            bool isEncoded = type == "binary" && Base64.IsValid(text);
+            text = isEncoded ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : text;
             return new YamlNode(YamlKind.String, text);
         }
 
@@ -68,5 +72,5 @@ internal static class YamlScalar
         return Encoding.ASCII.GetString(buffer[..length]);
     }
 
-    private static SettingsFileException Unsupported(string value, Scalar scalar) => new("error converting YAML to JSON: json: unsupported value: " + value, (int)scalar.Start.Line);
+    private static SettingsFileException Unsupported(string value, Scalar scalar) => new("error converting YAML to JSON: json: unsupported value: " + value, scalar.Start.Line + 1);
 }

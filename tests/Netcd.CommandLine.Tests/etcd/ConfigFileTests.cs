@@ -86,6 +86,20 @@ public sealed class ConfigFileTests
         Assert.StartsWith("error converting YAML to JSON: yaml: ", start.Refusal);
     }
 
+    [Theory]
+    [InlineData("name: \"a\\\nb\"\nmax-txn-ops: 7")]
+    [InlineData("name: \"ab\"#comment\nmax-txn-ops: !!int 7\nlog-outputs: [stderr]#comment")]
+    [InlineData("name: !!binary YWI=\nmax-txn-ops: 7")]
+    [InlineData("name: ab\nmax-txn-ops: 7\nlog-outputs: [\nstderr\n]")]
+    [InlineData("name: ab\nmax-txn-ops: 7\nunknown:\n  names: [\n  a,\n  b\n  ]")]
+    [InlineData("{\n\t\"name\":\"a\\u0062\",\n\t\"max-txn-ops\":7,\"data-dir\":\"a\\/b\"}")]
+    public void What_the_library_of_etcd_tolerates_is_read(string text)
+    {
+        EtcdOptions options = Start.WithFile(text).Options;
+
+        Assert.Equal(("ab", 7UL), (options.Name, options.Limits.MaxTxnOps));
+    }
+
     [Fact]
     public void A_bad_URL_in_a_file_is_told_in_plain_text()
     {
