@@ -6,6 +6,7 @@ using Netcd.Etcd.Heap;
 using Netcd.Etcd.Init;
 using Netcd.Etcd.Proxies;
 using Netcd.Etcd.Terminal;
+using Netcd.Etcd.Tracing;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
 using Netcd.Server.Startup;
@@ -80,6 +81,8 @@ internal sealed class EtcdCommand(
         string? socket = environment.GetValueOrDefault("NOTIFY_SOCKET");
         IMemberFactory members = loaded.IsWatched ? new GreetingFactory(factory, streams) : factory;
         using var heap = new HeapOwner(clock, loaded.Log);
+        using IDisposable? traces =
+            loaded.Options.Monitoring.EnableTracing ? TraceExporter.Start(loaded.Options.Monitoring, loaded.Log) : null;
         var metrics = new MetricRegistry();
         if (loaded.IgnoredWithFile is { } ignored)
         {

@@ -19,16 +19,19 @@ public sealed record MonitoringOptions
     /// </summary>
     public bool AllBetaGates { get; init; }
 
-    /// <summary>Whether to send traces to an OpenTelemetry collector.</summary>
+    /// <summary>
+    /// Whether to record spans with the activity source <c>Netcd.Server</c>. The <c>etcd</c> program exports them. An
+    /// application adds that source to its own OpenTelemetry setup.
+    /// </summary>
     public bool EnableTracing { get; init; }
 
-    /// <summary>The address of the collector.</summary>
+    /// <summary>The address of the collector. Only the <c>etcd</c> program uses it.</summary>
     public string TracingAddress { get; init; } = "localhost:4317";
 
-    /// <summary>The service name in traces.</summary>
+    /// <summary>The service name in traces. Only the <c>etcd</c> program uses it.</summary>
     public string TracingServiceName { get; init; } = "etcd";
 
-    /// <summary>The service instance ID in traces.</summary>
+    /// <summary>The service instance ID in traces. Only the <c>etcd</c> program uses it.</summary>
     public string TracingInstanceId { get; init; } = "";
 
     /// <summary>The number of requests to trace out of every million.</summary>

@@ -1,37 +1,44 @@
-using System.Security.Cryptography;
-using Google.Protobuf;
+using System.Diagnostics;
 using Netcd.Primitives.Protobuf;
-using Netcd.Protocol.Tracing;
 using Netcd.Rpc.Calls;
 
 namespace Netcd.Server.Tracing;
 
 /// <summary>A call whose trace is recorded, and the spans of its requests that have not ended. Thread-safe: streams read and write at the same time.</summary>
-/// <param name="traceId">16 bytes.</param>
-/// <param name="parentId">8 bytes, or none.</param>
-/// <param name="exporter">Takes the spans.</param>
-/// <param name="clock">The clock of spans.</param>
-internal sealed class CallTrace(byte[] traceId, byte[] parentId, TraceExporter exporter, TimeProvider clock)
+/// <param name="span">The span of the call itself.</param>
+internal sealed class CallTrace(Activity span)
 {
+    public const string SourceName = "Netcd.Server";
+
     private const int WatchIdField = 2;
     private const int CreatedField = 3;
     private const int CanceledField = 4;
     private const int LeaseIdField = 2;
 
-    private readonly List<(long? WatchId, Span Span)> _open = [];
+    private static readonly ActivitySource Source = new(SourceName);
+
+    private readonly List<(long? WatchId, Activity Span)> _open = [];
 
     /// <summary>The span of the call itself.</summary>
-    public Span Call { get; } = new() { TraceId = ByteString.CopyFrom(traceId), SpanId = NewId(), ParentSpanId = ByteString.CopyFrom(parentId), Kind = Span.Types.SpanKind.Server };
+    public Activity Call { get; } = span;
+
+    /// <summary>Starts a span, or returns null if nothing collects it.</summary>
+    public static Activity? Start(string name, ActivityKind kind, ActivityContext parent, DateTimeOffset time = default)
+    {
+        // A socket thread serves many calls, so the ambient span is no parent, and must not outlive this method.
+        Activity.Current = null;
+        Activity? started = Source.StartActivity(name, kind, parent, startTime: time);
+        Activity.Current = null;
+        return started;
+    }
 
     /// <summary>A request has arrived.</summary>
     public void Begin(RpcCall call)
     {
-        if (RequestSpans.SpanOf(call.Path, call.ReceivedMessage) is { } span)
+        if (RequestSpans.Describe(call.Path, call.ReceivedMessage) is { } request
+            && Start(request.Name, ActivityKind.Internal, Call.Context) is { } span)
         {
-            span.TraceId = Call.TraceId;
-            span.ParentSpanId = Call.SpanId;
-            span.SpanId = NewId();
-            span.StartTimeUnixNano = Now();
+            Array.ForEach(request.Tags, tag => span.SetTag(tag.Key, tag.Value));
             lock (_open)
             {
                 _open.Add((null, span));
@@ -59,11 +66,8 @@ internal sealed class CallTrace(byte[] traceId, byte[] parentId, TraceExporter e
         {
         }
 
-        Call.EndTimeUnixNano = Now();
-        exporter.Add(Call);
+        Call.Stop();
     }
-
-    private static ByteString NewId() => ByteString.CopyFrom(RandomNumberGenerator.GetBytes(8));
 
     private void OnWatchResponse(ReadOnlySpan<byte> response)
     {
@@ -96,7 +100,7 @@ internal sealed class CallTrace(byte[] traceId, byte[] parentId, TraceExporter e
     /// <returns>Whether there was one.</returns>
     private bool End(long? leaseId, Predicate<long?> isMeant)
     {
-        Span span;
+        Activity span;
         lock (_open)
         {
             int index = _open.FindIndex(open => isMeant(open.WatchId));
@@ -111,13 +115,10 @@ internal sealed class CallTrace(byte[] traceId, byte[] parentId, TraceExporter e
 
         if (leaseId is { } id)
         {
-            span.Attributes[0].Value.IntValue = id;
+            span.SetTag("id", id);
         }
 
-        span.EndTimeUnixNano = Now();
-        exporter.Add(span);
+        span.Stop();
         return true;
     }
-
-    private ulong Now() => (ulong)(clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
 }

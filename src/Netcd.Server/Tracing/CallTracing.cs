@@ -1,11 +1,8 @@
-using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Net;
-using System.Security.Cryptography;
 using Netcd.Core.Membership;
-using Netcd.Protocol.Tracing;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
-using static Netcd.Server.Tracing.SpanText;
 
 namespace Netcd.Server.Tracing;
 
@@ -13,30 +10,25 @@ namespace Netcd.Server.Tracing;
 /// Makes a span of a call when its caller records the trace; of calls without a trace, of so many per million. Names of attributes changed with the
 /// releases of etcd, and since 3.7 each request in a call has a span too.
 /// </summary>
-/// <param name="exporter">Takes the spans.</param>
 /// <param name="samplesPerMillion">0 to 1000000.</param>
 /// <param name="release">Whose spans they are.</param>
 /// <param name="clock">The clock of the server's time stamps.</param>
-internal sealed class CallTracing(TraceExporter exporter, int samplesPerMillion, EtcdRelease release, TimeProvider clock) : RpcInterceptor
+internal sealed class CallTracing(int samplesPerMillion, EtcdRelease release, TimeProvider clock) : RpcInterceptor
 {
-    private const uint Million = 1_000_000;
-
-    private readonly ulong _bound = (ulong)((UInt128)samplesPerMillion * (1UL << 63) / Million);
     private readonly bool _hasRequests = release.IsSince(EtcdRelease.V37.Line);
 
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)
     {
-        bool hasParent = TraceParent.TryParse(call.GetMetadata("traceparent"), out TraceParent parent);
-        byte[] traceId = hasParent ? parent.TraceId : samplesPerMillion > 0 ? RandomNumberGenerator.GetBytes(16) : [];
-
-        // The rule of OpenTelemetry's ratio sampler, so that all servers of a trace decide alike.
-        if (hasParent ? parent.IsSampled : samplesPerMillion > 0 && BinaryPrimitives.ReadUInt64BigEndian(traceId.AsSpan(8)) >> 1 < _bound)
+        bool isTraced = ActivityContext.TryParse(
+            call.GetMetadata("traceparent"), call.GetMetadata("tracestate"), isRemote: true, out ActivityContext parent)
+            ? parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
+            : Random.Shared.Next(1_000_000) < samplesPerMillion;
+        if (isTraced)
         {
-            var trace = new CallTrace(traceId, hasParent ? parent.SpanId : [], exporter, clock);
-            trace.Call.TraceState = hasParent ? call.GetMetadata("tracestate") ?? "" : "";
-            trace.Call.StartTimeUnixNano = (ulong)(clock.GetUtcNow() - DateTimeOffset.UnixEpoch - clock.GetElapsedTime(call.StartTimestamp)).Ticks * TimeSpan.NanosecondsPerTick;
-            call.State = trace;
+            DateTimeOffset start = clock.GetUtcNow() - clock.GetElapsedTime(call.StartTimestamp);
+            Activity? span = CallTrace.Start(call.Path[1..], ActivityKind.Server, parent, start);
+            call.State = span is null ? null : new CallTrace(span);
         }
     }
 
@@ -68,44 +60,46 @@ internal sealed class CallTracing(TraceExporter exporter, int samplesPerMillion,
         }
     }
 
-    private void Describe(RpcCall call, Span span)
+    private void Describe(RpcCall call, Activity span)
     {
-        span.Name = call.Path[1..];
-        span.Attributes.Add(_hasRequests ? Since37(call) : Before37(call));
+        foreach ((string key, object value) in _hasRequests ? Since37(call) : Before37(call))
+        {
+            span.SetTag(key, value);
+        }
 
         // What the caller did wrong is no error of the server.
         if (call.Status.Code is RpcStatusCode.Unknown or RpcStatusCode.DeadlineExceeded or RpcStatusCode.Unimplemented
             or RpcStatusCode.Internal or RpcStatusCode.Unavailable or RpcStatusCode.DataLoss)
         {
-            span.Status = new SpanStatus { Code = SpanStatus.Types.StatusCode.Error, Message = call.Status.Message };
+            span.SetStatus(ActivityStatusCode.Error, call.Status.Message);
         }
     }
 
-    private static IEnumerable<SpanAttribute> Since37(RpcCall call)
+    private static IEnumerable<(string, object)> Since37(RpcCall call)
     {
-        yield return Of("rpc.method", call.Path[1..]);
-        yield return Of("rpc.system.name", "grpc");
+        yield return ("rpc.method", call.Path[1..]);
+        yield return ("rpc.system.name", "grpc");
         int colon = call.Authority.LastIndexOf(':');
         if (int.TryParse(call.Authority.AsSpan(colon + 1), out int port))
         {
-            yield return Of("server.address", call.Authority[..colon].Trim('[', ']'));
-            yield return Of("server.port", port);
+            yield return ("server.address", call.Authority[..colon].Trim('[', ']'));
+            yield return ("server.port", port);
         }
 
-        yield return Of("rpc.response.status_code", NameOf(call.Status.Code));
+        yield return ("rpc.response.status_code", NameOf(call.Status.Code));
     }
 
-    private IEnumerable<SpanAttribute> Before37(RpcCall call)
+    private IEnumerable<(string, object)> Before37(RpcCall call)
     {
-        yield return Of("rpc.system", "grpc");
-        yield return Of("rpc.service", call.Method.Service);
-        yield return Of("rpc.method", call.Method.Name);
-        yield return Of("rpc.grpc.status_code", (long)call.Status.Code);
+        yield return ("rpc.system", "grpc");
+        yield return ("rpc.service", call.Method.Service);
+        yield return ("rpc.method", call.Method.Name);
+        yield return ("rpc.grpc.status_code", (long)call.Status.Code);
         if (IPEndPoint.TryParse(call.Peer, out IPEndPoint? peer))
         {
             bool is36 = release.IsSince(EtcdRelease.V36.Line);
-            yield return Of(is36 ? "net.sock.peer.addr" : "network.peer.address", peer.Address.ToString());
-            yield return Of(is36 ? "net.sock.peer.port" : "network.peer.port", peer.Port);
+            yield return (is36 ? "net.sock.peer.addr" : "network.peer.address", peer.Address.ToString());
+            yield return (is36 ? "net.sock.peer.port" : "network.peer.port", peer.Port);
         }
     }
 

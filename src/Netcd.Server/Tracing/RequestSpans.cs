@@ -2,8 +2,6 @@ using System.Buffers;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Netcd.Protocol.Rpc;
-using Netcd.Protocol.Tracing;
-using static Netcd.Server.Tracing.SpanText;
 
 namespace Netcd.Server.Tracing;
 
@@ -15,7 +13,7 @@ internal static class RequestSpans
 
     /// <summary>Name and attributes of a request's span.</summary>
     /// <returns>Null for requests that have none.</returns>
-    public static Span? SpanOf(string path, in ReadOnlySequence<byte> request)
+    public static Description? Describe(string path, in ReadOnlySequence<byte> request)
     {
         try
         {
@@ -23,13 +21,13 @@ internal static class RequestSpans
             {
                 "/etcdserverpb.KV/Range" => OfRange(RangeRequest.Parser.ParseFrom(request)),
                 "/etcdserverpb.KV/RangeStream" => OfRangeStream(RangeRequest.Parser.ParseFrom(request)),
-                "/etcdserverpb.KV/Put" => Named("put", Of("key", PutRequest.Parser.ParseFrom(request).Key.ToStringUtf8())),
+                "/etcdserverpb.KV/Put" => new("put", ("key", PutRequest.Parser.ParseFrom(request).Key.ToStringUtf8())),
                 "/etcdserverpb.KV/DeleteRange" => OfDelete(DeleteRangeRequest.Parser.ParseFrom(request)),
                 "/etcdserverpb.KV/Txn" => OfTxn(TxnRequest.Parser.ParseFrom(request)),
                 "/etcdserverpb.KV/Compact" => OfCompaction(CompactionRequest.Parser.ParseFrom(request)),
                 LeaseGrant => OfGrant(LeaseGrantRequest.Parser.ParseFrom(request)),
-                "/etcdserverpb.Lease/LeaseRevoke" => Named("lease_revoke", Of("id", LeaseRevokeRequest.Parser.ParseFrom(request).ID)),
-                "/etcdserverpb.Lease/LeaseKeepAlive" => Named("lease_renew", Of("id", LeaseKeepAliveRequest.Parser.ParseFrom(request).ID)),
+                "/etcdserverpb.Lease/LeaseRevoke" => new("lease_revoke", ("id", LeaseRevokeRequest.Parser.ParseFrom(request).ID)),
+                "/etcdserverpb.Lease/LeaseKeepAlive" => new("lease_renew", ("id", LeaseKeepAliveRequest.Parser.ParseFrom(request).ID)),
                 Watch => OfWatch(WatchRequest.Parser.ParseFrom(request).CreateRequest),
                 _ => null,
             };
@@ -41,50 +39,34 @@ internal static class RequestSpans
         }
     }
 
-    private static Span Named(string name, params ReadOnlySpan<SpanAttribute> attributes)
-    {
-        var span = new Span { Name = name, Kind = Span.Types.SpanKind.Internal };
-        foreach (SpanAttribute attribute in attributes)
-        {
-            span.Attributes.Add(attribute);
-        }
+    private static Description OfRange(RangeRequest range) =>
+        new("range", [.. OfRangeStream(range).Tags, ("keys_only", range.KeysOnly)]);
 
-        return span;
-    }
-
-    private static Span OfRange(RangeRequest range)
-    {
-        Span span = OfRangeStream(range);
-        span.Name = "range";
-        span.Attributes.Add(Of("keys_only", range.KeysOnly));
-        return span;
-    }
-
-    private static Span OfRangeStream(RangeRequest range) => Named(
+    private static Description OfRangeStream(RangeRequest range) => new(
         "range_streaming",
-        Of("range_begin", range.Key.ToStringUtf8()), Of("range_end", range.RangeEnd.ToStringUtf8()),
-        Of("rev", range.Revision), Of("limit", range.Limit), Of("count_only", range.CountOnly));
+        ("range_begin", range.Key.ToStringUtf8()), ("range_end", range.RangeEnd.ToStringUtf8()),
+        ("rev", range.Revision), ("limit", range.Limit), ("count_only", range.CountOnly));
 
-    private static Span OfDelete(DeleteRangeRequest delete) =>
-        Named("delete_range", Of("range_begin", delete.Key.ToStringUtf8()), Of("range_end", delete.RangeEnd.ToStringUtf8()));
+    private static Description OfDelete(DeleteRangeRequest delete) =>
+        new("delete_range", ("range_begin", delete.Key.ToStringUtf8()), ("range_end", delete.RangeEnd.ToStringUtf8()));
 
-    private static Span OfCompaction(CompactionRequest compaction) => Named("compact", Of("is_physical", compaction.Physical), Of("rev", compaction.Revision));
+    private static Description OfCompaction(CompactionRequest compaction) => new("compact", ("is_physical", compaction.Physical), ("rev", compaction.Revision));
 
-    private static Span OfGrant(LeaseGrantRequest grant) => Named("lease_grant", Of("id", grant.ID), Of("ttl", grant.TTL));
+    private static Description OfGrant(LeaseGrantRequest grant) => new("lease_grant", ("id", grant.ID), ("ttl", grant.TTL));
 
-    private static Span? OfWatch(WatchCreateRequest? watch) => watch is null ? null : Named(
+    private static Description? OfWatch(WatchCreateRequest? watch) => watch is null ? null : new(
         "watch",
-        Of("key", watch.Key.ToStringUtf8()), Of("range_end", watch.RangeEnd.ToStringUtf8()), Of("start_rev", watch.StartRevision),
-        Of("progress_notify", watch.ProgressNotify), Of("prev_kv", watch.PrevKv), Of("fragment", watch.Fragment));
+        ("key", watch.Key.ToStringUtf8()), ("range_end", watch.RangeEnd.ToStringUtf8()), ("start_rev", watch.StartRevision),
+        ("progress_notify", watch.ProgressNotify), ("prev_kv", watch.PrevKv), ("fragment", watch.Fragment));
 
-    private static Span OfTxn(TxnRequest txn) => Named(
+    private static Description OfTxn(TxnRequest txn) => new(
         "txn",
-        Of("compare_first_key", txn.Compare.FirstOrDefault(static c => c.Key.Length > 0)?.Key.ToStringUtf8() ?? ""),
-        Of("success_first_key", txn.Success.Select(KeyOf).FirstOrDefault(static key => key is { Length: > 0 })?.ToStringUtf8() ?? ""),
-        Of("success_first_type", txn.Success.Select(TypeOf).FirstOrDefault(static type => type.Length > 0) ?? ""),
-        Of("success_first_lease", txn.Success.FirstOrDefault(static o => o.RequestPut is not null)?.RequestPut.Lease ?? -1),
-        Of("compare_len", txn.Compare.Count), Of("success_len", txn.Success.Count), Of("failure_len", txn.Failure.Count),
-        Of("read_only", IsReadOnly(txn.Success) && IsReadOnly(txn.Failure)));
+        ("compare_first_key", txn.Compare.FirstOrDefault(static c => c.Key.Length > 0)?.Key.ToStringUtf8() ?? ""),
+        ("success_first_key", txn.Success.Select(KeyOf).FirstOrDefault(static key => key is { Length: > 0 })?.ToStringUtf8() ?? ""),
+        ("success_first_type", txn.Success.Select(TypeOf).FirstOrDefault(static type => type.Length > 0) ?? ""),
+        ("success_first_lease", txn.Success.FirstOrDefault(static o => o.RequestPut is not null)?.RequestPut.Lease ?? -1),
+        ("compare_len", txn.Compare.Count), ("success_len", txn.Success.Count), ("failure_len", txn.Failure.Count),
+        ("read_only", IsReadOnly(txn.Success) && IsReadOnly(txn.Failure)));
 
     private static ByteString? KeyOf(RequestOp operation) => operation.RequestCase switch
     {
@@ -105,4 +87,7 @@ internal static class RequestSpans
 
     private static bool IsReadOnly(RepeatedField<RequestOp> operations) => operations.All(static o =>
         o.RequestRange is not null || (o.RequestTxn is { } inner && IsReadOnly(inner.Success) && IsReadOnly(inner.Failure)));
+
+    /// <summary>The name and attributes of a span.</summary>
+    internal sealed record Description(string Name, params (string Key, object Value)[] Tags);
 }

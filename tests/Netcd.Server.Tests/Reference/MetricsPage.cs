@@ -2,7 +2,6 @@ using System.Text;
 using Netcd.Core.Membership;
 using Netcd.Server.Hosting;
 using Netcd.Server.Tests.Support;
-using Netcd.Server.Tracing;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
 using static Netcd.TestSupport.ReferencePage;
@@ -53,10 +52,7 @@ internal static class MetricsPage
             Limits = new LimitOptions { MaxUserRate = 1000, MaxInflightBytes = 1 << 30 },
         });
 
-        // These two would connect to other servers, so only their metrics are created.
-        Add(
-            "`--enable-distributed-tracing`",
-            static registry => _ = new LostSpans(registry, TimeProvider.System, new RecordingLog()));
+        // A proxy would connect to other servers, so only its metrics are created.
         Add("`--proxy`", static registry => _ = new V2ProxyMetrics(registry));
 
         var page = new StringBuilder(Introduction);

@@ -1,18 +1,15 @@
-using System.Collections.Concurrent;
-using System.Net;
+using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Core.Membership;
 using Netcd.Protocol.Rpc;
-using Netcd.Protocol.Tracing;
 using Netcd.Rpc;
-using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
-using Netcd.Rpc.Server;
 using Netcd.Server.Tests.Support;
 
 namespace Netcd.Server.Tests.Tracing;
 
 /// <summary>Spans inside of calls, as etcd 3.7.1 sends them to its collector.</summary>
+[Collection(nameof(TracingTests))]
 public sealed class RequestSpanTests
 {
     private static readonly ByteString Key = ByteString.CopyFromUtf8("a");
@@ -21,7 +18,7 @@ public sealed class RequestSpanTests
     [Fact]
     public async Task Each_request_has_a_span_below_that_of_its_call()
     {
-        Span[] spans = await RecordAsync(EtcdRelease.V37, async channel =>
+        Activity[] spans = await RecordAsync(EtcdRelease.V37, async channel =>
         {
             await CallAsync(channel, "KV/Put", new PutRequest { Key = Key, Value = End }, PutResponse.Parser);
             await CallAsync(channel, "KV/Range", new RangeRequest { Key = Key, RangeEnd = End, Limit = 5, KeysOnly = true }, RangeResponse.Parser);
@@ -33,7 +30,7 @@ public sealed class RequestSpanTests
             await WatchAsync(channel);
         });
 
-        string lease = Assert.Single(spans, static s => s.Name == "lease_grant").Attributes[0].Value.IntValue.ToString(System.Globalization.CultureInfo.InvariantCulture);
+        string lease = $"{Assert.Single(spans, static s => s.DisplayName == "lease_grant").GetTagItem("id")}";
         Assert.NotEqual("0", lease);
         Assert.Equal(
             [
@@ -46,12 +43,12 @@ public sealed class RequestSpanTests
                 "txn compare_first_key=a success_first_key=a success_first_type=range success_first_lease=-1 compare_len=1 success_len=1 failure_len=0 read_only=true",
                 "watch key=a range_end= start_rev=0 progress_notify=false prev_kv=true fragment=false",
             ],
-            spans.Where(static s => s.Kind == Span.Types.SpanKind.Internal).Select(TextOf).Order(StringComparer.Ordinal));
-        Assert.All(spans.Where(static s => s.Kind == Span.Types.SpanKind.Internal), span =>
+            spans.Where(static s => s.Kind == ActivityKind.Internal).Select(TextOf).Order(StringComparer.Ordinal));
+        Assert.All(spans.Where(static s => s.Kind == ActivityKind.Internal), span =>
         {
-            Span call = Assert.Single(spans, s => s.SpanId == span.ParentSpanId);
-            Assert.Equal((call.TraceId, Span.Types.SpanKind.Server), (span.TraceId, call.Kind));
-            Assert.True(span.StartTimeUnixNano <= span.EndTimeUnixNano && span.EndTimeUnixNano <= call.EndTimeUnixNano);
+            Activity call = Assert.Single(spans, s => s.SpanId == span.ParentSpanId);
+            Assert.Equal((call.TraceId, ActivityKind.Server), (span.TraceId, call.Kind));
+            Assert.True(span.StartTimeUtc + span.Duration <= call.StartTimeUtc + call.Duration);
         });
     }
 
@@ -61,9 +58,9 @@ public sealed class RequestSpanTests
     [InlineData("3.7", "etcdserverpb.KV/Range rpc.method=etcdserverpb.KV/Range rpc.system.name=grpc server.address=127.0.0.1 server.port=* rpc.response.status_code=OUT_OF_RANGE")]
     public async Task Calls_are_described_in_the_words_of_the_release(string line, string expected)
     {
-        Span[] spans = await RecordAsync(EtcdRelease.Parse(line)!, static channel =>
+        Activity[] spans = await RecordAsync(EtcdRelease.Parse(line)!, static channel =>
             Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, "KV/Range", new RangeRequest { Key = Key, Revision = 99 }, RangeResponse.Parser)));
-        Span call = Assert.Single(spans, static s => s.Kind == Span.Types.SpanKind.Server);
+        Activity call = Assert.Single(spans, static s => s.Kind == ActivityKind.Server);
         Assert.Equal(expected, TextOf(call));
         Assert.Equal(line == "3.7" ? 2 : 1, spans.Length);
     }
@@ -79,14 +76,14 @@ public sealed class RequestSpanTests
         Assert.True((await watch.ReadAsync())!.Canceled);
     }
 
-    private static string TextOf(Span span) => string.Join(' ', span.Attributes.Select(static a => $"{a.Key}={TextOf(a)}").Prepend(span.Name));
+    private static string TextOf(Activity span) =>
+        string.Join(' ', span.TagObjects.Select(static a => $"{a.Key}={TextOf(a)}").Prepend(span.DisplayName));
 
-    private static string TextOf(SpanAttribute attribute) => attribute.Value switch
+    private static string TextOf(KeyValuePair<string, object?> attribute) => attribute.Value switch
     {
         _ when attribute.Key.EndsWith(".port", StringComparison.Ordinal) => "*",
-        { HasBoolValue: true, BoolValue: var value } => value ? "true" : "false",
-        { HasIntValue: true, IntValue: var value } => value.ToString(System.Globalization.CultureInfo.InvariantCulture),
-        { StringValue: var value } => value,
+        bool value => value ? "true" : "false",
+        var value => $"{value}",
     };
 
     private static async Task CallAsync<TRequest, TResponse>(RpcChannel channel, string method, TRequest request, MessageParser<TResponse> parser)
@@ -95,30 +92,13 @@ public sealed class RequestSpanTests
         await channel.UnaryAsync("/etcdserverpb." + method, request, parser);
 
     /// <summary>All spans of a server that runs only for some calls.</summary>
-    private static async Task<Span[]> RecordAsync(EtcdRelease release, Func<RpcChannel, Task> work)
-    {
-        var spans = new ConcurrentQueue<Span>();
-        var options = new RpcServerOptions();
-        options.Listeners.Add(new RpcListener(new IPEndPoint(IPAddress.Loopback, 0))
+    private static Task<Activity[]> RecordAsync(EtcdRelease release, Func<RpcChannel, Task> work) =>
+        TracingTests.RecordAsync(async () =>
         {
-            Services = new RpcServiceTable().Unary(
-                "/opentelemetry.proto.collector.trace.v1.TraceService/Export", ExportTraceServiceRequest.Parser, ValueTask<ExportTraceServiceResponse?> (_, request) =>
-                {
-                    Array.ForEach([.. request.ResourceSpans.SelectMany(static r => r.ScopeSpans).SelectMany(static s => s.Spans)], spans.Enqueue);
-                    return new(new ExportTraceServiceResponse());
-                }),
-        });
-        await using var collector = new RpcServer(options);
-        await collector.StartAsync();
-        string address = collector.Listeners[0].BoundEndPoint!.ToString()!;
-        await using (RunningServer server = await RunningServer.StartAsync(release, o => o with
-        {
-            Monitoring = o.Monitoring with { EnableTracing = true, TracingAddress = address, TracingSamplesPerMillion = 1_000_000 },
-        }))
-        {
+            await using RunningServer server = await RunningServer.StartAsync(release, static o => o with
+            {
+                Monitoring = o.Monitoring with { EnableTracing = true, TracingSamplesPerMillion = 1_000_000 },
+            });
             await work(server.Channel);
-        }
-
-        return [.. spans];
-    }
+        });
 }

@@ -31,7 +31,6 @@ internal sealed class ServerApi : IAsyncDisposable
     private readonly ILog _log;
     private readonly MemberConsole? _console;
     private readonly bool _consoleHasOwnUrl;
-    private readonly TraceExporter? _traces;
     private readonly SharingService _sharing;
 
     /// <summary>Registers the services and interceptors. Nothing is served until the listeners are opened.</summary>
@@ -82,13 +81,14 @@ internal sealed class ServerApi : IAsyncDisposable
         HttpEndpoints = endpoints.Client;
         Connect(guard, member, listeners, endpoints.Classic);
         var calls = new GrpcMetrics(metrics, listeners.Services, TimeProvider.System, options.Monitoring.ExtensiveMetrics);
-        _traces = options.Monitoring.EnableTracing ? new TraceExporter(options.Monitoring, TimeProvider.System, metrics, log) : null;
         RpcInterceptor?[] interceptors =
         [
             calls,
             guard,
             new SlowCallLog(options.Limits.WarningUnaryRequestDuration, stages, recent, callers, TimeProvider.System, log),
-            _traces is null ? null : new CallTracing(_traces, options.Monitoring.TracingSamplesPerMillion, member.Members.Release, TimeProvider.System),
+            options.Monitoring is { EnableTracing: true, TracingSamplesPerMillion: var samples }
+                ? new CallTracing(samples, member.Members.Release, TimeProvider.System)
+                : null,
             callAudit,
             _sharing.Accounting,
             rates,
@@ -144,18 +144,13 @@ internal sealed class ServerApi : IAsyncDisposable
     /// <summary>Signals that the member has caught up with its cluster.</summary>
     public void Begin() => _sharing.Times.Begin();
 
-    /// <summary>Closes the gateway's connection and sends the remaining traces. Stop the listeners first.</summary>
+    /// <summary>Closes the gateway's connection and the console. Stop the listeners first.</summary>
     public async ValueTask DisposeAsync()
     {
         _gateway.Dispose();
         if (_console is not null)
         {
             await _console.DisposeAsync();
-        }
-
-        if (_traces is not null)
-        {
-            await _traces.DisposeAsync();
         }
     }
 
