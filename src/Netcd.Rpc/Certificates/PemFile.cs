@@ -21,9 +21,6 @@ internal sealed class PemFile
     /// <summary>Its bytes.</summary>
     public ReadOnlySpan<byte> Content => _content;
 
-    /// <summary>Its text, whatever byte-order mark it has. Files that were joined without a line end between them are read as if they had one.</summary>
-    public string Text => new StreamReader(new MemoryStream(_content)).ReadToEnd().Replace("----------BEGIN ", "-----\n-----BEGIN ", StringComparison.Ordinal);
-
     /// <summary>Everything in the file except comments.</summary>
     internal IReadOnlyList<FilePart> Parts => field ??= FilePartReader.Read(_content);
 

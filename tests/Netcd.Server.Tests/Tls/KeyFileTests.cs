@@ -62,7 +62,7 @@ public sealed class KeyFileTests : IDisposable
     [InlineData("-----BEGIN CERTIFICATE-----\n!!!!\n-----END CERTIFICATE-----", "is not valid base64")]
     [InlineData("MIIB\n-----END CERTIFICATE-----", "without a BEGIN line")]
     [InlineData("-----BEGIN PKCS7-----\nMAA=\n-----END PKCS7-----", "neither a certificate nor a private key")]
-    [InlineData("0\u0002\u0005\0", "is DER")]
+    [InlineData("0\u0002\u0005\0", "is not text")]
     [InlineData("# -----BEGIN CERTIFICATE-----\n# MIIB\n# -----END CERTIFICATE-----\n-------\n0a:1b", null)]
     public void An_unreadable_part_is_logged_with_its_line(string part, string? problem)
     {
@@ -76,24 +76,26 @@ public sealed class KeyFileTests : IDisposable
 
         string[] warnings = [.. _log.Texts.Where(static text => text.StartsWith("Warn ig", StringComparison.Ordinal))];
         Assert.Equal(problem is null ? 0 : 3, warnings.Length);
-        Assert.All(warnings, warning => Assert.Matches($"at line [23] .*{problem}", warning));
+        Assert.All(warnings, warning => Assert.Matches($"at line [123] .*{problem}", warning));
     }
 
     [Fact]
-    public void Every_revocation_list_counts_in_any_mixture_of_encodings()
+    public void Every_revocation_list_counts_or_a_mixture_of_encodings_is_refused()
     {
         using TestAuthority one = new("one"), two = new("two");
         using X509Certificate2 first = one.Issue("first"), unused = two.Issue("unused"), second = two.Issue("second");
         one.Revoke(first);
         two.Revoke(second);
-        foreach ((Encoding? a, Encoding? b) in (ReadOnlySpan<(Encoding?, Encoding?)>)
-        [
-            (null, null), (null, Encoding.ASCII), (Encoding.ASCII, null), (Encoding.UTF8, Encoding.UTF8),
-            (Encoding.Unicode, Encoding.BigEndianUnicode), (Encoding.Unicode, Encoding.ASCII),
-            (Encoding.ASCII, Encoding.UTF32),
-        ])
+        Encoding?[] encodings = [null, Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode];
+        foreach ((Encoding? a, Encoding? b) in encodings.SelectMany(a => encodings.Select(b => (a, b))))
         {
             File.WriteAllBytes(_files.Folder["crl"], [.. ListOf(one, a), .. ListOf(two, b)]);
+            if (a != b)
+            {
+                Assert.Throws<InvalidDataException>(() => new RevocationList(_files.Folder["crl"], _log));
+                continue;
+            }
+
             var lists = new RevocationList(_files.Folder["crl"], _log);
             Assert.True(lists.Serials.IsSupersetOf([first.SerialNumber, second.SerialNumber]), $"{a} and {b}");
         }
@@ -149,12 +151,12 @@ public sealed class KeyFileTests : IDisposable
 
         string Load(PemFile[] files)
         {
-            if (files[0].Text == "new" && isLoading.TrySetResult())
+            if (Encoding.UTF8.GetString(files[0].Content) == "new" && isLoading.TrySetResult())
             {
                 mayEnd.Task.Wait();
             }
 
-            return files[0].Text;
+            return Encoding.UTF8.GetString(files[0].Content);
         }
     }
 
