@@ -86,7 +86,9 @@ public sealed class ArchiveTests(ReleaseFiles release)
                 .Select(static c => $"{c.GetProperty("name")} {(c.TryGetProperty("version", out var v) ? v : "")}")
                 .Where(static part => part.StartsWith("AWSSDK.", StringComparison.Ordinal)),
             part => Assert.Contains(part, notices));
-        Assert.All(["OpenTelemetry", "SharpYaml"], name => Assert.True(parts.Contains(name) && notices.Contains(name)));
+        Assert.All(
+            ["OpenTelemetry", "SharpYaml", "Tomlyn"],
+            name => Assert.True(parts.Contains(name) && notices.Contains(name)));
         Assert.Contains("preact", parts);
         Assert.Contains("debian", parts);
         Assert.Contains("&upstream=glibc", bill.RootElement.GetRawText());

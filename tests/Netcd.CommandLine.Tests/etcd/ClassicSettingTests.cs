@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Netcd.Etcd.Tests.Support;
 using Netcd.Server.Hosting;
 
@@ -75,6 +76,20 @@ public sealed class ClassicSettingTests
         File.Delete(path);
         Assert.Equal("from-file", start.Options.Name);
         Assert.Contains(start.Log, static l => l.Message == "unknown key in the configuration file");
+    }
+
+    [Theory]
+    [InlineData("utf-8", "name = 'a-b' # one\r\nsnapshot_count = 1_000 # two\r\n", "")]
+    [InlineData("utf-16", "\"name\" = \"a\\u002db\"\r\nsnapshot = true # one\r\n", "")]
+    [InlineData("utf-8", "name = \"a\"\nname = \"b\"\n", "line 2: ")]
+    [InlineData("utf-8", "\nname = unquoted\n", "line 2: ")]
+    public void The_file_is_read_as_TOML_from_any_editor(string encoding, string text, string refusal)
+    {
+        string path = Path.GetTempFileName();
+        File.WriteAllText(path, text, Encoding.GetEncoding(encoding));
+        Start start = Start.With("-config", path);
+        File.Delete(path);
+        Assert.Contains(refusal == "" ? "a-b" : refusal, refusal == "" ? start.Options.Name : start.Refusal);
     }
 
     [Theory]

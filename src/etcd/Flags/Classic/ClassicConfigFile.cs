@@ -1,4 +1,6 @@
 using Netcd.Telemetry.Logging;
+using Tomlyn.Parsing;
+using Tomlyn.Syntax;
 
 namespace Netcd.Etcd.Flags.Classic;
 
@@ -28,12 +30,15 @@ internal static class ClassicConfigFile
             return e.Line == 0 ? e.Message : $"{path}: line {e.Line}: {e.Message}";
         }
 
-        if (!TomlReader.TryRead(text, out List<KeyValuePair<string, string>> entries, out string problem))
+        DocumentSyntax document = SyntaxParser.Parse(text);
+        if (document.Diagnostics.FirstOrDefault(static d => d.Kind == DiagnosticMessageKind.Error) is { } mistake)
         {
-            return $"{path}: {problem}";
+            return $"{path}: line {mistake.Span.Start.Line + 1}: {mistake.Message}";
         }
 
-        foreach ((string key, string value) in entries)
+        foreach ((string key, string value) in document.Tables
+            .SelectMany(static table => table.Items.Select(item => EntryOf($"{NameOf(table.Name!)}.", item)))
+            .Concat(document.KeyValues.Select(static item => EntryOf("", item))))
         {
             if (FlagOf(key) is not { } spec)
             {
@@ -46,7 +51,7 @@ internal static class ClassicConfigFile
                 continue;
             }
 
-            if (!FlagValueParser.TryParse(spec, value, out FlagValue parsed, out problem))
+            if (!FlagValueParser.TryParse(spec, value, out FlagValue parsed, out string problem))
             {
                 return $"{path}: invalid value \"{value}\" for {key}: {problem}";
             }
@@ -56,6 +61,23 @@ internal static class ClassicConfigFile
 
         return "";
     }
+
+    private static (string, string) EntryOf(string table, KeyValueSyntax item) =>
+        (table + NameOf(item.Key!), TextOf(item.Value));
+
+    private static string NameOf(KeySyntax key) =>
+        string.Join('.', key.DotKeys.Select(static dotted => dotted.Key).Prepend(key.Key).Select(TextOf));
+
+    private static string TextOf(SyntaxNode? node) => node switch
+    {
+        StringValueSyntax text => text.Value!,
+        BareKeySyntax key => key.Key!.Text!,
+        ArraySyntax array => string.Join(',', array.Items.Select(static item => TextOf(item.Value))),
+        IntegerValueSyntax number => $"{number.Value}",
+        FloatValueSyntax number => number.Token!.Text!,
+        BooleanValueSyntax truth => truth.Token!.Text!,
+        _ => $"{node}".Trim(),
+    };
 
     private static FlagSpec? FlagOf(string key) => key switch
     {
