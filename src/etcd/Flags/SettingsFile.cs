@@ -11,36 +11,23 @@ internal static class SettingsFile
     /// <exception cref="SettingsFileException">The file cannot be read, is larger than 16 MiB or is no text.</exception>
     public static string ReadText(string path)
     {
-        byte[] bytes = ReadBytes(path);
         try
         {
-            using var reader = new StreamReader(new MemoryStream(bytes), new UTF8Encoding(false, throwOnInvalidBytes: true), detectEncodingFromByteOrderMarks: true);
-            return reader.ReadToEnd();
-        }
-        catch (DecoderFallbackException e)
-        {
-            throw new SettingsFileException(
-                "the file is not valid UTF-8; save it in that encoding", LineOfFirstBadByte(bytes), e);
-        }
-    }
-
-    private static byte[] ReadBytes(string path)
-    {
-        try
-        {
-            using FileStream file = File.OpenRead(path);
-            using var content = new MemoryStream();
-            byte[] piece = new byte[81920];
-            for (int read = file.Read(piece); read > 0; read = file.Read(piece))
+            // The size of a pipe or device is not known beforehand.
+            using var reader = new StreamReader(path);
+            var read = new StringBuilder();
+            char[] piece = new char[4096];
+            while (reader.Read(piece) is > 0 and var count && read.Append(piece, 0, count).Length <= MaxBytes)
             {
-                content.Write(piece, 0, read);
-                if (content.Length > MaxBytes)
-                {
-                    throw new SettingsFileException($"open {path}: configuration file is larger than {MaxBytes} bytes");
-                }
             }
 
-            return content.ToArray();
+            string text = read.Length <= MaxBytes ? read.ToString()
+                : throw new SettingsFileException($"open {path}: configuration file is larger than {MaxBytes} bytes");
+
+            // Invalid bytes have been replaced, and UTF-16 without a mark has zeros.
+            int bad = text.AsSpan().IndexOfAny('\uFFFD', '\0');
+            return bad < 0 ? text : throw new SettingsFileException(
+                "the file is not valid UTF-8; save it in that encoding", 1 + text.AsSpan(0, bad).Count('\n'));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -54,16 +41,4 @@ internal static class SettingsFile
         UnauthorizedAccessException => "permission denied",
         _ => e.Message,
     };
-
-    private static int LineOfFirstBadByte(ReadOnlySpan<byte> bytes)
-    {
-        int line = 1;
-        while (Rune.DecodeFromUtf8(bytes, out Rune rune, out int length) == System.Buffers.OperationStatus.Done)
-        {
-            line += rune.Value == '\n' ? 1 : 0;
-            bytes = bytes[length..];
-        }
-
-        return line;
-    }
 }

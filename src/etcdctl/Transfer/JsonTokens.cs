@@ -5,8 +5,8 @@ using Netcd.CommandLine.Commands;
 namespace Netcd.Etcdctl.Transfer;
 
 /// <summary>
-/// Reads the tokens of consecutive JSON values from UTF-8 or UTF-16. It works by tokens instead of lines, because
-/// <c>get -w json</c> prints all keys on one line, and jq spreads one key over several.
+/// Reads the tokens of consecutive JSON values from UTF-8, or UTF-16 with a mark. It works by tokens instead of lines,
+/// because <c>get -w json</c> prints all keys on one line, and jq spreads one key over several.
 /// </summary>
 internal sealed class JsonTokens
 {
@@ -24,16 +24,15 @@ internal sealed class JsonTokens
     public JsonTokens(Stream input)
     {
         _end = input.ReadAtLeast(_buffer.AsSpan(0, 2), 2, throwOnEndOfStream: false);
-        (_input, _start, _end) = _buffer.AsSpan(0, _end) switch
+        (_input, _end) = _buffer.AsSpan(0, _end) switch
         {
-            [0xff, 0xfe] => (FromUtf16(isBigEndian: false), 0, 0),
-            [0xfe, 0xff] => (FromUtf16(isBigEndian: true), 0, 0),
-            [> 0, 0] => (FromUtf16(isBigEndian: false), 0, 1),
-            [0, > 0] => (FromUtf16(isBigEndian: true), 1, 2),
-            [0xef, 0xbb] when input.ReadByte() == 0xbf => (input, 0, 0),
+            [0xff, 0xfe] => (FromUtf16(isBigEndian: false), 0),
+            [0xfe, 0xff] => (FromUtf16(isBigEndian: true), 0),
+            [0xef, 0xbb] when input.ReadByte() == 0xbf => (input, 0),
             [0x1f, 0x8b] => throw Error("the input is compressed: run `gunzip -c FILE | etcdctl import -`"),
             [0, 0] => throw Error("the input is not JSON: read a snapshot with `etcdctl export --from FILE`"),
-            _ => (input, 0, _end),
+            [0, _] or [_, 0] => throw Error("the input is not UTF-8 and has no byte order mark: save it as UTF-8"),
+            _ => (input, _end),
         };
 
         Stream FromUtf16(bool isBigEndian) => Encoding.CreateTranscodingStream(

@@ -60,8 +60,15 @@ public sealed class ExportFormatTests
     {
         var encoding = Encoding.GetEncoding(name);
         byte[] text = encoding.GetBytes(Encoding.UTF8.GetString(Export(Sample)).Replace("\n", "\r\n \r\n"));
-        Assert.Equal(Sample, Parse(text));
         Assert.Equal(Sample, Parse([.. encoding.Preamble, .. text]));
+        if (name == "utf-8")
+        {
+            Assert.Equal(Sample, Parse(text));
+        }
+        else
+        {
+            Assert.Contains("no byte order mark", Assert.Throws<CommandException>(() => Parse(text)).Message);
+        }
     }
 
     [Theory]

@@ -181,6 +181,13 @@ public sealed class ConfigFileTests
     }
 
     [Fact]
+    public void Bad_bytes_after_a_mark_and_UTF16_without_one_are_refused()
+    {
+        Assert.Contains("not valid UTF-8", Start.WithFile([.. "\uFEFFname: kn"u8, 0xf6]).Refusal);
+        Assert.Contains("not valid UTF-8", Start.WithFile(System.Text.Encoding.Unicode.GetBytes("name: a")).Refusal);
+    }
+
+    [Fact]
     public void A_text_in_an_old_code_page_is_refused_rather_than_misread()
     {
         var start = Start.WithFile([.. "data-dir: x\nname: kn"u8, 0xf6, .. "t\n"u8]);
