@@ -107,9 +107,8 @@ internal sealed class GatewaySocket : IGatewayPeer, IDisposable
     /// <inheritdoc/>
     public void Dispose() => _socket.Dispose();
 
-    private static byte[] ValueOf(byte[] message)
-    {
-        var scanner = new GoJsonScanner(message);
-        return scanner.TryNext(out int start, out int length, out _) ? message[start..(start + length)] : throw new GatewayException("unexpected EOF");
-    }
+    private static byte[] ValueOf(byte[] message) =>
+        JsonValueSplitter.FirstValue(message, isWhole: true) is { IsEmpty: false } value
+            ? value.ToArray()
+            : throw new GatewayException("unexpected EOF");
 }

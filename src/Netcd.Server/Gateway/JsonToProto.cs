@@ -17,7 +17,8 @@ namespace Netcd.Server.Gateway;
 /// <param name="json">Valid JSON, one value.</param>
 internal readonly ref partial struct JsonToProto(ReadOnlySpan<byte> json)
 {
-    private const int MaxDepth = 10_000;
+    public const int MaxDepth = 10_000;
+
     private const int MaxTagAndLength = 15;
 
     private readonly ReadOnlySpan<byte> _json = json;

@@ -1,10 +1,11 @@
 using System.Numerics;
+using System.Text.Json;
 
 namespace Netcd.Server.Gateway;
 
 /// <summary>
 /// Cuts a body that arrives in pieces into JSON values, at a cost that is linear in its length. It counts brackets to
-/// find where a value may end, and leaves validation to <see cref="GoJsonScanner"/>.
+/// find where a value may end, and leaves validation to <see cref="Utf8JsonReader"/>.
 /// </summary>
 /// <param name="bodyLength">The length of the body, if it is known.</param>
 internal sealed class JsonValueSplitter(long? bodyLength = null)
@@ -45,7 +46,7 @@ internal sealed class JsonValueSplitter(long? bodyLength = null)
         if (Buffered > 8L * _validated)
         {
             _validated = Buffered;
-            new GoJsonScanner(_value.AsSpan(0, Buffered)).TryNext(out _, out _, out _);
+            FirstValue(_value.AsSpan(0, Buffered), isWhole: false);
         }
 
         return null;
@@ -58,9 +59,28 @@ internal sealed class JsonValueSplitter(long? bodyLength = null)
         byte[] buffer = _value;
         ReadOnlySpan<byte> text = buffer.AsSpan(0, Buffered);
         (_value, Buffered, _validated, _depth) = ([], 0, 0, 0);
-        return new GoJsonScanner(text).TryNext(out int start, out int length, out bool isCut)
-            ? (length == buffer.Length ? buffer : text.Slice(start, length).ToArray())
-            : isCut ? throw new GatewayException("unexpected EOF") : null;
+        ReadOnlySpan<byte> value = FirstValue(text, isWhole: true);
+        return value.IsEmpty ? null : value.Length == buffer.Length ? buffer : value.ToArray();
+    }
+
+    /// <summary>Returns the first value of a text, or nothing if it has none yet. The rest is not examined.</summary>
+    /// <exception cref="GatewayException">The text is not JSON, or it is whole and ends inside the value.</exception>
+    public static ReadOnlySpan<byte> FirstValue(ReadOnlySpan<byte> text, bool isWhole)
+    {
+        // Only a number needs the end of the text to be complete. Any other value that is cut short is no syntax error.
+        ReadOnlySpan<byte> value = text.TrimStart(" \t\r\n"u8);
+        bool isFinal = isWhole && value is [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..];
+        var reader = new Utf8JsonReader(value, isFinal, new(new() { MaxDepth = JsonToProto.MaxDepth }));
+        try
+        {
+            return reader.Read() && reader.TrySkip() ? value[..(int)reader.BytesConsumed]
+                : isWhole && !value.IsEmpty ? throw new GatewayException("unexpected EOF")
+                : default;
+        }
+        catch (JsonException e)
+        {
+            throw new GatewayException($"invalid JSON at line {e.LineNumber + 1}, column {e.BytePositionInLine + 1}");
+        }
     }
 
     /// <summary>Returns the position after the bracket that closes the value, or -1.</summary>

@@ -68,6 +68,8 @@ internal sealed partial record GatewayCall(KeyValuePair<string, string>[] Header
         string text = OwnNumbers().Replace(CommonForm(body.Replace('\u00a0', ' ')), "\"$1\":\"N\"")
             .Replace(server.ClientUrl, "CLIENT", StringComparison.Ordinal)
             .Replace(server.PeerUrl, "PEER", StringComparison.Ordinal);
+        text = SyntaxError().Replace(text, "SYNTAX");
+
         // Real etcd lists its health checks in another order each time.
         return string.Join('\n', Token().Replace(text, "TOKEN").Split('\n').Order(StringComparer.Ordinal));
     }
@@ -108,6 +110,10 @@ internal sealed partial record GatewayCall(KeyValuePair<string, string>[] Header
 
     [GeneratedRegex("\"(cluster_id|member_id|raft_term|ID|hash|etcdserver|version|dbSize|dbSizeInUse|leader|raftIndex|raftTerm|raftAppliedIndex)\": ?\"?[0-9.]+\"?")]
     private static partial Regex OwnNumbers();
+
+    // Malformed JSON has etcd's status and code, but not Go's wording.
+    [GeneratedRegex("invalid (character|JSON at) [^\"]*")]
+    private static partial Regex SyntaxError();
 
     [GeneratedRegex("[a-zA-Z]{16}\\.[0-9]+")]
     private static partial Regex Token();

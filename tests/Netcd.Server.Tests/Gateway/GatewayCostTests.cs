@@ -20,10 +20,10 @@ public sealed class GatewayCostTests
     }
 
     [Theory]
-    [InlineData("""{"a":[1}""", "invalid character '}' after array element")]
+    [InlineData("""{"a":[1}""", "invalid JSON at line 1, column 8")]
     [InlineData("""{"a":{}""", "unexpected EOF")]
-    [InlineData("}", "invalid character '}' looking for beginning of value")]
-    public void Malformed_bodies_get_the_errors_of_Go(string body, string error) =>
+    [InlineData("}", "invalid JSON at line 1, column 1")]
+    public void Malformed_bodies_are_refused_with_the_position(string body, string error) =>
         Assert.Equal(error, Assert.Throws<GatewayException>(() => Split(Encoding.UTF8.GetBytes(body), 2)).Message);
 
     [Fact]
