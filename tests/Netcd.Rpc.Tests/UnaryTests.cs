@@ -173,9 +173,8 @@ public sealed class UnaryTests
         await using TestServer server = await TestServer.StartAsync(t => t.BidiStream(Path, async call =>
         {
             Assert.Null(call.GetMetadata("absent"));
-            Assert.True(call.TryGetBinaryMetadata("blob-bin", out byte[]? blob));
             call.AddHeader("head", call.GetMetadata("token")!);
-            call.AddTrailer("tail-bin", Convert.ToBase64String(blob));
+            call.AddTrailer("tail-bin", call.GetMetadata("blob-bin")!);
             await call.FlushAsync();
             while (!(await call.ReadAsync()).IsEnd)
             {

@@ -74,21 +74,6 @@ public sealed class WireCodingTests
     [InlineData("%zz%41", "%zzA")]
     public void Broken_percent_codes_are_kept(string header, string text) => Assert.Equal(text, StatusText.Decode(header));
 
-    [Theory]
-    [InlineData("AAEC", true, "000102")]
-    [InlineData("AAE", true, "0001")]
-    [InlineData("AAE=", true, "0001")]
-    [InlineData("AA", true, "00")]
-    [InlineData("AA==", true, "00")]
-    [InlineData("", true, "")]
-    [InlineData("A", false, "")]
-    [InlineData("%%%", false, "")]
-    public void Binary_headers_need_no_padding(string header, bool valid, string hex)
-    {
-        Assert.Equal(valid, BinaryHeader.TryDecode(header, out byte[] value));
-        Assert.Equal(hex, Convert.ToHexString(value));
-    }
-
     [Fact]
     public void A_frame_is_found_wherever_its_bytes_are_split()
     {

@@ -1,9 +1,7 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Http2;
 using Netcd.Rpc.Http2.Hpack;
-using Netcd.Rpc.Wire;
 
 namespace Netcd.Rpc.Calls;
 
@@ -107,14 +105,6 @@ internal sealed partial class RpcCall : IStreamHandler
         }
 
         return null;
-    }
-
-    /// <summary>Binary metadata by lower-case name ending in <c>-bin</c>.</summary>
-    /// <returns>False when absent or not base64.</returns>
-    public bool TryGetBinaryMetadata(string name, [NotNullWhen(true)] out byte[]? value)
-    {
-        value = null;
-        return GetMetadata(name) is { } text && BinaryHeader.TryDecode(text, out value);
     }
 
     /// <summary>Sets the outcome to an error. The response ends with it when the handler ends; the first error stays.</summary>

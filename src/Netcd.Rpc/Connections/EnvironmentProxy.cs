@@ -80,11 +80,9 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
 
     private static bool Matches(string entry, string host, IPAddress? address, int port)
     {
-        if (entry.Split('/') is [var first, var bits])
+        if (entry.Contains('/'))
         {
-            return address is not null && IPAddress.TryParse(first, out IPAddress? network)
-                && int.TryParse(bits, NumberStyles.None, CultureInfo.InvariantCulture, out int length)
-                && IsInNetwork(address.GetAddressBytes(), network.GetAddressBytes(), length);
+            return address is not null && IPNetwork.TryParse(entry, out IPNetwork network) && network.Contains(address);
         }
 
         // An IPv6 address has a port only if it is in brackets.
@@ -97,10 +95,6 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
                 ? IPAddress.TryParse(name, out IPAddress? listed) && listed.Equals(address)
                 : host == name || host.EndsWith(name.StartsWith('.') ? name : "." + name, StringComparison.Ordinal));
     }
-
-    private static bool IsInNetwork(byte[] address, byte[] network, int bits) =>
-        address.Length == network.Length && bits <= 8 * address.Length
-        && Enumerable.Range(0, bits).All(bit => ((address[bit / 8] ^ network[bit / 8]) & (0x80 >> (bit % 8))) == 0);
 
     private bool IsExcepted(Uri url)
     {

@@ -1,28 +1,27 @@
+using Microsoft.AspNetCore.WebUtilities;
+
 namespace Netcd.Server.Health;
 
-/// <summary>The query string of a request: names and values, repeated ones included.</summary>
-internal sealed class QueryParameters
+/// <summary>The query string of a request. As in Go, names are case-sensitive and may be repeated.</summary>
+internal sealed class QueryParameters(string queryString)
 {
-    private readonly List<(string Name, string Value)> _pairs = [];
-
-    /// <summary>Reads a query string with its leading <c>?</c>.</summary>
-    public QueryParameters(string queryString)
-    {
-        foreach (string pair in queryString.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries))
-        {
-            int equals = pair.IndexOf('=');
-            _pairs.Add((Unescape(equals < 0 ? pair : pair[..equals]), equals < 0 ? "" : Unescape(pair[(equals + 1)..])));
-        }
-    }
-
     /// <summary>Whether the name occurs.</summary>
-    public bool Has(string name) => _pairs.Exists(p => p.Name == name);
+    public bool Has(string name) => ValuesOf(name).Any();
 
     /// <summary>The first value of a name; empty for none.</summary>
-    public string First(string name) => _pairs.Find(p => p.Name == name).Value ?? "";
+    public string First(string name) => ValuesOf(name).FirstOrDefault("");
 
     /// <summary>All values of a name that are not empty.</summary>
-    public HashSet<string> All(string name) => [.. _pairs.Where(p => p.Name == name && p.Value.Length > 0).Select(p => p.Value)];
+    public HashSet<string> All(string name) => [.. ValuesOf(name).Where(static value => value.Length > 0)];
 
-    private static string Unescape(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
+    private IEnumerable<string> ValuesOf(string name)
+    {
+        foreach (QueryStringEnumerable.EncodedNameValuePair pair in new QueryStringEnumerable(queryString))
+        {
+            if (pair.DecodeName().ToString() == name)
+            {
+                yield return pair.DecodeValue().ToString();
+            }
+        }
+    }
 }
