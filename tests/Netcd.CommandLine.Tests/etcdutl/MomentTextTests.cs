@@ -1,5 +1,6 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Offline;
+using Netcd.TestSupport;
 
 namespace Netcd.Etcdutl.Tests;
 
@@ -38,11 +39,11 @@ public sealed class MomentTextTests
     [InlineData("@1772366400000")]
     public void What_is_unclear_is_refused(string text) => Assert.Contains("is not a time", Assert.Throws<CommandException>(() => MomentText.Parse(text, Now)).Message);
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("2026-03-01", "2026-02-28T23:00:00")]
     [InlineData("Sun Mar  1 11:00:00 CET 2026", "2026-03-01T10:00:00")]
     public void A_date_alone_and_a_local_zone_name_mean_local_time(string text, string utc) =>
-        Assert.Equal(utc, $"{MomentText.Parse(text, Now, "CET-1CEST,M3.5.0,M10.5.0/3").UtcDateTime:s}");
+        Assert.Equal(utc, $"{MomentText.Parse(text, Now, "Europe/Berlin").UtcDateTime:s}");
 
     [Fact]
     public void The_name_of_another_zone_is_not_guessed() => Assert.Contains(
