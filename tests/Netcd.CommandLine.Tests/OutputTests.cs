@@ -1,6 +1,7 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
 using Netcd.Core.Membership;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.CommandLine.Tests;
 

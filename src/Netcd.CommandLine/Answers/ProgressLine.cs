@@ -1,6 +1,6 @@
 using System.Globalization;
 using Netcd.CommandLine.Commands;
-using Netcd.CommandLine.Output;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.CommandLine.Answers;
 

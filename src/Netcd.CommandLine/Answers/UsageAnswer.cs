@@ -1,6 +1,7 @@
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.Primitives.GoText;
 using Netcd.Protocol.Sharing;
 
 namespace Netcd.CommandLine.Answers;

@@ -1,6 +1,6 @@
 using Netcd.CommandLine.Commands;
-using Netcd.CommandLine.Output;
 using Netcd.Core.Host.Offline;
+using Netcd.Primitives.GoText;
 using Netcd.Storage.Disk.Local;
 
 namespace Netcd.CommandLine.Offline;

@@ -3,6 +3,7 @@ using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.CommandLine.Offline;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Diagnosis.Answers;
 
@@ -22,17 +23,7 @@ internal static class Amounts
     }
 
     /// <summary>Bytes, for example <c>1.5 GB</c>.</summary>
-    public static string OfBytes(double bytes)
-    {
-        string[] units = ["B", "kB", "MB", "GB", "TB"];
-        int unit = 0;
-        for (; bytes >= 1000 && unit < units.Length - 1; unit++)
-        {
-            bytes /= 1000;
-        }
-
-        return bytes.ToString(bytes < 10 && unit > 0 ? "0.0" : "0", CultureInfo.InvariantCulture) + " " + units[unit];
-    }
+    public static string OfBytes(double bytes) => HumanBytes.Format((ulong)Math.Round(Math.Max(bytes, 0)));
 
     /// <summary>A number of things, for example <c>1 member</c> or <c>3 members</c>.</summary>
     public static string Count(long number, string thing) => number == 1 ? $"1 {thing}" : $"{number.ToString("N0", CultureInfo.InvariantCulture)} {thing}s";

@@ -2,9 +2,9 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Netcd.Core.State.Backend;
 using Netcd.Primitives;
+using Netcd.Primitives.GoText;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
-using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Grpc;
@@ -23,7 +23,7 @@ internal static class SnapshotStream
     /// <param name="log">Takes the progress.</param>
     public static async ValueTask WriteAsync(RpcCall call, BackendImage image, string version, ILog log)
     {
-        LogField[] size = [("total-bytes", image.Size), ("size", ByteSize.ToText(image.Size))];
+        LogField[] size = [("total-bytes", image.Size), ("size", HumanBytes.Format((ulong)image.Size))];
         log.Info("sending database snapshot to client", size);
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var batch = new byte[ChunksPerFlush * ChunkBytes];

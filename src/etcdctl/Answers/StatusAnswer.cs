@@ -3,6 +3,7 @@ using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Output;
+using Netcd.Primitives.GoText;
 using Netcd.Protocol.Rpc;
 
 namespace Netcd.Etcdctl.Answers;

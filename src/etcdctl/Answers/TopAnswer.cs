@@ -3,6 +3,7 @@ using System.Text;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Etcdctl.Answers;
 

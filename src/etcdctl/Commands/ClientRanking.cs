@@ -7,6 +7,7 @@ using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Sharing;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
+using Netcd.Primitives.GoText;
 using Netcd.Protocol.Sharing;
 using Netcd.Rpc;
 

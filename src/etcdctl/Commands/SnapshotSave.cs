@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Netcd.Client;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
-using Netcd.CommandLine.Output;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Session;

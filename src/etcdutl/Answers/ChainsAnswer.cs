@@ -1,6 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Etcdutl.Answers;
 

@@ -3,8 +3,8 @@ using Netcd.Backup.Format;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
-using Netcd.CommandLine.Output;
 using Netcd.Core.Host.Offline;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Etcdutl.Commands;
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.IO.Pipelines;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.State.Membership;
+using Netcd.Primitives.GoText;
 using Netcd.Raft;
 using Netcd.Rpc.Http;
 using Netcd.Server.Http;
@@ -74,7 +75,7 @@ internal sealed class SnapshotEndpoint(HttpPeerTransport transport) : IHttpHandl
         string from = MemberIds.ToText(message.From);
         int size = RaftCodec.SizeOfPeerMessage(message);
         LogField[] fields = [.. Sender(handler, message.From), ("incoming-snapshot-index", (message.Snapshot ?? Snapshot.Empty).Metadata.Index)];
-        transport.Log.Info("receiving database snapshot", [.. fields, ("incoming-snapshot-message-size-bytes", size), ("incoming-snapshot-message-size", ByteSize.ToText(size))]);
+        transport.Log.Info("receiving database snapshot", [.. fields, ("incoming-snapshot-message-size-bytes", size), ("incoming-snapshot-message-size", HumanBytes.Format((ulong)size))]);
         transport.Metrics.SnapshotsReceiving.With(from).Add(1);
         try
         {
@@ -114,7 +115,7 @@ internal sealed class SnapshotEndpoint(HttpPeerTransport transport) : IHttpHandl
             long size = upload.Length;
             transport.Metrics.ReceivedBytes.With(MemberIds.ToText(message.From)).Add(size);
             PeerReceipt receipt = upload.Incoming.Complete();
-            transport.Log.Info("received and saved database snapshot", [.. fields, ("incoming-snapshot-size-bytes", size), ("incoming-snapshot-size", ByteSize.ToText(size)), ("download-took", transport.Clock.GetElapsedTime(start))]);
+            transport.Log.Info("received and saved database snapshot", [.. fields, ("incoming-snapshot-size-bytes", size), ("incoming-snapshot-size", HumanBytes.Format((ulong)size)), ("download-took", transport.Clock.GetElapsedTime(start))]);
             return receipt;
         }
         finally

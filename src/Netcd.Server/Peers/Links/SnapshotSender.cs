@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Netcd.Core.Replication.Peers;
 using Netcd.Primitives;
+using Netcd.Primitives.GoText;
 using Netcd.Raft;
 using Netcd.Server.Peers.Calls;
 using Netcd.Telemetry.Logging;
@@ -62,7 +63,7 @@ internal sealed class SnapshotSender(LinkContext context)
         LogField[] fields =
         [
             ("snapshot-index", snapshot.Message.Snapshot!.Metadata.Index), ("remote-peer-id", context.PeerText),
-            ("bytes", size), ("size", ByteSize.ToText(size)),
+            ("bytes", size), ("size", HumanBytes.Format((ulong)size)),
         ];
         context.Log.Info("sending database snapshot", fields);
         context.Metrics.SnapshotsSending.With(context.PeerText).Add(1);

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Netcd.CommandLine.Output;
+namespace Netcd.Primitives.GoText;
 
 /// <summary>Sizes for people: powers of 1000, two digits. Pure.</summary>
 internal static class HumanBytes
