@@ -1,12 +1,9 @@
-using System.Buffers;
 using System.Text;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.CommandLine.Commands;
 
-/// <summary>
-/// Carries arguments that are not UTF-8 through strings without loss. Each invalid byte becomes one unpaired surrogate
-/// from U+DC80 to U+DCFF, which valid UTF-8 never decodes to.
-/// </summary>
+/// <summary>Carries arguments that are not UTF-8 through strings without loss, as <see cref="ByteText"/>.</summary>
 internal static class ArgumentBytes
 {
     private const int Escape = 0xDC00;
@@ -32,39 +29,15 @@ internal static class ArgumentBytes
     }
 
     /// <summary>Decodes UTF-8 so that <see cref="Encode"/> returns the same bytes, even if they are invalid.</summary>
-    public static string Decode(ReadOnlySpan<byte> bytes)
-    {
-        var text = new StringBuilder(bytes.Length);
-        while (!bytes.IsEmpty)
-        {
-            bool isValid = Rune.DecodeFromUtf8(bytes, out Rune rune, out int length) == OperationStatus.Done;
-            text.Append(isValid ? rune.ToString() : char.ToString((char)(Escape + bytes[0])));
-            bytes = bytes[(isValid ? length : 1)..];
-        }
-
-        return text.ToString();
-    }
+    public static string Decode(ReadOnlySpan<byte> bytes) => ByteText.FromBytes(bytes);
 
     /// <summary>Returns the bytes of an argument.</summary>
     /// <exception cref="CommandException">The original bytes are unknown.</exception>
     public static byte[] Encode(string argument)
     {
-        var bytes = new ArrayBufferWriter<byte>(argument.Length + 1);
-        for (ReadOnlySpan<char> rest = argument; !rest.IsEmpty;)
-        {
-            if (Rune.DecodeFromUtf16(rest, out Rune rune, out int length) == OperationStatus.Done)
-            {
-                bytes.Advance(rune.EncodeToUtf8(bytes.GetSpan(rune.Utf8SequenceLength)));
-            }
-            else
-            {
-                bytes.Write([rest[0] - Escape is >= 0x80 and <= 0xFF and int raw ? (byte)raw : throw Refusal()]);
-            }
-
-            rest = rest[length..];
-        }
-
-        return bytes.WrittenSpan.ToArray();
+        // A surrogate that stands for no byte is encoded as a replacement character.
+        byte[] bytes = ByteText.ToBytes(argument);
+        return bytes.AsSpan().Count("\uFFFD"u8) == argument.AsSpan().Count(Replacement) ? bytes : throw Refusal();
     }
 
     /// <summary>Returns whether an argument is valid text, as paths, user names and passwords must be.</summary>

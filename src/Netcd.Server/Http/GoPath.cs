@@ -1,13 +1,14 @@
 using System.Globalization;
 using System.Text;
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Server.Http;
 
 /// <summary>Paths of requests with the rules of Go's HTTP router. Pure.</summary>
 internal static class GoPath
 {
-    /// <summary>Splits a request target and decodes its path, <c>%2F</c> included. Bytes that are not UTF-8 stay distinguishable (<see cref="V2Text"/>).</summary>
+    /// <summary>Splits a request target and decodes its path, <c>%2F</c> included. Bytes that are not UTF-8 stay distinguishable (<see cref="ByteText"/>).</summary>
     /// <param name="target">Path and query as sent.</param>
     /// <param name="path">Decoded path.</param>
     /// <param name="query">Query without its question mark, as sent.</param>
@@ -25,7 +26,7 @@ internal static class GoPath
 
         byte[] bytes = Encoding.Latin1.GetBytes(raw.ToString());
         int length = PercentText.Decode(bytes, bytes, plusIsBlank: false, out _);
-        path = length < 0 ? "" : V2Text.FromBytes(bytes.AsSpan(0, length));
+        path = length < 0 ? "" : ByteText.FromBytes(bytes.AsSpan(0, length));
         return length >= 0;
     }
 
@@ -46,7 +47,7 @@ internal static class GoPath
     {
         const string Unescaped = "-_.~$&+,/:;=@!'()*";
         var text = new StringBuilder(path.Length);
-        foreach (byte symbol in V2Text.ToBytes(path))
+        foreach (byte symbol in ByteText.ToBytes(path))
         {
             char letter = (char)symbol;
             if (char.IsAsciiLetterOrDigit(letter) || Unescaped.Contains(letter))

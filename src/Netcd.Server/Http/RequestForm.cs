@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.Extensions.Primitives;
-using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Rpc.Http;
@@ -12,7 +11,7 @@ namespace Netcd.Server.Http;
 
 /// <summary>
 /// Parameters of a request with the rules of Go's <c>ParseForm</c>: those of a form body come first, then those of the query; only
-/// the first value of a name counts. Bodies are read for POST and PUT. Bytes that are not UTF-8 survive (<see cref="V2Text"/>).
+/// the first value of a name counts. Bodies are read for POST and PUT. Bytes that are not UTF-8 survive (<see cref="ByteText"/>).
 /// </summary>
 internal sealed class RequestForm
 {
@@ -191,10 +190,10 @@ internal sealed class RequestForm
         int length = PercentText.Decode(text, scratch, plusIsBlank: true, out int broken);
         if (length < 0)
         {
-            Fail("invalid URL escape " + GoQuote.Quote(V2Text.FromBytes(text[broken..Math.Min(broken + 3, text.Length)])));
+            Fail("invalid URL escape " + GoQuote.Quote(ByteText.FromBytes(text[broken..Math.Min(broken + 3, text.Length)])));
         }
 
-        decoded = length < 0 ? "" : isName ? NameOf(scratch[..length]) : V2Text.FromBytes(scratch[..length]);
+        decoded = length < 0 ? "" : isName ? NameOf(scratch[..length]) : ByteText.FromBytes(scratch[..length]);
         return length >= 0;
     }
 
@@ -208,7 +207,7 @@ internal sealed class RequestForm
             }
         }
 
-        return V2Text.FromBytes(name);
+        return ByteText.FromBytes(name);
     }
 
     private void Fail(string error) => Error = Error.Length > 0 ? Error : error;

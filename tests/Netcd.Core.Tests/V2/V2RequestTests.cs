@@ -1,4 +1,5 @@
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Core.Tests.V2;
 
@@ -22,7 +23,7 @@ public sealed class V2RequestTests
         {
             Id = ulong.MaxValue,
             Method = V2Request.Post,
-            Path = "/1/" + V2Text.FromBytes([0xFF]),
+            Path = "/1/" + ByteText.FromBytes([0xFF]),
             Value = new string('v', 5000),
             Directory = true,
             PrevValue = "p",

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Core.Tests.V2;
 
@@ -188,12 +189,12 @@ public sealed class V2StoreTests
     [Fact]
     public void Bytes_that_are_not_text_stay_different_keys_and_compare_exactly()
     {
-        string one = "/1/" + V2Text.FromBytes([0xFF]);
-        string two = "/1/" + V2Text.FromBytes([0xFE]);
-        Done(_store.Set(one, false, V2Text.FromBytes([0xC3, 0x28]), V2Ttl.Permanent, Now));
+        string one = "/1/" + ByteText.FromBytes([0xFF]);
+        string two = "/1/" + ByteText.FromBytes([0xFE]);
+        Done(_store.Set(one, false, ByteText.FromBytes([0xC3, 0x28]), V2Ttl.Permanent, Now));
         Assert.Equal(V2ErrorCode.KeyNotFound, _store.Get(two, false, Now).Error.Code);
         Assert.Equal(V2ErrorCode.CompareFailed, _store.CompareAndSwap(one, "\uFFFD(", 0, "x", V2Ttl.Permanent, Now).Error.Code);
-        V2Event swapped = Done(_store.CompareAndSwap(one, V2Text.FromBytes([0xC3, 0x28]), 0, "x", V2Ttl.Permanent, Now));
+        V2Event swapped = Done(_store.CompareAndSwap(one, ByteText.FromBytes([0xC3, 0x28]), 0, "x", V2Ttl.Permanent, Now));
         Assert.Contains("\"prevNode\":{\"key\":\"/\\ufffd\",\"value\":\"\\ufffd(\"", Json(swapped), StringComparison.Ordinal);
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Core.Tests.V2;
 
@@ -14,9 +15,9 @@ public sealed class V2TextTests
         {
             byte[] bytes = new byte[random.Next(12)];
             random.NextBytes(bytes);
-            string text = V2Text.FromBytes(bytes);
-            Assert.Equal(Convert.ToHexString(bytes), Convert.ToHexString(V2Text.ToBytes(text)));
-            Assert.Equal(bytes.Length, V2Text.ByteCount(text));
+            string text = ByteText.FromBytes(bytes);
+            Assert.Equal(Convert.ToHexString(bytes), Convert.ToHexString(ByteText.ToBytes(text)));
+            Assert.Equal(bytes.Length, ByteText.ByteCount(text));
         }
     }
 
@@ -28,7 +29,7 @@ public sealed class V2TextTests
         {
             byte[] x = RandomText(random);
             byte[] y = RandomText(random);
-            int order = Utf8Order.Instance.Compare(V2Text.FromBytes(x), V2Text.FromBytes(y));
+            int order = Utf8Order.Instance.Compare(ByteText.FromBytes(x), ByteText.FromBytes(y));
             Assert.Equal(Math.Sign(x.AsSpan().SequenceCompareTo(y)), Math.Sign(order));
         }
     }
@@ -44,7 +45,7 @@ public sealed class V2TextTests
     [Fact]
     public void Each_byte_that_is_not_text_becomes_one_replacement()
     {
-        Assert.Equal("\"a\\ufffd\\ufffdb\"", Write(V2Text.FromBytes([(byte)'a', 0xE2, 0x82, (byte)'b'])));
+        Assert.Equal("\"a\\ufffd\\ufffdb\"", Write(ByteText.FromBytes([(byte)'a', 0xE2, 0x82, (byte)'b'])));
         Assert.Equal("\"\\ufffd\"", Write("\uD800"));
     }
 

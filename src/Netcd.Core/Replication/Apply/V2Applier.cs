@@ -2,6 +2,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Membership;
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Core.Replication.Apply;
 
@@ -41,7 +42,7 @@ internal sealed class V2Applier(V2Store store, ClusterMembership membership)
         bool isSet = request is { Method: V2Request.Put, PrevExist: null, PrevIndex: 0, PrevValue.Length: 0 };
         if (isSet && MembershipPaths.TryParseAttributes(request.Path, out ulong memberId))
         {
-            membership.ApplyAttributes(memberId, MemberJson.ParseAttributes(V2Text.ToBytes(request.Value)), backend);
+            membership.ApplyAttributes(memberId, MemberJson.ParseAttributes(ByteText.ToBytes(request.Value)), backend);
             return default;
         }
 

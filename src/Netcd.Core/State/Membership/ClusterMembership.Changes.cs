@@ -4,6 +4,7 @@ using Netcd.Core.Runtime.Versions;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.V2;
 using Netcd.Primitives;
+using Netcd.Primitives.GoText;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.State.Membership;
@@ -207,7 +208,7 @@ internal sealed partial class ClusterMembership
     private void Replace(Member member, IBackendWriter? backend)
     {
         string path = MembershipPaths.RaftAttributes(member.Id);
-        string value = V2Text.FromBytes(MemberJson.WriteRaftAttributes(member));
+        string value = ByteText.FromBytes(MemberJson.WriteRaftAttributes(member));
         V2Result result = _store.Update(path, value, V2Ttl.Permanent, now: 0);
         Invariant.That(!result.Failed, $"the v2 store rejected a write to {path}");
         if (backend is not null)
@@ -227,7 +228,7 @@ internal sealed partial class ClusterMembership
 
     private void StoreCreate(string path, byte[] value)
     {
-        V2Result result = _store.Create(path, directory: false, V2Text.FromBytes(value), V2Ttl.Permanent, now: 0);
+        V2Result result = _store.Create(path, directory: false, ByteText.FromBytes(value), V2Ttl.Permanent, now: 0);
         Invariant.That(!result.Failed || result.Error.Code == V2ErrorCode.NodeExists,
             $"the v2 store rejected a write to {path}");
     }

@@ -3,6 +3,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.V2;
 using Netcd.Primitives;
+using Netcd.Primitives.GoText;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.State.Membership;
@@ -165,7 +166,7 @@ internal sealed partial class ClusterMembership
 
     private void StoreSet(string path, byte[] value)
     {
-        V2Result result = _store.Set(path, directory: false, V2Text.FromBytes(value), V2Ttl.Permanent, now: 0);
+        V2Result result = _store.Set(path, directory: false, ByteText.FromBytes(value), V2Ttl.Permanent, now: 0);
         Invariant.That(!result.Failed, $"the v2 store rejected a write to {path}");
     }
 

@@ -4,6 +4,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.Runtime.Versions;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Core.State.Membership;
 
@@ -90,7 +91,7 @@ internal static class MembershipReader
         MemberAttributes? published = null;
         foreach (V2NodeView file in directory.Nodes)
         {
-            byte[] value = V2Text.ToBytes(file.Value ?? "");
+            byte[] value = ByteText.ToBytes(file.Value ?? "");
             if (file.Key == MembershipPaths.RaftAttributes(id))
             {
                 member = MemberJson.ParseRaftAttributes(id, value);

@@ -11,10 +11,6 @@ namespace Netcd.Core.State.V2;
 /// </summary>
 internal sealed class GoJsonWriter(IBufferWriter<byte> output)
 {
-    private const int Chunk = 256;
-    private static readonly SearchValues<char> Plain = SearchValues.Create(
-        [.. Enumerable.Range(' ', 0x7F - ' ').Select(static c => (char)c).Except(['"', '\\', '<', '>', '&']), '\x7F']);
-
     private bool _needsComma;
 
     /// <summary>Starts a document of its own.</summary>
@@ -141,7 +137,7 @@ internal sealed class GoJsonWriter(IBufferWriter<byte> output)
 
         int end = Math.Min(at + count, value.Length);
         end += end < value.Length && char.IsSurrogatePair(value[end - 1], value[end]) ? 1 : 0;
-        Escaped(value[at..end]);
+        GoJson.Escape(value[at..end], output);
         at = end;
         if (at == value.Length)
         {
@@ -188,84 +184,7 @@ internal sealed class GoJsonWriter(IBufferWriter<byte> output)
     private void Quoted(ReadOnlySpan<char> text)
     {
         Byte((byte)'"');
-        Escaped(text);
+        GoJson.Escape(text, output);
         Byte((byte)'"');
-    }
-
-    private void Escaped(ReadOnlySpan<char> text)
-    {
-        while (!text.IsEmpty)
-        {
-            int plain = text.IndexOfAnyExcept(Plain);
-            plain = plain < 0 ? text.Length : plain;
-            if (plain > 0)
-            {
-                output.Advance(Encoding.ASCII.GetBytes(text[..plain], output.GetSpan(plain)));
-                text = text[plain..];
-                continue;
-            }
-
-            // Six bytes are the most one char can take: \u00XX.
-            Span<byte> span = output.GetSpan(Chunk * 6);
-            int taken = 0;
-            int written = 0;
-            while (taken < text.Length && taken < Chunk - 1 && !Plain.Contains(text[taken]))
-            {
-                taken += Escape(text[taken..], span, ref written);
-            }
-
-            output.Advance(written);
-            text = text[taken..];
-        }
-    }
-
-    private static int Escape(ReadOnlySpan<char> text, Span<byte> span, ref int at)
-    {
-        char c = text[0];
-        if (c is >= ' ' and < '\x80' and not ('"' or '\\' or '<' or '>' or '&'))
-        {
-            span[at++] = (byte)c;
-            return 1;
-        }
-
-        byte letter = c switch
-        {
-            '"' or '\\' => (byte)c,
-            '\b' => (byte)'b',
-            '\f' => (byte)'f',
-            '\n' => (byte)'n',
-            '\r' => (byte)'r',
-            '\t' => (byte)'t',
-            _ => 0,
-        };
-        if (letter != 0)
-        {
-            span[at++] = (byte)'\\';
-            span[at++] = letter;
-            return 1;
-        }
-
-        if (char.IsHighSurrogate(c) && text.Length > 1 && char.IsLowSurrogate(text[1]))
-        {
-            at += new Rune(c, text[1]).EncodeToUtf8(span[at..]);
-            return 2;
-        }
-
-        if (c < ' ' || c is '<' or '>' or '&' or '\u2028' or '\u2029' || char.IsSurrogate(c))
-        {
-            at += Hex(char.IsSurrogate(c) ? '\uFFFD' : c, span[at..]);
-            return 1;
-        }
-
-        at += new Rune(c).EncodeToUtf8(span[at..]);
-        return 1;
-    }
-
-    private static int Hex(char c, Span<byte> span)
-    {
-        span[0] = (byte)'\\';
-        span[1] = (byte)'u';
-        Utf8Formatter.TryFormat((uint)c, span[2..], out int written, new StandardFormat('x', 4));
-        return written + 2;
     }
 }

@@ -1,3 +1,5 @@
+using Netcd.Primitives.GoText;
+
 namespace Netcd.Core.State.V2;
 
 /// <summary>Orders strings as Go does: by their UTF-8 bytes. Thread-safe.</summary>
@@ -31,7 +33,7 @@ internal sealed class Utf8Order : IComparer<string>
 
         // UTF-16 order and UTF-8 order differ only where surrogates take part.
         return char.IsSurrogate(x[same]) || char.IsSurrogate(y[same])
-            ? V2Text.ToBytes(x).AsSpan().SequenceCompareTo(V2Text.ToBytes(y))
+            ? ByteText.ToBytes(x).AsSpan().SequenceCompareTo(ByteText.ToBytes(y))
             : x[same].CompareTo(y[same]);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Netcd.Primitives.GoText;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Core.State.V2;
@@ -19,7 +20,7 @@ internal static class V2RequestCodec
     /// <summary>Encodes a request under an id of its own.</summary>
     public static byte[] Encode(V2Request request, ulong id)
     {
-        int texts = V2Text.ByteCount(request.Method) + V2Text.ByteCount(request.Path) + V2Text.ByteCount(request.Value) + V2Text.ByteCount(request.PrevValue);
+        int texts = ByteText.ByteCount(request.Method) + ByteText.ByteCount(request.Path) + ByteText.ByteCount(request.Value) + ByteText.ByteCount(request.PrevValue);
         var writer = new ProtoWriter(texts <= MaxShortTexts ? stackalloc byte[MaxShortTexts + MaxFieldHeads] : new byte[texts + MaxFieldHeads]);
         writer.RequiredVarintField(1, id);
         Text(ref writer, 2, request.Method);
@@ -66,7 +67,7 @@ internal static class V2RequestCodec
         : text.SequenceEqual("POST"u8) ? V2Request.Post
         : null;
 
-    private static void Text(ref ProtoWriter writer, int field, string value) => V2Text.Write(value, writer.Reserve(field, V2Text.ByteCount(value)));
+    private static void Text(ref ProtoWriter writer, int field, string value) => ByteText.Write(value, writer.Reserve(field, ByteText.ByteCount(value)));
 
     private static void Flag(ref ProtoWriter writer, int field, bool? value)
     {

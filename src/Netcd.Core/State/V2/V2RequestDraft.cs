@@ -1,3 +1,4 @@
+using Netcd.Primitives.GoText;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.Core.State.V2;
@@ -32,10 +33,10 @@ internal struct V2RequestDraft
         {
             case 1: _id = reader.Varint(); break;
             case 2: _method = Method(reader.Bytes()); break;
-            case 3: _path = V2Text.FromBytes(reader.Bytes()); break;
-            case 4: _value = V2Text.FromBytes(reader.Bytes()); break;
+            case 3: _path = ByteText.FromBytes(reader.Bytes()); break;
+            case 4: _value = ByteText.FromBytes(reader.Bytes()); break;
             case 5: _directory = reader.Bool(); break;
-            case 6: _prevValue = V2Text.FromBytes(reader.Bytes()); break;
+            case 6: _prevValue = ByteText.FromBytes(reader.Bytes()); break;
             case 7: _prevIndex = reader.Varint(); break;
             case 8: _prevExist = reader.Bool(); break;
             case 9: _expiration = (long)reader.Varint(); break;
@@ -53,7 +54,7 @@ internal struct V2RequestDraft
         }
     }
 
-    private static string Method(ReadOnlySpan<byte> text) => V2RequestCodec.MethodOf(text) ?? V2Text.FromBytes(text);
+    private static string Method(ReadOnlySpan<byte> text) => V2RequestCodec.MethodOf(text) ?? ByteText.FromBytes(text);
 
     /// <summary>The request.</summary>
     public readonly V2Request Build() => new()

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Server.Classic.V2.Auth;
 
@@ -67,7 +68,7 @@ internal static class V2AuthJson
     {
         var buffer = new ArrayBufferWriter<byte>();
         write(new GoJsonWriter(buffer));
-        return V2Text.FromBytes(buffer.WrittenSpan);
+        return ByteText.FromBytes(buffer.WrittenSpan);
     }
 
     private static void Write(GoJsonWriter json, IReadOnlyList<string>? list)

@@ -1,4 +1,5 @@
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Server.Classic.V2.Auth;
 
@@ -27,12 +28,12 @@ internal sealed class V2AuthRecords(V2Store store)
 
     /// <summary>A user, or null.</summary>
     public V2User? FindUser(string name) =>
-        store.View.ValueOf(PathOfUser(name)) is { } json ? V2AuthJson.ReadUser(V2Text.ToBytes(json))?.WithRootRole() : null;
+        store.View.ValueOf(PathOfUser(name)) is { } json ? V2AuthJson.ReadUser(ByteText.ToBytes(json))?.WithRootRole() : null;
 
     /// <summary>A role, or null.</summary>
     public V2Role? FindRole(string name) =>
         name == V2Role.Root ? V2Role.RootRole
-        : store.View.ValueOf(PathOfRole(name)) is { } json ? V2AuthJson.ReadRole(V2Text.ToBytes(json))
+        : store.View.ValueOf(PathOfRole(name)) is { } json ? V2AuthJson.ReadRole(ByteText.ToBytes(json))
         : null;
 
     /// <summary>Path of a user record.</summary>

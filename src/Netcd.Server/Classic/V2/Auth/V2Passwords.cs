@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Core.State.Auth.Passwords;
-using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Server.Classic.V2.Auth;
 
@@ -21,7 +21,7 @@ internal sealed class V2Passwords
     /// <summary>Hashes a password for storage; bytes after the 72nd do not count.</summary>
     public static string Hash(string password)
     {
-        byte[] bytes = V2Text.ToBytes(password);
+        byte[] bytes = ByteText.ToBytes(password);
         return Encoding.ASCII.GetString(Bcrypt.Hash(bytes.AsSpan(0, Math.Min(bytes.Length, Bcrypt.MaxPasswordBytes)), Cost, RandomNumberGenerator.GetBytes(Bcrypt.SaltSize)));
     }
 

@@ -1,13 +1,13 @@
 using System.Buffers;
 using System.Text;
 
-namespace Netcd.Core.State.V2;
+namespace Netcd.Primitives.GoText;
 
 /// <summary>
-/// Lossless exchange between bytes of the wire and .NET strings: etcd's v2 strings are arbitrary bytes, so each byte that is not
+/// Lossless exchange between bytes of the wire and .NET strings: Go's strings are arbitrary bytes, so each byte that is not
 /// part of valid UTF-8 becomes one lone surrogate U+DC80..U+DCFF and turns back into the same byte. Thread-safe.
 /// </summary>
-internal static class V2Text
+internal static class ByteText
 {
     private const char EscapeBase = '\uDC00';
 
@@ -27,17 +27,9 @@ internal static class V2Text
         var text = new StringBuilder(bytes.Length);
         while (!bytes.IsEmpty)
         {
-            OperationStatus status = Rune.DecodeFromUtf8(bytes, out Rune rune, out int consumed);
-            if (status == OperationStatus.Done)
-            {
-                text.Append(rune.ToString());
-            }
-            else
-            {
-                AppendEscaped(text, bytes[..consumed]);
-            }
-
-            bytes = bytes[consumed..];
+            bool isValid = Rune.DecodeFromUtf8(bytes, out Rune rune, out int length) == OperationStatus.Done;
+            text.Append(isValid ? rune.ToString() : char.ToString((char)(EscapeBase + bytes[0])));
+            bytes = bytes[(isValid ? length : 1)..];
         }
 
         return text.ToString();
@@ -118,12 +110,4 @@ internal static class V2Text
 
     private static bool IsPair(ReadOnlySpan<char> text, int i) =>
         char.IsHighSurrogate(text[i]) && i + 1 < text.Length && char.IsLowSurrogate(text[i + 1]);
-
-    private static void AppendEscaped(StringBuilder text, ReadOnlySpan<byte> bytes)
-    {
-        foreach (byte b in bytes)
-        {
-            text.Append((char)(EscapeBase + b));
-        }
-    }
 }
