@@ -5,7 +5,6 @@ using Netcd.Stress.Scenarios;
 
 if (Options.Parse(args) is not { } options)
 {
-    Console.Error.WriteLine(Options.Usage);
     return 2;
 }
 

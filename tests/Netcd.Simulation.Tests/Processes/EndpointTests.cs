@@ -56,7 +56,6 @@ public sealed class EndpointTests
 
     [Theory]
     [InlineData("need --endpoints", "--user", "root:secret")]
-    [InlineData("must come first", "--minutes", "1", "--endpoints", "127.0.0.1:0")]
     [InlineData("does not apply", "--endpoints", "127.0.0.1:0", "--server", "3.5")]
     [InlineData("is not an endpoint", "--endpoints", "ftp://127.0.0.1:0")]
     [InlineData("NAME:PASSWORD.", "--endpoints", "127.0.0.1:0", "--user", "root")]

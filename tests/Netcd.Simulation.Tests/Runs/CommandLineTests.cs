@@ -39,7 +39,7 @@ public sealed class CommandLineTests
         var output = new StringWriter();
 
         Assert.Equal(2, CommandLine.Run(args, output));
-        Assert.Contains("usage:", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("Usage:", output.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

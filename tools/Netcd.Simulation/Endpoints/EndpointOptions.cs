@@ -9,39 +9,26 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Simulation.Endpoints;
 
 /// <summary>The options for checking a cluster that is already running.</summary>
-internal sealed class EndpointOptions
+/// <param name="given">Returns the value of an option, or null.</param>
+internal sealed class EndpointOptions(Func<string, string?> given)
 {
-    private readonly Dictionary<string, string> _values = [];
-
     /// <summary>The client URLs, as they were given.</summary>
-    public IReadOnlyList<string> Urls => _values.GetValueOrDefault("--endpoints", "")
+    public IReadOnlyList<string> Urls => (given("--endpoints") ?? "")
         .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     /// <summary>The shell command that causes one fault and ends it.</summary>
-    public string? FaultCommand => _values.GetValueOrDefault("--fault-command");
+    public string? FaultCommand => given("--fault-command");
 
     /// <summary>Whether any of these options was given.</summary>
-    public bool IsUsed => _values.Count > 0;
+    public bool IsUsed => HasTlsFiles || (given("--endpoints") ?? given("--user") ?? FaultCommand) is not null;
 
-    private bool HasTlsFiles => _values.Keys.Any(static name => name is "--cacert" or "--cert" or "--key");
-
-    /// <returns>False if the option is not one of these, or if its value is empty.</returns>
-    public bool TrySet(string name, string value)
-    {
-        bool isKnown = name is "--endpoints" or "--cacert" or "--cert" or "--key" or "--user" or "--fault-command";
-        if (isKnown)
-        {
-            _values[name] = value;
-        }
-
-        return isKnown && value.Length > 0;
-    }
+    private bool HasTlsFiles => (given("--cacert") ?? given("--cert") ?? given("--key")) is not null;
 
     /// <summary>Returns a member for each URL. The caller must dispose their channels.</summary>
     /// <exception cref="SetupException">An option is invalid.</exception>
     public RemoteMember[] Connect()
     {
-        AuthenticateRequest? login = _values.GetValueOrDefault("--user")?.Split(':', 2) switch
+        AuthenticateRequest? login = given("--user")?.Split(':', 2) switch
         {
             null => null,
             [string name, string password] => new() { Name = name, Password = password },
@@ -79,7 +66,7 @@ internal sealed class EndpointOptions
 
     private SslClientAuthenticationOptions ReadTls()
     {
-        if (_values.ContainsKey("--cert") != _values.ContainsKey("--key"))
+        if ((given("--cert") is null) != (given("--key") is null))
         {
             throw new SetupException("--cert and --key must be given together.");
         }
@@ -87,13 +74,13 @@ internal sealed class EndpointOptions
         try
         {
             // These classes read and judge certificates as etcd does, which .NET's own rules do not.
-            var trusted = new TrustedCertificates(_values.GetValueOrDefault("--cacert", ""), NullLog.Instance);
+            var trusted = new TrustedCertificates(given("--cacert") ?? "", NullLog.Instance);
             return new SslClientAuthenticationOptions
             {
                 CertificateChainPolicy = trusted.PolicyForServers(),
                 RemoteCertificateValidationCallback = CertificateTrust.AcceptServer,
-                ClientCertificateContext = _values.TryGetValue("--cert", out string? certificate)
-                    ? new CertificateSource(certificate, _values["--key"], NullLog.Instance).Current
+                ClientCertificateContext = given("--cert") is { } certificate
+                    ? new CertificateSource(certificate, given("--key")!, NullLog.Instance).Current
                     : null,
             };
         }

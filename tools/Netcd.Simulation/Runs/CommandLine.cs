@@ -19,7 +19,7 @@ internal static class CommandLine
         if (CommandOptions.Parse(args, out string error) is not { } options)
         {
             errors.WriteLine(error);
-            errors.WriteLine(CommandOptions.Usage);
+            CommandOptions.WriteUsage(errors);
             return UsageError;
         }
 
