@@ -6,10 +6,12 @@ using Netcd.Etcd.Heap;
 using Netcd.Etcd.Init;
 using Netcd.Etcd.Proxies;
 using Netcd.Etcd.Terminal;
+using Netcd.Etcd.Tracing;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
 using Netcd.Server.Startup;
 using Netcd.Server.Startup.Process;
+using Netcd.Server.World;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
 
@@ -63,8 +65,13 @@ internal sealed class EtcdCommand(
 
     private async Task<int> ServeAsync(LoadedConfiguration loaded)
     {
-        AppDomain.CurrentDomain.UnhandledException += (_, e) =>
-            loaded.Log.Fatal("unhandled exception", [("error", (e.ExceptionObject as Exception)?.Message), ("stacktrace", e.ExceptionObject.ToString())]);
+        AppDomain.CurrentDomain.UnhandledException += (_, e) => loaded.Log.Fatal(
+            "unhandled exception",
+            [
+                ("error", (e.ExceptionObject as Exception)?.Message),
+                .. ProcessHeap.LimitBehind(e.ExceptionObject as Exception),
+                ("stacktrace", e.ExceptionObject.ToString()),
+            ]);
         BackgroundTasks.ObserveDiscarded(loaded.Log);
         using IDisposable dump = QuitDump.Listen(loaded.Log);
         GoVariables.Report(environment, loaded.Log);
@@ -74,6 +81,8 @@ internal sealed class EtcdCommand(
         string? socket = environment.GetValueOrDefault("NOTIFY_SOCKET");
         IMemberFactory members = loaded.IsWatched ? new GreetingFactory(factory, streams) : factory;
         using var heap = new HeapOwner(clock, loaded.Log);
+        using IDisposable? traces =
+            loaded.Options.Monitoring.EnableTracing ? TraceExporter.Start(loaded.Options.Monitoring, loaded.Log) : null;
         var metrics = new MetricRegistry();
         if (loaded.IgnoredWithFile is { } ignored)
         {
