@@ -74,6 +74,7 @@ internal sealed class IntegrityTasks
             Policy = _policy,
             OnCopied = _setAside.OnAdded,
         };
+        _agreement.BeforeStoring = _divergenceResponse.SecureAsync;
     }
 
     /// <summary>How far the member has applied its log.</summary>

@@ -63,6 +63,20 @@ public sealed class DivergenceRepairTests
     }
 
     [Fact]
+    public void A_crash_as_soon_as_the_verdict_is_stored_leaves_the_database_as_of_the_verdict()
+    {
+        Spoil("only here");
+        _cluster.Schedule.Run(() => _wrong.Disk.FileExists("/data/member/divergent"), TimeSpan.FromSeconds(10));
+        _wrong.Crash();
+        OverwriteAndCompact();
+        _wrong.Start();
+        Pass(30);
+
+        Assert.Equal((MemberStatus.Serving, "later"), (Status, _wrong.Local("k")));
+        Assert.Equal(["only here"], KeptValues());
+    }
+
+    [Fact]
     public void The_initial_corruption_check_lets_a_member_start_that_is_being_repaired()
     {
         Spoil("only here");

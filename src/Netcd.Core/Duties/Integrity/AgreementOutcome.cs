@@ -38,6 +38,11 @@ internal sealed class AgreementOutcome
     /// <summary>Completes when the next round has found or kept a difference, and has stored it. Thread-safe.</summary>
     public Task NextDifference => _round.Task;
 
+    /// <summary>
+    /// Is awaited in each round in which the member refuses its keys, before the verdict is stored. It must not throw.
+    /// </summary>
+    public Func<Difference, Task>? BeforeStoring { get; set; }
+
     /// <summary>Takes the result of a round.</summary>
     public async Task UpdateAsync(AgreementVerdict verdict, ulong[] compared)
     {
@@ -58,6 +63,11 @@ internal sealed class AgreementOutcome
             {
                 Log(difference);
             }
+        }
+
+        if (_state.Status == MemberStatus.Divergent && verdict.Cause is { } cause && BeforeStoring is { } secure)
+        {
+            await secure(cause);
         }
 
         if (hasChanged)

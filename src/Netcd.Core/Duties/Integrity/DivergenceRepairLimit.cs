@@ -40,6 +40,10 @@ internal sealed class DivergenceRepairLimit(IDisk disk, string dataDirectory, Ti
         return false;
     }
 
+    /// <summary>Returns whether the repair of the difference at an index was denied.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public bool HasDenied(ulong index) => _file.Read().Skip(1).Contains(index.ToString(CultureInfo.InvariantCulture));
+
     /// <summary>Records that a repair begins now.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void OnRepair() => _file.Write([clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture)]);

@@ -21,7 +21,9 @@ internal sealed class DivergenceResponse(
 
     private readonly DivergenceRepairLimit _limit = new(world.Disk, options.DataDirectory, world.Clock);
     private ulong _deniedIndex;
+    private ulong _committedIndex;
     private ulong _copiedIndex;
+    private volatile Exception? _restart;
     private long? _copyFailedAt;
 
     /// <summary>Decides whether the member runs with its database.</summary>
@@ -30,28 +32,66 @@ internal sealed class DivergenceResponse(
     /// <summary>Is called after a copy was made.</summary>
     public required Action OnCopied { get; init; }
 
-    /// <summary>Waits for evidence against this member, and acts on it.</summary>
-    /// <returns>The reason why the member must now be restarted.</returns>
+    /// <summary>The reason why the member must be restarted or stopped, or null if there is none yet.</summary>
+    public Exception? Restart => _restart;
+
+    private Difference? Cause => state.Status == MemberStatus.Divergent ? outcome.Verdict.Cause : null;
+
+    /// <summary>
+    /// Makes the member's writes durable, and begins the repair if it is due. This precedes the storing of the verdict,
+    /// so that a start which finds that verdict does not apply further entries to the database. Never throws.
+    /// </summary>
+    public async Task SecureAsync(Difference cause)
+    {
+        try
+        {
+            // A stored verdict is not enough, because the majority that gave it may be gone.
+            bool repairs = _restart is null && cause.IsOutvoted && outcome.Compared.Count > 0
+                && await MayRepairAsync(cause);
+            if (repairs || cause.Index != _committedIndex)
+            {
+                await backend.ForceCommitAsync();
+                _committedIndex = cause.Index;
+            }
+
+            if (repairs)
+            {
+                _restart = await world.RunAsync("begin repair", BeginRepair);
+            }
+        }
+        catch (Exception e)
+        {
+            _restart ??= e;
+        }
+    }
+
+    /// <summary>Copies the database of a member that is not repaired.</summary>
+    /// <returns>The reason why the member must now be restarted or stopped.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
     public async Task<Exception> RunAsync(CancellationToken cancellation)
     {
+        // A crash may have come between the verdict and the copy, and the leader's entries are about to arrive.
+        if (_restart is null && Cause is { } stored
+            && await world.RunAsync("check earlier repairs", () => _limit.HasDenied(stored.Index)))
+        {
+            await CopyAsync(stored.Index, cancellation);
+        }
+
         while (true)
         {
-            await outcome.NextDifference.WaitOrCancelAsync(cancellation);
-            if (state.Status != MemberStatus.Divergent || outcome.Verdict.Cause is not { } cause)
+            Task next = outcome.NextDifference;
+            if (_restart is null)
             {
-                continue;
+                await next.WaitOrCancelAsync(cancellation);
             }
 
-            // A stored verdict is not enough, because the majority that gave it may be gone.
-            if (cause.IsOutvoted && outcome.Compared.Count > 0 && await MayRepairAsync(cause))
+            if (_restart is { } restart)
             {
-                await backend.ForceCommitAsync();
-                return await world.RunAsync("begin repair", BeginRepair);
+                return restart;
             }
 
             bool isPaused = _copyFailedAt is { } at && world.Clock.GetElapsedTime(at) < CopyRetryInterval;
-            if (cause.Index != _copiedIndex && !isPaused)
+            if (Cause is { } cause && cause.Index != _copiedIndex && !isPaused)
             {
                 await CopyAsync(cause.Index, cancellation);
             }
