@@ -81,6 +81,7 @@ internal sealed class RestartCheck(StartFacts facts, InspectedLog log)
     /// </summary>
     private InvalidDatabaseException? FindGap() =>
         !Database.IsBlank && Database.AppliedIndex < Snapshot?.Index && !log.HasReceivedDatabase
+        && facts.Repair is not { IsOfDivergence: true }
             ? new($"{DatabasePath} has applied entry {Database.AppliedIndex}, but the snapshot next to it is at entry "
                 + $"{Snapshot!.Index}")
         : facts.Repair is { } repair && (Database.IsBlank || Database.AppliedIndex < Snapshot?.Index)

@@ -62,6 +62,7 @@ internal sealed class IntegrityTasks
         };
         Repair = environment.State.HasDatabase ? null
             : new(options, files, raft, wal, world, log) { Context = context };
+        snapshots.AllowsWithoutDatabase = Repair is null ? null : Repair.TryAllowSnapshot;
         metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);
         metrics.Observe(agreement.Outcome, environment.State);
         metrics.Repairing.Set(Repair is null ? 0 : 1);

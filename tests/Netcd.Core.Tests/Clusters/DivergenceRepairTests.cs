@@ -91,6 +91,33 @@ public sealed class DivergenceRepairTests
         Assert.True(_wrong.Log.Has("skipping the initial corruption check"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_that_waits_for_room_takes_snapshots_and_is_repaired_later(bool isCanceled)
+    {
+        _wrong.Options = _wrong.Options with { SnapshotCount = 5 };
+        Spoil("only here");
+        WaitForVerdict();
+        _wrong.Disk.Capacity = 1L << 40;
+        _wrong.Disk.Capacity -= _wrong.Disk.FreeBytes("/")!.Value - (4 << 20);
+        Pass(5);
+        ulong before = _wrong.Member!.SnapshotIndex;
+        Enumerable.Range(0, 20).ToList().ForEach(i => Put($"later {i}"));
+        Pass(2);
+        Assert.True(_wrong.Member!.IsRepairing && _wrong.Member.SnapshotIndex > before + 10);
+
+        // The old database can no longer be brought up to date, so the repair must continue despite the flag.
+        _wrong.Crash();
+        _wrong.Disk.Capacity = long.MaxValue;
+        _wrong.Options = _wrong.Options with { OnlyReportsDivergence = isCanceled };
+        _wrong.Start();
+        Pass(30);
+
+        Assert.Equal((MemberStatus.Serving, "later 19"), (Status, _wrong.Local("k")));
+        Assert.Equal(["only here"], KeptValues());
+    }
+
     [Fact]
     public void The_flag_ends_a_repair_that_has_begun()
     {

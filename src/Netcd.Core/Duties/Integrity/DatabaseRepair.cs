@@ -35,6 +35,7 @@ internal sealed class DatabaseRepair(
     private bool _isDecided;
     private int _transfers;
     private long _bytes;
+    private ulong _snapshotIndex = files.SnapshotIndex;
 
     /// <summary>The policy and its helpers.</summary>
     public required RepairContext Context { get; init; }
@@ -63,12 +64,27 @@ internal sealed class DatabaseRepair(
         lock (_gate)
         {
             // A leader may have applied fewer entries than this member's own snapshot covers.
-            if (!_isDecided && database.Index >= files.SnapshotIndex && !(database.Index <= _newest?.Index))
+            if (!_isDecided && database.Index >= _snapshotIndex && !(database.Index <= _newest?.Index))
             {
                 (_newest, raft.Repair!.IsOpen) = (database, false);
             }
 
             return !_isDecided;
+        }
+    }
+
+    /// <summary>
+    /// Allows a Raft snapshot if the member waits for room, because its WAL would otherwise use that room up. It then
+    /// cannot return to its old database, and needs one that is at least as new as the snapshot. Thread-safe.
+    /// </summary>
+    public bool TryAllowSnapshot(ulong index)
+    {
+        lock (_gate)
+        {
+            bool isAllowed = !raft.Repair!.HasRoom && !Context.Policy.CanTakeBack && _newest is null
+                && Volatile.Read(ref _transfers) == 0;
+            _snapshotIndex = isAllowed ? index : _snapshotIndex;
+            return isAllowed;
         }
     }
 

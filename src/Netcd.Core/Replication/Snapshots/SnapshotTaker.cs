@@ -82,6 +82,9 @@ internal sealed class SnapshotTaker
     /// <summary>Asks for a snapshot as soon as an entry after an index has been applied. Thread-safe.</summary>
     internal void RequestAfter(ulong index) => Volatile.Write(ref _requestedAfter, index);
 
+    /// <summary>Decides on the apply loop whether a member without a database takes the snapshot at an index.</summary>
+    internal Func<ulong, bool>? AllowsWithoutDatabase { get; set; }
+
     /// <summary>Raised when a snapshot is durable, on any thread.</summary>
     public event Action? Saved;
 
@@ -141,7 +144,7 @@ internal sealed class SnapshotTaker
 
     private void Take(ulong index, ulong term, ConfState confState)
     {
-        if (!_state.HasDatabase)
+        if (!_state.HasDatabase && AllowsWithoutDatabase?.Invoke(index) != true)
         {
             (_lastIndex, _bytes) = (index, 0);
             _memoryLog.CutWithoutSnapshot(index, confState);
