@@ -65,8 +65,7 @@ def gets_writes(members):
 
 
 def main():
-    # With kubeadm's initial check, the divergent member would not start.
-    members = Members("db", 3, "--feature-gates=InitialCorruptCheck=false")
+    members = Members("db", 3)
     api = ApiServer(*members.api_flags)
     members.etcdctl("put", "marked", "the right value")
     wait_until_used(members)

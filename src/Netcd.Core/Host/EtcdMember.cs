@@ -250,8 +250,19 @@ internal sealed partial class EtcdMember
     /// <c>--experimental-initial-corrupt-check</c>: compares the data this member starts from with that of the others. Before <see cref="Start"/>.
     /// </summary>
     /// <returns>What differs, or null; a member without data has nothing to compare.</returns>
-    public Task<string?> CheckCorruptionAsync(CancellationToken cancellation) =>
-        _environment.Files.IsRestart ? _corruption.CheckAtStartAsync(cancellation) : Task.FromResult<string?>(null);
+    /// <remarks>If the member is outvoted and must restart for its repair, <see cref="Faulted"/> completes.</remarks>
+    public async Task<string?> CheckCorruptionAsync(CancellationToken cancellation)
+    {
+        string? refusal = IsRestart && await _corruption.CompareAtStartAsync(cancellation) is { } compared
+            ? await _agreement.JudgeStartAsync(compared, cancellation)
+            : null;
+        if (_integrity.PendingRestart is { } restart)
+        {
+            Fault(restart);
+        }
+
+        return refusal;
+    }
 
     /// <summary>Runs the check of <see cref="SeparateRestore"/>. Call it when this member responds to peers.</summary>
     /// <exception cref="BootstrapException">The member must not serve clients.</exception>

@@ -87,6 +87,9 @@ internal sealed class IntegrityTasks
     /// <summary>Waits for a new database. It is null unless the member has started without one.</summary>
     public DatabaseRepair? Repair { get; }
 
+    /// <inheritdoc cref="DivergenceResponse.Restart"/>
+    public Exception? PendingRestart => _divergenceResponse.Restart;
+
     /// <summary>Turns the failure of a loop that needed damaged data into a repair, or adds advice to it.</summary>
     public Exception Explain(Exception reason) =>
         (reason as InvalidDatabaseException ?? reason.InnerException as InvalidDatabaseException) is { } damage

@@ -200,6 +200,11 @@ public sealed class EtcdServer : IAsyncDisposable
             throw new BootstrapException(difference);
         }
 
+        if (Member.Faulted.IsCompleted)
+        {
+            throw new MemberFaultedException(await Member.Faulted);
+        }
+
         StartupLog.Member(Member.Members, Member.Maintenance, _log);
         StartupLog.Release(_options, Member.Membership.Release, _log);
         Member.Start();

@@ -91,6 +91,60 @@ public sealed class DivergenceRepairTests
         Assert.True(_wrong.Log.Has("skipping the initial corruption check"));
     }
 
+    [Fact]
+    public void The_initial_corruption_check_hands_an_outvoted_member_to_the_repair()
+    {
+        _wrong.ChecksAtStart = true;
+        Spoil("only here");
+        WaitForVerdict();
+        Assert.Null(_wrong.DifferenceAtStart);
+        Pass(20);
+
+        Assert.Equal((MemberStatus.Serving, "right"), (Status, _wrong.Local("k")));
+        Assert.Equal(["only here"], KeptValues());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_initial_corruption_check_lets_a_correct_member_restart_beside_a_divergent_one(bool isAlone)
+    {
+        Spoil("first");
+        Pass(20);
+        Spoil("second");
+        Pass(20);
+        TestMember[] correct = [.. _cluster.Members.Where(member => member != _wrong)];
+        Array.ForEach(isAlone ? correct : correct[..1], static member => member.Stop());
+        correct[0].ChecksAtStart = true;
+        correct[0].Start();
+        _cluster.Run(() => correct[0].Member is not null);
+
+        Assert.Null(correct[0].DifferenceAtStart);
+        Assert.False(correct[0].Log.Has("checking passed"));
+    }
+
+    [Fact]
+    public void The_initial_corruption_check_refuses_a_member_that_the_only_other_one_contradicts()
+    {
+        _cluster.Members.First(member => member != _wrong && member != _cluster.Leader).Stop();
+        _wrong.ChecksAtStart = true;
+        Spoil("only here");
+        _cluster.Run(() => _wrong.Member is not null);
+
+        Assert.Contains("found data inconsistency", _wrong.DifferenceAtStart);
+    }
+
+    [Fact]
+    public void The_initial_corruption_check_does_not_pass_without_a_response()
+    {
+        _cluster.Members.ToList().ForEach(static member => member.Stop());
+        _wrong.ChecksAtStart = true;
+        _wrong.Start();
+        _cluster.Run(() => _wrong.Member is not null);
+
+        Assert.True(_wrong.Log.Has("could not compare") && !_wrong.Log.Has("checking passed"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -27,9 +27,9 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
 
     private LogField LocalId => ("local-member-id", MemberIds.ToText(membership.LocalId));
 
-    /// <summary>Before a member with data takes part: whether its data agrees with that of the members that answer.</summary>
-    /// <returns>etcd's words for the difference, or null.</returns>
-    public async Task<string?> CheckAtStartAsync(CancellationToken cancellation)
+    /// <summary>Compares the data of a member that is about to start with that of the members that respond.</summary>
+    /// <returns>The hashes, or null if this member has none to compare.</returns>
+    public async Task<StartComparison?> CompareAtStartAsync(CancellationToken cancellation)
     {
         if (!Fitness.Service.Serves(ClientCalls.Keys))
         {
@@ -39,16 +39,32 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
         }
 
         log.Info("starting initial corruption check", [LocalId, ("timeout", timeLimit)]);
-        HashKvResult own = await HashAsync(0);
+        HashKvResult own;
+        try
+        {
+            own = await HashAsync(0);
+        }
+        catch (Storage.InvalidDatabaseException) when (store.Backend.Damage.IsFound)
+        {
+            // The checksums keep the damaged pages from clients, and the member must run to be repaired.
+            log.Warn("skipping the initial corruption check, because the database is damaged", [LocalId]);
+            return null;
+        }
 
         // Without a Raft snapshot, the membership is empty until the log is replayed, but the database has a copy.
         MembershipView view = membership.View.Members.IsEmpty
             ? await world.RunAsync("corruption check", () => MembershipReader.FromBackend(store.Backend))
             : membership.View;
-        int different = 0;
+        var hashes = new Dictionary<ulong, uint> { [membership.LocalId] = own.Hash };
         foreach ((Member peer, PeerResult<PeerHash> answer) in await AskAllAsync(view, own, cancellation))
         {
             LogField[] fields = [LocalId, ("local-member-revision", own.HashRevision), ("local-member-compact-revision", own.CompactRevision), ("local-member-hash", own.Hash), ("remote-peer-id", MemberIds.ToText(peer.Id)), ("remote-peer-hash", answer.Value?.Hash), ("remote-peer-compact-revision", answer.Value?.CompactRevision), ("error", Problem(answer))];
+            if (answer.Succeeded
+                && (answer.Value!.Hash == own.Hash || answer.Value.CompactRevision == own.CompactRevision))
+            {
+                hashes[peer.Id] = answer.Value.Hash;
+            }
+
             if (!answer.Succeeded)
             {
                 log.Warn(answer.Error == EtcdError.Compacted ? "cannot fetch hash from remote peer; local member is behind" : "cannot fetch hash from slow remote peer", fields);
@@ -56,7 +72,6 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
             else if (answer.Value!.Hash != own.Hash && answer.Value.CompactRevision == own.CompactRevision)
             {
                 log.Warn("found different hash values from remote peer", fields);
-                different++;
             }
             else if (answer.Value.Hash != own.Hash)
             {
@@ -64,13 +79,7 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
             }
         }
 
-        if (different > 0)
-        {
-            return $"{MemberIds.ToText(membership.LocalId)} found data inconsistency with peers";
-        }
-
-        log.Info("initial corruption checking passed; no corruption", [LocalId]);
-        return null;
+        return new(view, own.HashRevision, hashes);
     }
 
     /// <summary>The leader's comparison at intervals, at its present revision.</summary>
