@@ -15,6 +15,23 @@ public sealed class DivergenceVerdictTests
         Assert.Equal(("degraded", "critical"), (overview.State, risk.Severity));
         Assert.StartsWith("etcdctl export --from /d/db.1 ", risk.Command);
         Assert.Contains("snapshot restore /d/db.1", risk.Reason);
+        Assert.DoesNotContain("repeat the import", risk.Reason);
+    }
+
+    [Fact]
+    public void One_repair_gives_one_finding_that_offers_only_what_differed()
+    {
+        OverviewAnswer overview = OverviewWith(
+            """
+            netcd_set_aside_bytes{path="/d/db-at-7",state="divergent"} 512
+            netcd_set_aside_bytes{path="/d/db.1",state="divergent"} 512
+            netcd_set_aside_export{export="/d/only-in-db.1.jsonl",path="/d/db.1"} 1
+            netcd_backup_revision 5
+            netcd_backup_kept_bytes{timeline="2-abcd01"} 100
+            """);
+
+        Assert.Equal(
+            "etcdctl import --dry-run --overwrite /d/only-in-db.1.jsonl", Assert.Single(overview.Risks).Command);
     }
 
     [Fact]

@@ -27,6 +27,7 @@ internal sealed class DivergentCopies(IDisk disk, string dataDirectory)
                 && Save(image, image.ConsistentIndex, CancellationToken.None) is { } path)
             {
                 log.Error($"{Cause}. This member keeps its database; run `etcdctl doctor`", [("path", path)]);
+                new DivergentWrites(disk, log).Export(path, new BoltReader(image.Read), received);
             }
         }
         catch (InvalidDatabaseException e)
@@ -53,7 +54,7 @@ internal sealed class DivergentCopies(IDisk disk, string dataDirectory)
 
         disk.CreateDurableDirectory(_directory);
         disk.Delete(unfinished);
-        if (disk.List(_directory).Count >= MaxFiles)
+        if (disk.List(_directory).Count(IsDatabase) >= MaxFiles)
         {
             throw new IOException($"{_directory} has {MaxFiles} files already; move them to other storage");
         }
@@ -75,6 +76,8 @@ internal sealed class DivergentCopies(IDisk disk, string dataDirectory)
             disk.Delete(unfinished);
         }
     }
+
+    private static bool IsDatabase(string name) => name.StartsWith(SetAsideData.DatabaseName, StringComparison.Ordinal);
 
     private void Write(BackendImage image, string path, CancellationToken cancellation)
     {

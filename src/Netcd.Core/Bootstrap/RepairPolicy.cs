@@ -191,6 +191,11 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
         string aside = !disk.FileExists(files.DatabasePath) ? ""
             : isDivergent ? setAside.MoveDivergent(files.DatabasePath)
             : setAside.MoveDamaged(files.DatabasePath);
+        if (isDivergent && aside.Length > 0)
+        {
+            new DivergentWrites(disk, log).Export(aside, files.Snapshots.DatabasePath(index));
+        }
+
         disk.Rename(files.Snapshots.DatabasePath(index), files.DatabasePath);
         disk.SyncDirectory(files.SnapshotPath);
         if (disk.FileExists(MemberFiles.ReceivedChecksumPath(options)))

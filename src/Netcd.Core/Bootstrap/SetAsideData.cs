@@ -36,7 +36,10 @@ internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
         .. PathsIn($"{dataDirectory}/{DamagedName}", "").Concat(KeptInPlace(dataDirectory, DamagedName))
             .Select(path => ItemOf(path, SetAsideState.Damaged)),
         .. PathsIn(DivergentDirectory(dataDirectory), DatabaseName).Concat(KeptInPlace(dataDirectory, DivergentName))
-            .Select(path => ItemOf(path, SetAsideState.Divergent)),
+            .Select(path => ItemOf(path, SetAsideState.Divergent) with
+            {
+                Writes = disk.FileExists(DivergentWrites.PathOf(path)) ? DivergentWrites.PathOf(path) : null,
+            }),
     ];
 
     /// <summary>Durably moves a damaged file or directory to <c>DATA/damaged</c>, and returns its new path.</summary>

@@ -88,7 +88,9 @@ internal static class BackupRisks
                 .Where(it => recorders.All(figures => figures.KeptBackups.Any(other => other.Timeline == it.Timeline)))
                 .OrderByDescending(static it => it.Bytes),
         ];
-        if (kept.Length > 0)
+
+        // The timeline of an outvoted member waits for the same decision as the database that it has kept.
+        if (kept.Length > 0 && !DivergenceRisks.OfKept(sample).Any())
         {
             IEnumerable<string> named =
                 kept.Take(MaxNamedTimelines).Select(static it => $"{it.Timeline} ({Amounts.OfBytes(it.Bytes)})");

@@ -22,23 +22,12 @@ internal static class DivergenceRisks
     /// <summary>Returns whether a member reports that a majority has other keys than this one.</summary>
     public static bool IsNamed(ClusterSample sample, MemberSample member) => Names(sample).Contains(member.Id);
 
-    /// <summary>Returns a finding for each database that a member has kept because its keys differed.</summary>
+    /// <summary>Returns one finding for each member that has kept databases because its keys differed.</summary>
     public static IEnumerable<RiskAnswer> OfKept(ClusterSample sample) =>
         from member in sample.Members
-        from kept in member.Integrity?.Kept ?? []
-        where kept.State == "divergent"
-        let file = AdviceText.Argument(kept.Path, "FILE")
-        select new RiskAnswer(
-            Severity.Critical,
-            $"{member.Name} keeps a database that had different keys",
-            $"It is {kept.Path} ({Amounts.OfBytes(kept.Bytes)}), and may have the only copy of some writes. On that "
-            + "member's machine, the following command compares it with the cluster. To bring back the missing keys, "
-            + "repeat the import without --dry-run and --overwrite. A key whose lease the cluster lacks also needs "
-            + "--include-expired, which makes it permanent. If it is the majority that lost writes, as after a "
-            + $"rollback, restore all members with `etcdutl snapshot restore {file} --skip-hash-check`. This finding "
-            + "stays until you move the file to other storage.",
-            $"etcdctl export --from {file} > kept.jsonl && etcdctl import --dry-run --overwrite kept.jsonl",
-            member.Member.Name);
+        let kept = member.Integrity?.Kept.Where(static item => item.State == "divergent").ToArray() ?? []
+        where kept.Length > 0
+        select OfKept(member, [.. kept.Select(static item => (item.Path, item.Bytes))]);
 
     /// <summary>Says at which revision the members last agreed, and which were not compared.</summary>
     /// <returns>Null if there is nothing to compare, or if no member compares fingerprints.</returns>
@@ -83,6 +72,32 @@ internal static class DivergenceRisks
             $"{facts}Then stop it, and run `etcdctl member replace {member.Id}`. If it is the majority that lost "
             + "writes, as after a rollback, restore all members from that snapshot instead.",
             Save(member),
+            member.Member.Name);
+    }
+
+    private static RiskAnswer OfKept(MemberSample member, (string Path, long Bytes)[] kept)
+    {
+        (string? path, string? export) = member.Integrity!.Exports.LastOrDefault();
+        string file = AdviceText.Argument(path ?? kept[^1].Path, "FILE");
+        string files = Amounts.List([.. kept.Select(static it => $"{it.Path} ({Amounts.OfBytes(it.Bytes)})")]);
+
+        // The cluster has moved on, so a whole import of the database would undo every deletion since the verdict.
+        string advice = export is null
+            ? "compares it with the cluster as it is now, so it also lists the keys that were changed or deleted on "
+                + "purpose since. Bring back only keys that you miss, each with `etcdctl import --only=KEY kept.jsonl`."
+            : "shows the keys that only this member had at the verdict. To bring back the missing ones, repeat the "
+                + "import without --dry-run and --overwrite.";
+        return new(
+            Severity.Critical,
+            $"{member.Name} keeps a database that had different keys",
+            $"It is {files}, and may have the only copy of some writes. On that member's machine, the following "
+            + $"command {advice} A key whose lease the cluster lacks also needs --include-expired, which makes it "
+            + "permanent. If it is the majority that lost writes, as after a rollback, restore all members with "
+            + $"`etcdutl snapshot restore {file} --skip-hash-check`. This finding stays until you move the files to "
+            + "other storage.",
+            export is null
+                ? $"etcdctl export --from {file} > kept.jsonl && etcdctl import --dry-run --overwrite kept.jsonl"
+                : $"etcdctl import --dry-run --overwrite {AdviceText.Argument(export, "FILE")}",
             member.Member.Name);
     }
 

@@ -27,6 +27,7 @@ internal sealed record IntegrityReport(
     private const string FindingsName = "netcd_scrub_findings_total";
     private const string SetAsideName = "netcd_damaged_files_set_aside";
     private const string KeptName = "netcd_set_aside_bytes";
+    private const string ExportName = "netcd_set_aside_export";
     private const string SourceName = "netcd_database_repair_lacks_source";
     private const string RoomName = "netcd_database_repair_missing_bytes";
 
@@ -34,7 +35,7 @@ internal sealed record IntegrityReport(
     public static string[] Names =>
     [
         DivergentName, ProgressName, LastScrubName, PagesName, RepairingName, LogName, FindingsName, SetAsideName,
-        SourceName, RoomName, KeptName, .. AgreementReport.Names,
+        SourceName, RoomName, KeptName, ExportName, .. AgreementReport.Names,
     ];
 
     /// <summary>Whether a repair waits for a leader that can send an intact database.</summary>
@@ -45,6 +46,9 @@ internal sealed record IntegrityReport(
 
     /// <summary>The files and directories that the member has moved aside.</summary>
     public IReadOnlyList<(string Path, string State, long Bytes)> Kept { get; init; } = [];
+
+    /// <summary>The kept databases that have an export of the keys that only they had.</summary>
+    public IReadOnlyList<(string Path, string Export)> Exports { get; init; } = [];
 
     /// <summary>The comparison of fingerprints, or null if the member has none.</summary>
     public AgreementReport? Agreement { get; init; }
@@ -63,6 +67,7 @@ internal sealed record IntegrityReport(
                 divergent)
             {
                 Agreement = AgreementReport.Of(page),
+                Exports = [.. page.LabelsOf(ExportName, "path").Zip(page.LabelsOf(ExportName, "export"))],
                 LacksSource = page.Sum(SourceName) > 0,
                 MissingBytes = (long)(page.Sum(RoomName) ?? 0),
                 Kept =

@@ -39,6 +39,32 @@ public sealed class DivergenceRepairTests
         Assert.All(_cluster.Members, static member => Assert.Empty(member.Member!.Agreement.Differences));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_repair_exports_only_the_keys_that_differed_at_the_verdict(bool isCompacted)
+    {
+        Assert.Equal(EtcdError.None, _cluster.Do(() => _cluster.Leader!.PutAsync("grant", "yes")));
+        _cluster.Agree();
+        Spoil("only here");
+        WaitForVerdict();
+        _wrong.Crash();
+        Assert.Equal(EtcdError.None, _cluster.Do(() => _cluster.Leader!.PutAsync("grant", "revoked")));
+        if (isCompacted)
+        {
+            OverwriteAndCompact();
+        }
+
+        _wrong.Start();
+        Pass(30);
+
+        // After a compaction, the revoked value cannot be told from one that only this member had.
+        const string Export = Kept + "/only-in-db.1.jsonl";
+        Assert.Equal((MemberStatus.Serving, !isCompacted), (Status, _wrong.Disk.FileExists(Export)));
+        Assert.True(isCompacted || System.Text.Encoding.UTF8.GetString(_wrong.Disk.ReadFile(Export)).Split('\n')
+            is [_, """{"key":"k","value":"only here"}""", _, ""]);
+    }
+
     [Fact]
     public void Crashes_and_compactions_during_the_repair_leave_the_database_as_of_the_verdict()
     {
@@ -263,7 +289,7 @@ public sealed class DivergenceRepairTests
     /// <summary>Returns the newest value in each kept database.</summary>
     private string[] KeptValues() =>
     [
-        .. _wrong.Disk.List(Kept).Select(name =>
+        .. _wrong.Disk.List(Kept).Where(static name => name.StartsWith("db", StringComparison.Ordinal)).Select(name =>
         {
             using var database =
                 BoltDatabase.Open(_wrong.Disk, $"{Kept}/{name}", new() { ReadOnly = true }, NullLog.Instance);

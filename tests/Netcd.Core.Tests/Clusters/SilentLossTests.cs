@@ -61,7 +61,8 @@ public sealed class SilentLossTests
         Assert.True(third.Log.Has("applied snapshot"));
         Assert.Equal(
             isRolledBack ? ["first", "only copy"] : [],
-            third.Disk.List("/data/divergent").SelectMany(name => KeysIn(third.Disk, "/data/divergent/" + name)));
+            third.Disk.List("/data/divergent").Where(static name => name.StartsWith("db", StringComparison.Ordinal))
+                .SelectMany(name => KeysIn(third.Disk, "/data/divergent/" + name)));
     }
 
     [Fact]

@@ -110,7 +110,8 @@ internal static class QuorumDrills
         }
 
         Advice doctor = await person.DiagnoseAsync("degraded", "c keeps a database that had different keys");
-        Assert.Contains("/only-on-c", await cluster.RunAsync(doctor.Command("export --from") + " || test $? = 1"));
+        Assert.Contains("/only-on-c", await cluster.RunAsync(doctor.Command("import --dry-run") + " || test $? = 1"));
+        await cluster.RunAsync("cp out/c/data/divergent/only-in-*.jsonl kept.jsonl");
         await cluster.RunAsync(
             "grep -E 'export|only-on-c' kept.jsonl | etcdctl import - && etcdctl get /only-on-c | grep saved");
         Assert.Contains("--include-expired", doctor.Text);

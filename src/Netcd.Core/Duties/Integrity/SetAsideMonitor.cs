@@ -31,6 +31,15 @@ internal sealed class SetAsideMonitor
             + "redundant.",
             ["path", "state"],
             () => [.. _items.Select(static i => KeyValuePair.Create(new[] { i.Path, StateOf(i) }, (double)i.Bytes))]);
+        environment.Metrics.GaugesFrom(
+            "netcd_set_aside_export",
+            "1 for each kept divergent database that has an export of the keys that only it had.",
+            ["path", "export"],
+            () =>
+            [
+                .. _items.Where(static item => item.Writes is not null)
+                    .Select(static item => KeyValuePair.Create(new[] { item.Path, item.Writes! }, 1.0)),
+            ]);
     }
 
     /// <summary>Reports that the running member has set something aside. Thread-safe.</summary>
