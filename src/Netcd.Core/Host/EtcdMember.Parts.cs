@@ -74,6 +74,7 @@ internal sealed partial class EtcdMember
             Rules = _rules,
             MemoryLog = memoryLog,
             Fingerprints = shared.Fingerprints,
+            Auth = _auth,
             FirstElection = new SoleVoterElection(Raft, MemberId, files.CommitIndex),
         };
     }

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.State.Backend;
@@ -63,6 +64,25 @@ public sealed class DivergenceRepairTests
         Assert.Equal((MemberStatus.Serving, !isCompacted), (Status, _wrong.Disk.FileExists(Export)));
         Assert.True(isCompacted || System.Text.Encoding.UTF8.GetString(_wrong.Disk.ReadFile(Export)).Split('\n')
             is [_, """{"key":"k","value":"only here"}""", _, ""]);
+    }
+
+    [Fact]
+    public void A_member_with_a_role_that_the_others_lack_repairs_itself()
+    {
+        _wrong.Stop();
+        using (var database = BoltDatabase.Open(_wrong.Disk, "/data/member/snap/db", new(), NullLog.Instance))
+        using (WriteTransaction write = database.BeginWrite())
+        {
+            var role = new Protocol.Auth.Role { Name = ByteString.CopyFromUtf8("revoked") };
+            write.GetOrCreateBucket(BucketNames.Of(BucketId.AuthRoles)).Put(role.Name.Span, role.ToByteArray());
+            write.Commit();
+        }
+
+        _wrong.Start();
+        Pass(20);
+
+        Assert.Equal(MemberStatus.Serving, Status);
+        Assert.Null(_wrong.Member!.Backend.Get(BucketId.AuthRoles, "revoked"u8));
     }
 
     [Fact]

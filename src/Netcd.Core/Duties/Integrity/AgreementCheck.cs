@@ -21,6 +21,7 @@ internal sealed class AgreementCheck(
     private static readonly TimeSpan LongestStartDelay = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<ulong, bool> _hasFingerprints = new();
+    private readonly ConcurrentDictionary<ulong, bool> _hasAccessDigest = new();
     private readonly TaskCompletionSource _cleared = NewSignal();
     private volatile TaskCompletionSource _wake = NewSignal();
     private volatile bool _isStartWaiting;
@@ -91,6 +92,11 @@ internal sealed class AgreementCheck(
         MembershipView view = membership.View;
         ulong[] voters = [.. view.Voters()];
         Comparison[] compared = await AskAsync(Askable, own.Index, cancellation);
+
+        // A member without the digest could not decide a dispute about it, so then only the keys count.
+        bool omitsAccess = Others.Any(
+            member => RunsOtherProgram(member) || !_hasAccessDigest.GetValueOrDefault(member.Id, true));
+        compared = omitsAccess ? [.. compared.Select(static each => each.WithoutAccess())] : compared;
         Dictionary<ulong, FingerprintPoint> matches = compared.Where(static each => each.Own == each.Theirs)
             .ToDictionary(static each => each.Peer.Id, static each => each.Own);
         matches[membership.LocalId] = own;
@@ -102,7 +108,8 @@ internal sealed class AgreementCheck(
                 compared.Where(each => each.Own.Index > first.Own.Index).Select(static each => each.Peer),
                 first.Own.Index,
                 cancellation);
-            Dictionary<ulong, FingerprintPoint> states = compared.Concat(again)
+            Dictionary<ulong, FingerprintPoint> states = compared
+                .Concat(omitsAccess ? again.Select(static each => each.WithoutAccess()) : again)
                 .Where(each => each.Own.Index == first.Own.Index)
                 .ToDictionary(static each => each.Peer.Id, static each => each.Theirs);
             states[membership.LocalId] = first.Own;
@@ -113,6 +120,7 @@ internal sealed class AgreementCheck(
         foreach (ulong id in _hasFingerprints.Keys.Where(id => view.Find(id) is null))
         {
             _hasFingerprints.TryRemove(id, out _);
+            _hasAccessDigest.TryRemove(id, out _);
         }
 
         await outcome.UpdateAsync(verdict, [.. compared.Select(static each => each.Peer.Id)]);
@@ -131,6 +139,11 @@ internal sealed class AgreementCheck(
         }
 
         _hasFingerprints[peer.Id] = answer.IsSupported;
+        if (answer is { IsSupported: false } or { Point: not null })
+        {
+            _hasAccessDigest[peer.Id] = answer.Point is { Access: not 0 };
+        }
+
         if (answer.Point is not { } theirs
             || (theirs.Index == index ? asked : exchange.OwnUpTo(theirs.Index)) is not { } own
             || own.Index != theirs.Index || theirs.Index > index)
@@ -138,7 +151,7 @@ internal sealed class AgreementCheck(
             return null;
         }
 
-        if (own == theirs && !peer.IsLearner)
+        if ((theirs.Access == 0 ? own with { Access = 0 } : own) == theirs && !peer.IsLearner)
         {
             _cleared.TrySetResult();
         }
@@ -146,5 +159,9 @@ internal sealed class AgreementCheck(
         return new Comparison(peer, own, theirs, answer.IsConfirmed);
     }
 
-    private sealed record Comparison(Member Peer, FingerprintPoint Own, FingerprintPoint Theirs, bool IsConfirmed);
+    private sealed record Comparison(Member Peer, FingerprintPoint Own, FingerprintPoint Theirs, bool IsConfirmed)
+    {
+        public Comparison WithoutAccess() =>
+            this with { Own = Own with { Access = 0 }, Theirs = Theirs with { Access = 0 } };
+    }
 }

@@ -4,6 +4,7 @@ using Netcd.Core.Replication.Requests;
 using Netcd.Core.Replication.Snapshots;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Auth;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
@@ -107,6 +108,9 @@ internal sealed class ApplyLoop : IApplier
 
     /// <summary>Receives the state of the keys after each entry.</summary>
     public required FingerprintHistory Fingerprints { get; init; }
+
+    /// <summary>The users and roles, which are recorded with the keys.</summary>
+    public required AuthStore Auth { get; init; }
 
     /// <summary>Trims the in-memory Raft log.</summary>
     public required MemoryLogTrimmer MemoryLog { get; init; }
@@ -262,7 +266,7 @@ internal sealed class ApplyLoop : IApplier
     {
         if (_index > 0 && _index >= _backend.ConsistentIndex)
         {
-            Fingerprints.Add(new(_index, _store.AppliedRevision, _store.AppliedFingerprint));
+            Fingerprints.Add(new(_index, _store.AppliedRevision, _store.AppliedFingerprint, Auth.Digest));
         }
     }
 

@@ -5,7 +5,7 @@ namespace Netcd.Core.Replication.Apply;
 
 /// <summary>Remembers the state of the keys after each recent entry. One writer, and any number of readers.</summary>
 /// <remarks>
-/// Members apply entries in different batches, so every entry counts. Only those that change keys take a slot.
+/// Members apply entries in different batches, so every entry counts. Only changes of keys or users take a slot.
 /// </remarks>
 /// <param name="capacity">The number of changes by which a member can lag and still be compared.</param>
 internal sealed class FingerprintHistory(int capacity = 1 << 14)
@@ -25,7 +25,7 @@ internal sealed class FingerprintHistory(int capacity = 1 << 14)
         {
             Invariant.That(point.Index > _newest.Index, "the fingerprint history has gone back");
             _count = point.Index == _newest.Index + 1 ? _count : 0;
-            if (_count == 0 || point.Revision != _newest.Revision || point.Fingerprint != _newest.Fingerprint)
+            if (_count == 0 || point != _newest with { Index = point.Index })
             {
                 _changes[_count++ % capacity] = point;
             }

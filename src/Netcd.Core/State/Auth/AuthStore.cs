@@ -45,6 +45,9 @@ internal sealed partial class AuthStore
     /// <summary>Told on the apply loop after each change of <see cref="View"/>.</summary>
     public event Action? Changed;
 
+    /// <summary>The <see cref="AccessDigest"/> of the newest state. Apply loop only.</summary>
+    public long Digest { get; private set; }
+
     /// <summary>User names in order. Apply loop only.</summary>
     public IEnumerable<string> Users => _users.Keys;
 
@@ -173,6 +176,7 @@ internal sealed partial class AuthStore
     private void Publish(bool enabled, ulong revision)
     {
         Volatile.Write(ref _view, new AuthView(enabled, revision, _users));
+        Digest = AccessDigest.Of(enabled, _users.Values, _roles.Values);
         _revisionMetric.Set(revision);
         Changed?.Invoke();
     }

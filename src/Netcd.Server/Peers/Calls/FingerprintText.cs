@@ -27,15 +27,15 @@ internal static class FingerprintText
             : null;
 
     public static string Write(FingerprintAnswer answer) =>
-        answer.Point is var (index, revision, fingerprint)
+        answer.Point is var (index, revision, fingerprint, _)
             ? $"{(answer.IsConfirmed ? ConfirmedWord : Word)} {index:x} {revision:x} {fingerprint:x}\n"
             : $"{Word}\n";
 
     /// <summary>Reads the body of a successful response. One that was cut short has no point.</summary>
-    public static FingerprintAnswer ReadAnswer(string body) =>
+    public static FingerprintAnswer ReadAnswer(string body, long access = 0) =>
         !body.StartsWith(Word, StringComparison.Ordinal) ? FingerprintAnswer.Unsupported
         : body.EndsWith('\n') && Numbers(body[..^1].Split(' ')[1..]) is [var index, var revision, var fingerprint]
-            ? new(new FingerprintPoint(index, (long)revision, (long)fingerprint))
+            ? new(new FingerprintPoint(index, (long)revision, (long)fingerprint, access))
             {
                 IsConfirmed = body.StartsWith(ConfirmedWord + " ", StringComparison.Ordinal),
             }

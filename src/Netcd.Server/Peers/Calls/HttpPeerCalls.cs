@@ -129,7 +129,7 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, FingerprintText.PathOf(question), HttpMethod.Get, null, timeout, cancellation, static answer =>
             answer.Status == HttpStatusCode.OK
-                ? PeerResult<FingerprintAnswer>.Of(FingerprintText.ReadAnswer(answer.Text))
+                ? PeerResult<FingerprintAnswer>.Of(FingerprintText.ReadAnswer(answer.Text, answer.AccessDigest))
                 : answer.Unexpected<FingerprintAnswer>());
 
     // Only netcd has this path, and it accepts no GET there. Since 0.5, the refusal names the cluster.
@@ -191,9 +191,11 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
 
             string cluster = PeerResponse.Header(response, PeerHeaders.ClusterId);
             string backup = PeerResponse.Header(response, PeerHeaders.BackupPosition);
+            string access = PeerResponse.Header(response, PeerHeaders.AccessDigest);
             return read(new PeerCallResponse(response.StatusCode, cluster, body)
             {
                 BackupPosition = long.TryParse(backup, CultureInfo.InvariantCulture, out long at) ? at : null,
+                AccessDigest = long.TryParse(access, CultureInfo.InvariantCulture, out long digest) ? digest : 0,
                 Takeover = TakeoverReport.Parse(PeerResponse.Header(response, PeerHeaders.Takeover)),
                 Standing = PeerResponse.Header(response, PeerHeaders.Standing) switch
                 {

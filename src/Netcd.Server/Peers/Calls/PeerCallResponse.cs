@@ -15,6 +15,9 @@ internal sealed record PeerCallResponse(HttpStatusCode Status, string ClusterId,
     /// <summary>The oldest revision that an <c>etcdctl backup</c> needs from the member, or null for none.</summary>
     public long? BackupPosition { get; init; }
 
+    /// <summary>The digest of users and roles that accompanies a fingerprint, or 0.</summary>
+    public long AccessDigest { get; init; }
+
     /// <summary>The standing that the member reports for its member list.</summary>
     public PeerStanding Standing { get; init; }
 

@@ -14,6 +14,8 @@ internal sealed class ProbingEndpoint(HttpPeerTransport transport) : IHttpHandle
         if (FingerprintText.ReadQuestion(exchange.QueryString) is { } question
             && transport.Handler!.FingerprintFor(question) is { IsSupported: true } answer)
         {
+            exchange.ResponseHeaders[PeerHeaders.AccessDigest] =
+                (answer.Point?.Access ?? 0).ToString(CultureInfo.InvariantCulture);
             return exchange.WriteAsync(200, PlainResponses.Text, FingerprintText.Write(answer));
         }
 
