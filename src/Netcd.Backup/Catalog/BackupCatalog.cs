@@ -45,9 +45,27 @@ internal sealed class BackupCatalog
     /// Describes recorded data that belongs to no chain and cannot be restored. A file that is missing inside a chain
     /// is reported by <see cref="Chain.LacksSegment"/> instead.
     /// </summary>
-    public IEnumerable<string> Losses() => Extents
-        .Where(extent => extent.First is null && (IsNewerThanChains(extent) || !HasRevisionOf(extent)))
-        .Select(Describe);
+    public IEnumerable<string> Losses() => Decided().OwnLosses();
+
+    /// <summary>
+    /// Leaves out the timelines of outvoted members. One stays while no other has come as far, because a restore would
+    /// otherwise return an old state without saying so.
+    /// </summary>
+    internal BackupCatalog Decided()
+    {
+        TimelineId[] outvoted = [.. Extents.Where(static e => e.IsOutvoted).Select(static e => e.Id)];
+        Chain[] others = [.. Chains.Where(chain => !outvoted.Contains(chain.Timeline))];
+        HashSet<TimelineId> dropped =
+        [
+            .. Extents.Where(e => e.IsOutvoted && others.Any(chain => chain.Timeline.ClusterId == e.Id.ClusterId
+                && (chain.LastRevision >= e.Revision || chain.End >= e.End))).Select(static e => e.Id),
+        ];
+        return dropped.Count == 0 ? this : new(
+            [.. Timelines.Where(t => !dropped.Contains(t.Id))], Chains.Where(c => !dropped.Contains(c.Timeline)),
+            _histories);
+    }
+
+    internal bool IsOutvoted(TimelineId timeline) => Extents.Any(extent => extent.IsOutvoted && extent.Id == timeline);
 
     /// <summary>Makes a catalog of chains that a caller has picked.</summary>
     internal static BackupCatalog Of(IReadOnlyList<Chain> chains)
@@ -85,6 +103,10 @@ internal sealed class BackupCatalog
             $"timeline {extent.Id.Name} has changes up to revision {extent.Revision}, but its full copy is missing",
         _ => $"timeline {extent.Id.Name} has changes up to revision {extent.Revision}, but lacks a file before them",
     };
+
+    private IEnumerable<string> OwnLosses() => Extents
+        .Where(extent => extent.First is null && (IsNewerThanChains(extent) || !HasRevisionOf(extent)))
+        .Select(Describe);
 
     private IEnumerable<Chain> ChainsOf(History history) => Chains.Where(c => HistoryOf(c.Timeline) == history);
 

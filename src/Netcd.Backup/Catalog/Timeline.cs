@@ -8,6 +8,12 @@ namespace Netcd.Backup.Catalog;
 /// <param name="Segments">Its changes, the oldest first.</param>
 internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segments)
 {
+    /// <summary>The name of the empty file which says that a majority has contradicted the timeline's end.</summary>
+    public const string OutvotedName = "outvoted";
+
+    /// <summary>The names of the files that say something about it, but have none of its data.</summary>
+    public string[] Notes { get; init; } = [];
+
     /// <summary>The retention that its recorder has stored, or null if there is none.</summary>
     public RetentionPeriod? Period { get; init; }
 
@@ -26,6 +32,7 @@ internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segm
             [.. names.Select(Segment.Parse).OfType<Segment>().OrderBy(static segment => (segment.After, segment.Last, segment.To))])
         {
             Period = names.Select(RetentionPeriod.Parse).FirstOrDefault(static period => period is not null),
+            Notes = [.. names.Where(static name => name == OutvotedName)],
             Lineages = [.. names.Where(static name => name.StartsWith(Lineage.Prefix, StringComparison.Ordinal))],
         };
     }

@@ -31,7 +31,7 @@ internal sealed class TimelineDeletion(BackupCatalog catalog, BackupArchive arch
             .. timeline.Segments.Select(static segment => (segment.Name, Time: segment.To))
                 .Concat(timeline.Copies.Select(static copy => (copy.Name, copy.Time)))
                 .OrderByDescending(static file => file.Time).Select(static file => file.Name),
-            .. timeline.Lineages, .. timeline.Period is { } period ? [period.Name] : (string[])[],
+            .. timeline.Lineages, .. timeline.Notes, .. timeline.Period is { } period ? [period.Name] : (string[])[],
         ];
         for (int i = 0; i < names.Length; i++)
         {

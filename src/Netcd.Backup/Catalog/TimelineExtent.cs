@@ -10,6 +10,9 @@ namespace Netcd.Backup.Catalog;
 internal sealed record TimelineExtent(
     TimelineId Id, FullCopy? First, long Position, long Revision, DateTimeOffset End, bool HasWrites)
 {
+    /// <summary>Whether a majority has contradicted its member, so that its last changes are wrong.</summary>
+    public bool IsOutvoted { get; init; }
+
     /// <summary>Summarizes a listing.</summary>
     public static TimelineExtent Of(Timeline timeline)
     {
@@ -21,7 +24,10 @@ internal sealed record TimelineExtent(
             Math.Max(copies.LastOrDefault()?.Position ?? 0, segments.LastOrDefault()?.Last ?? 0),
             Math.Max(copies.LastOrDefault()?.Revision ?? 0, revision),
             segments.Select(static s => s.To).Concat(copies.Select(static c => c.Time)).Append(id.Began).Max(),
-            segments.Any(segment => segment.Revision == revision && segment.After < segment.Last));
+            segments.Any(segment => segment.Revision == revision && segment.After < segment.Last))
+        {
+            IsOutvoted = timeline.Notes.Contains(Timeline.OutvotedName),
+        };
     }
 
     /// <summary>Returns whether the timeline reaches beyond a state that a member, or a client (0), has seen.</summary>

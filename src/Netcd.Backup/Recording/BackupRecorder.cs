@@ -107,6 +107,10 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
         {
             ended.Cancel();
             await copying;
+            if (_context.Source.IsOutvoted)
+            {
+                await Status.TryAsync(BeginStep, () => _context.MarkOutvotedAsync(id), CancellationToken.None);
+            }
         }
     }
 }

@@ -8,6 +8,12 @@ internal interface IBackupSource
     /// <summary>Whether the source has bootstrapped its cluster, without data, in this process.</summary>
     internal bool WasBootstrapped => false;
 
+    /// <summary>Whether a majority of the cluster says that the source has the wrong keys.</summary>
+    internal bool IsOutvoted => false;
+
+    /// <summary>Returns when the source last gave up an outvoted database, or null. Blocks.</summary>
+    internal DateTimeOffset? LastRepair() => null;
+
     /// <summary>Returns the fingerprint at a revision before the timeline, or null if unknown. Blocks.</summary>
     internal long? FingerprintAt(long revision) => null;
 

@@ -9,14 +9,21 @@ namespace Netcd.Backup.Recording;
 /// <summary>A member of this process: every write to its database is recorded, so keys, leases, users and compactions alike.</summary>
 internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
 {
+    private const string Outvoted = "this member has different keys than the majority";
+
     bool IBackupSource.WasBootstrapped => member.WasBootstrapped;
+
+    /// <inheritdoc/>
+    public bool IsOutvoted => member.RefusesKeys.IsCompleted && member.Agreement.Cause is { IsOutvoted: true };
+
+    DateTimeOffset? IBackupSource.LastRepair() => member.ReadLastRepair();
 
     /// <inheritdoc/>
     public async Task<(ulong ClusterId, ulong MemberId)> FollowAsync(ChangeBuffer changes, CancellationToken cancellation)
     {
         if (!await CatchUpAsync(changes, cancellation))
         {
-            throw new IOException("this member has lost contact with its cluster");
+            throw new IOException(IsOutvoted ? Outvoted : "this member has lost contact with its cluster");
         }
 
         lock (member.Backend.Gate)
@@ -38,6 +45,12 @@ internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     /// <inheritdoc/>
     public async Task<bool> CatchUpAsync(ChangeBuffer changes, CancellationToken cancellation)
     {
+        if (IsOutvoted)
+        {
+            changes.Close(Outvoted);
+            return false;
+        }
+
         Task<EtcdError> barrier = WaitAsync();
         await barrier.WaitOrCancelAsync(cancellation);
         return await barrier == EtcdError.None;

@@ -1,3 +1,4 @@
+using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Core.Runtime.World;
 using Netcd.Telemetry.Logging;
@@ -18,6 +19,13 @@ internal sealed record RecordingContext(IBackupSource Source, BackupArchive Arch
     /// <summary>Writes a file in the background.</summary>
     public Task WriteAsync(string name, IEnumerable<ReadOnlyMemory<byte>> blocks, Func<bool> isUrgent) =>
         InBackgroundAsync(() => Archive.Write(name, RandomBytes(BackupArchive.SaltBytes), blocks, isUrgent));
+
+    /// <summary>Records that a majority has contradicted the end of a timeline.</summary>
+    public Task MarkOutvotedAsync(TimelineId timeline)
+    {
+        Log.Warn("marking a backup timeline of this member as outvoted", [("timeline", timeline.Name)]);
+        return WriteAsync(timeline.PathOf(Timeline.OutvotedName), [], static () => false);
+    }
 
     /// <summary>Runs a call of the store, which may block for long, away from everything that serves clients.</summary>
     public Task InBackgroundAsync(Action work)

@@ -272,6 +272,7 @@ internal sealed class TimelineFiles(
                 .Concat(listed.Segments.Select(static s => s.Name)).Select(listed.Id.PathOf).All(deleted.Contains);
             IEnumerable<string> needless = isGone && listed.Period is { } period ? [.. listed.Lineages, period.Name]
                 : listed.Lineages.Where(name => isGone || (listed.Id == timeline && name != _storedLineage));
+            needless = isGone ? needless.Concat(listed.Notes) : needless;
             Array.ForEach([.. needless.Select(listed.Id.PathOf)], Store.Delete);
             if (isGone)
             {

@@ -38,9 +38,11 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
         var comparison = new Comparison(catalog, context.Archive);
         await context.InBackgroundAsync(() => TimelineFiles.Compare(context, catalog, comparison, lineage, changes));
         await AdoptAsync(context, catalog, comparison, lineage, (cluster, revision), stop);
+        TimelineId? outvoted = await MarkOutvotedAsync(context, catalog, lineage, (cluster, member));
 
         // Names have a generation for the readers that cannot compare: earlier releases, and those without the key.
-        IGrouping<int, TimelineExtent>[] generations = [.. catalog.Extents.Where(t => t.Id.ClusterId == cluster)
+        IGrouping<int, TimelineExtent>[] generations = [.. catalog.Extents
+            .Where(t => t.Id.ClusterId == cluster && !t.IsOutvoted && t.Id != outvoted)
             .GroupBy(timeline => catalog.HistoryOf(timeline.Id).Generation).OrderBy(static group => group.Key)];
         IGrouping<int, TimelineExtent>? own = generations.LastOrDefault(g => !g.Any(Lacks) && g.Any(Contains))
             ?? generations.TakeLast(1).FirstOrDefault(group => !group.Any(Lacks));
@@ -67,6 +69,29 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
         bool Contains(TimelineExtent other) => other.Revision > 1 && lineage.Of(other.Id).Through >= other.Revision;
         bool Lacks(TimelineExtent other) =>
             other.IsBeyond(member, changes.Start, revision) || lineage.Of(other.Id).DiffersAt > 0;
+    }
+
+    /// <summary>A crash, or an outage of the store, can keep an outvoted member from marking its timeline.</summary>
+    private static async Task<TimelineId?> MarkOutvotedAsync(
+        RecordingContext context, BackupCatalog catalog, Lineage lineage, (ulong Cluster, ulong Member) source)
+    {
+        TimelineExtent[] own = [.. catalog.Extents.Where(t => (t.Id.ClusterId, t.Id.MemberId) == source)];
+        if (!own.Any(Differs))
+        {
+            return null;
+        }
+
+        DateTimeOffset? repaired = null;
+        await context.InBackgroundAsync(() => repaired = context.Source.LastRepair());
+        if (own.LastOrDefault(timeline => timeline.Id.Began <= repaired) is not { } last || !Differs(last))
+        {
+            return null;
+        }
+
+        await context.MarkOutvotedAsync(last.Id);
+        return last.Id;
+
+        bool Differs(TimelineExtent timeline) => !timeline.IsOutvoted && lineage.Of(timeline.Id).DiffersAt > 0;
     }
 
     private static BackupCatalog ReadCatalog(BackupArchive archive)

@@ -101,7 +101,8 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive,
         return new(
             $"{string.Join("; ", reasons)} (after a split, a rollback, a restore, a start on empty disks or a clock "
             + "that was set back): look at `etcdutl backup list` and choose with --timeline"
-            + string.Concat(choices.Select(chain => $"\n  {commandFor!(chain)}")));
+            + string.Concat(choices.OrderBy(chain => catalog.IsOutvoted(chain.Timeline)).Select(chain =>
+                $"\n  {commandFor!(chain)}{(catalog.IsOutvoted(chain.Timeline) ? " # outvoted" : "")}")));
     }
 
     private Chain[] LastOfEachTimeline(Func<Chain, bool> fits) =>

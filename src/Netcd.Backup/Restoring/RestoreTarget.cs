@@ -26,13 +26,16 @@ internal sealed record RestoreTarget(DateTimeOffset? Time = null, long? Revision
     /// <summary>Picks a chain. A refusal lists the commands that <paramref name="commandFor"/> returns.</summary>
     internal Chain Choose(BackupCatalog catalog, BackupArchive? archive, Func<Chain, string>? commandFor = null)
     {
-        var choice = new ChainChoice(catalog, archive, commandFor);
-        Chain? chosen = Time is { } time ? choice.At(time)
-            : Revision is { } number ? choice.At(number)
-            : choice.Newest();
+        // The earlier part of an outvoted timeline is sound, and may be the only record of its time.
+        BackupCatalog decided = catalog.Decided();
+        Chain? chosen = Find(new ChainChoice(decided, archive, commandFor))
+            ?? (decided == catalog ? null : Find(new ChainChoice(catalog, archive, commandFor)));
         return chosen ?? throw new OfflineException(
             $"{DescribeMiss(catalog.Chains)}; `etcdutl backup list` shows what can be restored");
     }
+
+    private Chain? Find(ChainChoice choice) =>
+        Time is { } time ? choice.At(time) : Revision is { } number ? choice.At(number) : choice.Newest();
 
     private string DescribeMiss(IReadOnlyList<Chain> chains)
     {

@@ -51,6 +51,13 @@ internal static class BackupSelection
     public static void WarnOfOtherHistories(
         BackupCatalog all, BackupArchive archive, Chain chosen, ToolContext context, FlagValues flags)
     {
+        if (all.IsOutvoted(chosen.Timeline))
+        {
+            context.Warn(
+                $"Warning: a majority has contradicted the member that recorded timeline {chosen.Timeline.Name}, so "
+                + "its last changes are not those of the cluster.");
+        }
+
         var comparison = new Comparison(all, archive);
         IEnumerable<TimelineExtent> rivals = flags.IsSet(Timeline.Name) ? []
             : comparison.RivalsOf(chosen.Timeline, comparison.Of(chosen.Timeline), chosen.LastRevision);
@@ -59,6 +66,7 @@ internal static class BackupSelection
             context.Warn(
                 $"Warning: using timeline {chosen.Timeline.Name}. The location has other data up to revision "
                 + $"{other.Revision}, from {BackupTime.Show(other.End)}, which that timeline is not proven to contain. "
+                + (other.IsOutvoted ? "A majority has contradicted the member that recorded it. " : "")
                 + $"To use that data, add --timeline {other.Id.Name}.");
         }
     }

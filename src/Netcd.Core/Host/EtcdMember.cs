@@ -301,6 +301,10 @@ internal sealed partial class EtcdMember
         }
     }
 
+    /// <inheritdoc cref="DivergenceRepairLimit.ReadLast"/>
+    internal DateTimeOffset? ReadLastRepair() => new DivergenceRepairLimit(
+        _environment.World.Disk, _environment.Options.DataDirectory, _environment.Clock).ReadLast();
+
     /// <summary>Returns a path next to the database. The next start deletes a file that is left there.</summary>
     internal string TemporaryPath(string name) => $"{_environment.Files.SnapshotPath}/tmp-{name}";
 

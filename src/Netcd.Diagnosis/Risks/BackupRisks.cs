@@ -110,7 +110,7 @@ internal static class BackupRisks
     private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member)
     {
         // A backup needs a leader, so without one its failure says nothing about its location.
-        if (member.Figures?.BackupFails == true && !sample.IsDown && !member.IsLeaderless)
+        if (member.Figures?.BackupFails == true && !sample.IsDown && !member.IsLeaderless && !member.RefusesKeys)
         {
             yield return new(
                 Severity.Critical,

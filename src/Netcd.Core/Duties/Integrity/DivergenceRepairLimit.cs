@@ -29,9 +29,7 @@ internal sealed class DivergenceRepairLimit(IDisk disk, string dataDirectory, Ti
         string difference = index.ToString(CultureInfo.InvariantCulture);
 
         // A repair in the future, after the clock was set back, counts as a recent one.
-        if (lines is [] || (!lines.Skip(1).Contains(difference)
-            && DateTimeOffset.TryParse(lines[0], CultureInfo.InvariantCulture, out DateTimeOffset last)
-            && clock.GetUtcNow() - last >= Period))
+        if (lines is [] || (!HasDenied(index) && clock.GetUtcNow() - ReadLast() >= Period))
         {
             return true;
         }
@@ -43,6 +41,13 @@ internal sealed class DivergenceRepairLimit(IDisk disk, string dataDirectory, Ti
     /// <summary>Returns whether the repair of the difference at an index was denied.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public bool HasDenied(ulong index) => _file.Read().Skip(1).Contains(index.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>Returns when the last repair began, or null if there was none.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public DateTimeOffset? ReadLast() =>
+        DateTimeOffset.TryParse(_file.Read().FirstOrDefault(), CultureInfo.InvariantCulture, out DateTimeOffset last)
+            ? last
+            : null;
 
     /// <summary>Records that a repair begins now.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
