@@ -67,6 +67,7 @@ internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
         {
             ScratchPath = member.TemporaryPath("backup"),
             Transfer = image.Transfer,
+            V2 = member.V2.BackupView,
         };
 
         // The image can have changes that readers see only after the barrier.

@@ -58,7 +58,10 @@ internal sealed class RebuiltImage(RecordingContext context, TimelineId timeline
             {
                 content.Dispose();
                 Delete(database);
-            });
+            })
+            {
+                V2 = damaged.V2,
+            };
         }
         catch
         {

@@ -1,6 +1,7 @@
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Codec;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
@@ -27,6 +28,9 @@ internal sealed class SourceImage(ReadTransaction database, long? position, Acti
 
     /// <summary>The fingerprint of its keys, or null if it is not known.</summary>
     internal long? Fingerprint { get; set; }
+
+    /// <summary>The v2 keys as of the database or slightly later, or null.</summary>
+    internal V2View? V2 { get; init; }
 
     /// <summary>The frozen database.</summary>
     internal ReadTransaction Content => database;
@@ -62,6 +66,11 @@ internal sealed class SourceImage(ReadTransaction database, long? position, Acti
             cancellation.ThrowIfCancellationRequested();
             yield return block.AsMemory(0, UnlessDamaged(() => database.ReadImage(offset, block)));
             Transfer?.Advance(BlockBytes);
+        }
+
+        foreach (byte[] piece in V2Appendix.For(database, V2).Chunk(BlockBytes))
+        {
+            yield return piece;
         }
 
         // The check comes last for two reasons. It then covers damage that arose during the copy. And an unreadable

@@ -2,6 +2,7 @@ using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
@@ -38,6 +39,7 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     {
         string working = WorkingPath(path);
         Download(chain, working);
+        V2Store v2 = ReadV2Keys(chain, working);
         (long, DateTimeOffset) reached;
         using (BoltDatabase database = BoltDatabase.Open(disk, working, Unsynced, NullLog.Instance))
         {
@@ -48,7 +50,7 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
 
             IEnumerable<ChangeRecord> changes = archive
                 .ReadChanges(chain.Segments.Select(segment => chain.Timeline.PathOf(segment.Name)));
-            reached = Apply(database, chain.Copy, changes.Where(record => record.Position > chain.Copy.Position).TakeWhile(record => !isTooLate(record)));
+            reached = Apply(database, v2, chain.Copy, changes.Where(record => record.Position > chain.Copy.Position).TakeWhile(record => !isTooLate(record)));
 
             // Free pages count against the quota of the member that starts on the file.
             using ReadTransaction result = database.BeginRead();
@@ -56,6 +58,7 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         }
 
         disk.Delete(working);
+        V2Appendix.AddTo(disk, path, v2.View);
         return reached;
     }
 
@@ -71,7 +74,20 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         }
     }
 
-    private (long Revision, DateTimeOffset Time) Apply(BoltDatabase database, FullCopy copy, IEnumerable<ChangeRecord> changes)
+    private V2Store ReadV2Keys(Chain chain, string path)
+    {
+        try
+        {
+            return V2Appendix.Read(disk, path) ?? new();
+        }
+        catch (InvalidDataException e)
+        {
+            throw StoreReader.Damaged(archive.Store, chain.Timeline.PathOf(chain.Copy.Name), e.Message);
+        }
+    }
+
+    private (long Revision, DateTimeOffset Time) Apply(
+        BoltDatabase database, V2Store v2, FullCopy copy, IEnumerable<ChangeRecord> changes)
     {
         (long, DateTimeOffset) reached = (copy.Revision, copy.Time);
         long done = 0;
@@ -81,7 +97,7 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         {
             using (WriteTransaction transaction = database.BeginWrite())
             {
-                IBackendWriter writer = new BoltWriter(transaction);
+                var writer = new Writer(new BoltWriter(transaction), v2);
                 for (long end = done + BytesPerCommit; hasMore && done < end; hasMore = change.MoveNext())
                 {
                     change.Current.ApplyTo(writer);
@@ -102,5 +118,19 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
 
         CompactedHistory.Remove(database);
         return reached;
+    }
+
+    private sealed class Writer(BoltWriter database, V2Store v2) : IBackendWriter
+    {
+        public void Put(BucketId bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+            database.Put(bucket, key, value);
+
+        public void Delete(BucketId bucket, ReadOnlySpan<byte> key)
+        {
+            if (bucket != BucketId.Meta || !V2Change.TryApply(key, v2))
+            {
+                database.Delete(bucket, key);
+            }
+        }
     }
 }

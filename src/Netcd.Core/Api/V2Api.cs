@@ -39,6 +39,9 @@ internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clu
     /// <summary>The store for local reads, watches and statistics.</summary>
     public V2Store Store => store;
 
+    /// <summary>The state that snapshots and backups include, or null if the emulated version has no v2 API.</summary>
+    public V2View? BackupView => membership.Release.HasStorageVersion ? null : Store.View;
+
     /// <summary>Nanoseconds since the Unix epoch.</summary>
     public long Now => V2Time.From(clock.GetUtcNow());
 

@@ -148,8 +148,8 @@ internal static class BackupRisks
             yield return new(
                 Severity.Warning,
                 $"The backup of {member.Name} leaves out v2 keys",
-                "The member serves the v2 API, but backups and snapshots hold only v3 data. To keep v2 keys, copy the "
-                + "data directory with etcdutl backup.",
+                "The member serves the v2 API, but the backups and snapshots of its release hold only v3 data. Upgrade "
+                + "it to netcd 0.9 or later.",
                 Member: member.Member.Name);
         }
     }

@@ -14,13 +14,14 @@ namespace Netcd.Server.Grpc;
 
 /// <summary><c>etcdserverpb.Maintenance</c>.</summary>
 /// <param name="maintenance">Answers the requests.</param>
+/// <param name="v2">Provides the v2 keys for a snapshot.</param>
 /// <param name="callers">Finds the credentials of calls.</param>
 /// <param name="responses">Writes responses.</param>
 /// <param name="scheduling">Limits the hashes that run at the same time.</param>
 /// <param name="lastBackup">Told when a client has a whole snapshot.</param>
 /// <param name="log">Takes the progress of snapshots.</param>
 internal sealed class MaintenanceService(
-    MaintenanceApi maintenance, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling,
+    MaintenanceApi maintenance, V2Api v2, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling,
     Gauge lastBackup, ILog log)
 {
     public void Register(RpcServiceTable table)
@@ -63,7 +64,7 @@ internal sealed class MaintenanceService(
         if (IsDone(call, opened.Error))
         {
             using var image = (BackendImage)opened.Response!;
-            await SnapshotStream.WriteAsync(call, image, maintenance.SnapshotVersion, log);
+            await SnapshotStream.WriteAsync(call, image, maintenance.SnapshotVersion, log, v2.BackupView);
             lastBackup.Set(DateTimeOffset.UtcNow.ToUnixTimeSeconds());
         }
     }

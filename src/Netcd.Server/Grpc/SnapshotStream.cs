@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
@@ -21,17 +22,27 @@ internal static class SnapshotStream
     /// <param name="image">The database.</param>
     /// <param name="version">The release that it is for, told in each message; empty for none.</param>
     /// <param name="log">Takes the progress.</param>
-    public static async ValueTask WriteAsync(RpcCall call, BackendImage image, string version, ILog log)
+    /// <param name="v2">The v2 keys, which follow the database if there are any.</param>
+    public static async ValueTask WriteAsync(
+        RpcCall call, BackendImage image, string version, ILog log, V2View? v2 = null)
     {
+        // The image can be open before the handler awaits it, which leaves the handler on the socket thread.
+        await DiskWait.LeaveServingThread();
+        byte[] appendix = V2Appendix.For(image.Read, v2);
+        long total = image.Size + appendix.Length;
         LogField[] size = [("total-bytes", image.Size), ("size", ByteSize.ToText(image.Size))];
         log.Info("sending database snapshot to client", size);
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var batch = new byte[ChunksPerFlush * ChunkBytes];
-        for (long sent = 0; sent < image.Size;)
+        for (long sent = 0; sent < total;)
         {
-            // The image can be open before the handler awaits it, which leaves the handler on the socket thread.
             await DiskWait.LeaveServingThread();
-            int length = image.ReadAt(sent, batch);
+            int length = sent < image.Size ? image.ReadAt(sent, batch) : (int)Math.Min(batch.Length, total - sent);
+            if (sent >= image.Size)
+            {
+                appendix.AsSpan((int)(sent - image.Size), length).CopyTo(batch);
+            }
+
             sha256.AppendData(batch, 0, length);
             for (int at = 0; at < length; at += ChunkBytes)
             {
@@ -39,7 +50,7 @@ internal static class SnapshotStream
                 sent += chunk.Length;
                 call.Write(new SnapshotResponse
                 {
-                    RemainingBytes = (ulong)(image.Size - sent),
+                    RemainingBytes = (ulong)(total - sent),
                     Blob = UnsafeByteOperations.UnsafeWrap(chunk),
                     Version = version,
                 });

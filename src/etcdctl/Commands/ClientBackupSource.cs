@@ -5,6 +5,7 @@ using Netcd.Client;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
@@ -197,6 +198,7 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
         try
         {
             await DownloadAsync(disk, path, cancellation);
+            V2View? v2 = V2Appendix.Read(disk, path)?.View;
             BoltDatabase database = OfflineDatabase.Open(disk, path, NullLog.Instance);
             ReadTransaction content = database.BeginRead();
             image = new SourceImage(content, null, () =>
@@ -204,7 +206,10 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
                 content.Dispose();
                 database.Dispose();
                 disk.Delete(path);
-            });
+            })
+            {
+                V2 = v2,
+            };
             FingerprintTable table = TableOf(image, long.MaxValue);
             image.Fingerprint = table.Sum;
             return (image, table);

@@ -174,13 +174,29 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         string snap = output.BeginSnap();
         string state = writeDatabase(snap + "/db");
         ImmutableArray<Member> members = FormCluster(state);
+        V2Store? kept = ReadV2Keys(snap + "/db");
+
+        // etcd's tool drops the v2 keys, so the members that it restores must not join this one.
+        _changes += kept is null ? "" : "/v2";
         ulong cluster = MemberIds.ComputeCluster([.. FormCluster(state + _changes).Select(static m => m.Id)]);
         Member self = members.First(m => m.Name == options.Name);
-        var v2 = new V2Store();
+        V2Store v2 = kept ?? new();
         var membership = new ClusterMembership(self.Id, cluster, EtcdRelease.Newest, v2, log);
         MembershipChange[] additions = [.. members.Select(MembershipChange.Add)];
         WriteDatabase(snap + "/db", membership, additions);
         FoundingLog.Write(disk, clock, output.BeginWal(options.WalDirectory), snap, membership, additions, v2, log);
+    }
+
+    private V2Store? ReadV2Keys(string path)
+    {
+        try
+        {
+            return V2Appendix.Read(disk, path);
+        }
+        catch (InvalidDataException e)
+        {
+            throw new OfflineException($"the v2 keys in {options.SnapshotPath} are damaged: {e.Message}");
+        }
     }
 
     private void WriteDatabase(string path, ClusterMembership membership, MembershipChange[] additions)

@@ -131,7 +131,7 @@ internal sealed class EntryApplier
     private ApplyResult ApplyV2(V2Request request, bool isEffective)
     {
         long now = (_clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
-        V2Result result = _v2.Apply(request, now, isEffective ? _backend : null);
+        V2Result result = _v2.Apply(request, now, isEffective ? _backend : null, isEffective ? _backend.Journal : null);
         return new(EtcdError.None, _v3.Revision, null, result);
     }
 }

@@ -25,15 +25,23 @@ internal sealed class V2Applier(V2Store store, ClusterMembership membership)
     /// <param name="backend">
     /// Receives membership changes. It is null if the backend already contains the entry's effects.
     /// </param>
+    /// <param name="journal">Receives the request if it changes keys or users, unless it is null.</param>
     /// <returns>The event or the error, or the default value if the request has no response.</returns>
-    public V2Result Apply(V2Request request, long now, IBackendWriter? backend)
+    public V2Result Apply(V2Request request, long now, IBackendWriter? backend, IBackendJournal? journal = null)
     {
         if (request.Method is V2Request.Put or V2Request.Post or V2Request.Delete && (request.Path == V2Path.KeysPrefix || V2Path.IsBelow(request.Path, V2Path.KeysPrefix)))
         {
             store.V1.Count(request.IsV1, membership.View.Joined);
         }
 
-        return Dispatch(request, now, backend);
+        V2View before = store.View;
+        V2Result result = Dispatch(request, now, backend);
+        if (journal is not null && store.View != before && !V2Path.IsBelow(request.Path, V2Path.ClusterPrefix))
+        {
+            journal.Delete(BucketId.Meta, V2Change.Encode(request, before.Index, ChangesDirectories));
+        }
+
+        return result;
     }
 
     private V2Result Dispatch(V2Request request, long now, IBackendWriter? backend)

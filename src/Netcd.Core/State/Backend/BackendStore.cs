@@ -79,6 +79,9 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     /// <summary>The records that are written but not yet committed. Use this only while an entry is open.</summary>
     internal RevisionBuffer Revisions => _buffered.Revisions;
 
+    /// <inheritdoc cref="BufferedState.Journal"/>
+    internal IBackendJournal? Journal => _buffered.Journal;
+
     /// <summary>The lock that must be held to change the state that readers see.</summary>
     internal Lock Gate => _buffered.Gate;
 

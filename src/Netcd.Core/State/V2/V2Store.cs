@@ -120,6 +120,9 @@ internal sealed partial class V2Store
         Watches.Replace(_historyCapacity is { } capacity ? loaded.History.WithCapacity(capacity) : loaded.History);
     }
 
+    /// <summary>Raises the index without a change, for a replay that lacks the changes of members.</summary>
+    public void SkipTo(ulong index) => Publish(View.Root, index);
+
     // Every reader of snapshots wants a ring that has room for an event.
     private V2EventHistory SavedHistory()
     {

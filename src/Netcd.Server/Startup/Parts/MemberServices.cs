@@ -45,7 +45,8 @@ internal static class MemberServices
         new LeaseService(member.Leases, callers, responses, scheduling, lists).Register(table);
         new ClusterService(member.Members, callers, responses).Register(table);
         new MaintenanceService(
-            member.Maintenance, callers, responses, scheduling, BackupStatus.LastBackupIn(metrics), log).Register(table);
+            member.Maintenance, member.V2, callers, responses, scheduling, BackupStatus.LastBackupIn(metrics), log)
+            .Register(table);
         new AuthService(member.Auth, callers, responses, scheduling).Register(table);
         var coordination =
             new CoordinationApis(member.Kv, member.Leases, member.Watches, callers, responses, scheduling);

@@ -15,8 +15,6 @@ internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster, P
 
     private readonly string _peerUrls = string.Join(',', options.Urls.AdvertisePeer.Select(static url => url.Text));
 
-    private bool OmitsV2Keys => options.V2.Enable && options.Backup.Location.Length > 0;
-
     private bool HasStalePeerUrl =>
         _peerUrls != DefaultPeerUrl && cluster.Membership.Find(cluster.MemberId)?.PeerUrls is [DefaultPeerUrl];
 
@@ -49,10 +47,6 @@ internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster, P
             "1 if the member is alone at the default peer URL although --initial-cluster lists others, otherwise 0.",
             () => LacksItsPeers ? 1 : 0);
         metrics.GaugeFrom(
-            "netcd_backup_omits_v2_keys",
-            "1 if the member serves the v2 API, whose keys its continuous backup leaves out, otherwise 0.",
-            () => OmitsV2Keys ? 1 : 0);
-        metrics.GaugeFrom(
             "netcd_takeover_configured",
             "1 if the member was started with --take-over-from, otherwise 0.",
             () => options.Member.TakeOverFrom.Length > 0 ? 1 : 0);
@@ -78,11 +72,6 @@ internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster, P
             log.Warn(
                 $"--backup-to names a local directory, which is probably a mistake; {mistake}",
                 [("directory", Path.GetFullPath(options.Backup.Location))]);
-        }
-
-        if (OmitsV2Keys)
-        {
-            log.Warn("the continuous backup does not include v2 keys; copy them with `etcdutl backup`");
         }
     }
 }
