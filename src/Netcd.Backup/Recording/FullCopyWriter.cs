@@ -13,7 +13,12 @@ internal sealed class FullCopyWriter(
 {
     private const int MaxDoublings = 6;
 
+    private static readonly TimeSpan AccessPollInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AccessCopyInterval = TimeSpan.FromMinutes(1);
+
     private volatile StoredCopy? _newest;
+    private bool _isAccessOutdated;
+    private DateTimeOffset _nextAccessCopy;
     private StoredCopy? _unverified;
     private bool _isExpiryDue;
     private bool _hasSeenDamage;
@@ -42,7 +47,24 @@ internal sealed class FullCopyWriter(
             }
 
             TimeSpan backoff = schedule.Interval * (1 << Math.Clamp(failures - 1, 0, MaxDoublings));
-            await context.PauseAsync(failures == 0 ? schedule.CheckInterval : backoff, cancellation);
+            await (failures == 0 && context.Source.MissesAccessChanges
+                ? PollAccessAsync(cancellation)
+                : context.PauseAsync(failures == 0 ? schedule.CheckInterval : backoff, cancellation));
+        }
+    }
+
+    /// <summary>Waits until the next check is due, or until users or roles need a full copy.</summary>
+    private async Task PollAccessAsync(CancellationToken cancellation)
+    {
+        TimeSpan interval = context.Schedule.CheckInterval;
+        for (DateTimeOffset end = changes.Now + interval;
+            changes.Now < end && !_isAccessOutdated && !cancellation.IsCancellationRequested;)
+        {
+            await context.PauseAsync(interval < AccessPollInterval ? interval : AccessPollInterval, cancellation);
+            if (changes.Now >= _nextAccessCopy && await context.Source.HasAccessChangedAsync(cancellation))
+            {
+                (_isAccessOutdated, _nextAccessCopy) = (true, changes.Now + AccessCopyInterval);
+            }
         }
     }
 
@@ -50,7 +72,7 @@ internal sealed class FullCopyWriter(
     {
         if (_newest is { } last)
         {
-            bool IsDue() => changes.Now - last.Copy.Time >= context.Schedule.FullInterval;
+            bool IsDue() => _isAccessOutdated || changes.Now - last.Copy.Time >= context.Schedule.FullInterval;
             try
             {
                 await RequireCompleteAsync(last);
@@ -83,7 +105,7 @@ internal sealed class FullCopyWriter(
             throw new IOException($"{context.Archive.Store.Location} lost or damaged {timeline.PathOf(copy.Name)}");
         }
 
-        (_newest, _isExpiryDue) = (stored, !_hasSeenDamage);
+        (_newest, _isExpiryDue, _isAccessOutdated) = (stored, !_hasSeenDamage, false);
         context.Log.Info("saved a full backup", [("timeline", timeline.Name), ("revision", copy.Revision), ("size-bytes", copy.Size), ("took", changes.Now - copy.Time)]);
     }
 

@@ -14,6 +14,12 @@ internal interface IBackupSource
     /// <summary>Returns when the source last gave up an outvoted database, or null. Blocks.</summary>
     internal DateTimeOffset? LastRepair() => null;
 
+    /// <summary>Whether changes of users and roles reach the backup only with a full copy.</summary>
+    internal bool MissesAccessChanges => false;
+
+    /// <summary>Checks whether users or roles have changed since the last image. Never throws.</summary>
+    internal Task<bool> HasAccessChangedAsync(CancellationToken cancellation) => Task.FromResult(false);
+
     /// <summary>Returns the fingerprint at a revision before the timeline, or null if unknown. Blocks.</summary>
     internal long? FingerprintAt(long revision) => null;
 

@@ -28,7 +28,7 @@ internal static class BackupCommand
         Description =
             $"""
             Works with etcd 3.4 and later. For netcd, use the server's --backup-to flag instead.
-            Keys and their leases are saved as they change. Users and roles are saved with each full copy.
+            Keys and their leases are saved as they change. A change of users or roles causes a full copy.
             {ArchiveFlags.LocationHelp}
 
             Example: etcdctl backup s3://backups/etcd --key-file backup.key

@@ -34,6 +34,9 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
     // The snapshot with which the timeline began, until it becomes the first full copy.
     private SourceImage? _first;
     private volatile bool _isStarting;
+    private (bool IsEnabled, ulong Revision)? _accessOfImage;
+
+    bool IBackupSource.MissesAccessChanges => true;
 
     /// <summary>The cluster's id and present revision.</summary>
     public async Task<ResponseHeader> HeaderAsync(CancellationToken cancellation) =>
@@ -121,6 +124,9 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
     /// <summary>Deletes the snapshot that has not become a full copy, if there is one.</summary>
     public void Dispose() => Interlocked.Exchange(ref _first, null)?.Dispose();
 
+    async Task<bool> IBackupSource.HasAccessChangedAsync(CancellationToken cancellation) =>
+        await ReadAccessAsync(cancellation) is { } now && now != _accessOfImage;
+
     long? IBackupSource.FingerprintAt(long revision) =>
         _isStarting && revision >= _first?.CompactedRevision ? TableOf(_first, revision).Sum : null;
 
@@ -190,8 +196,26 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
         }
     }
 
+    /// <summary>Returns null if the cluster does not say, as etcd 3.4 never does.</summary>
+    private async Task<(bool IsEnabled, ulong Revision)?> ReadAccessAsync(CancellationToken cancellation)
+    {
+        using var limit = new CancellationTokenSource(CatchUpLimit, clock);
+        using CancellationTokenRegistration stop = cancellation.Register(limit.Cancel);
+        try
+        {
+            AuthStatusResponse status = await client.Auth.StatusAsync(limit.Token);
+            return (status.Enabled, status.AuthRevision);
+        }
+        catch (Exception e) when (e is RpcException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
     private async Task<(SourceImage Image, FingerprintTable Table)> DownloadAsync(CancellationToken cancellation)
     {
+        // A change during the download then causes one copy too many, instead of being missed.
+        _accessOfImage = await ReadAccessAsync(cancellation);
         var disk = new LocalDisk();
         string path = Path.Join(Path.GetTempPath(), "etcdctl-" + Path.GetRandomFileName());
         SourceImage? image = null;
