@@ -110,6 +110,40 @@ groups:
           description: >-
             The member logs the cause. The backup catches up automatically once the backup location is available again.
 
+      - alert: EtcdBackupRemoved
+        expr: >-
+          max by (job) (netcd_backup_setting_removed{job="etcd"}) == 1
+          and on (job) time() - max by (job) (netcd_last_backup_timestamp_seconds{job="etcd"}) > 86400
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The etcd cluster had a continuous backup, and now has none"
+          description: "Set --backup-to again. `etcdctl doctor` says what to do if you have removed it on purpose."
+
+      - alert: EtcdBackupNotProven
+        expr: >-
+          time() - netcd_backup_proof_timestamp_seconds{job="etcd"}
+          > 2 * (netcd_backup_proof_interval_seconds{job="etcd"} > 0) + 3600
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of etcd member {{ $labels.instance }} has not been restored for too long"
+          description: "Its regular proof does not succeed. Run `etcdctl doctor` for the cause."
+
+      - alert: EtcdBackupDamaged
+        expr: increase(netcd_backup_losses_total{job="etcd"}[1d]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of etcd member {{ $labels.instance }} was incomplete or damaged"
+          description: "The member writes a new full copy. `etcdctl doctor` names the revisions that may be lost."
+
+      - alert: EtcdBackupKeyChanged
+        expr: increase(netcd_backup_key_changes_total{job="etcd"}[1d]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup key of etcd member {{ $labels.instance }} has changed"
+          description: "Earlier backups need the old key, so keep both. `etcdctl doctor` names those backups."
+
       - alert: EtcdOverloaded
         expr: >-
           rate(netcd_queue_wait_seconds_sum{job="etcd"}[5m]) > 10

@@ -32,7 +32,7 @@ internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segm
             [.. names.Select(Segment.Parse).OfType<Segment>().OrderBy(static segment => (segment.After, segment.Last, segment.To))])
         {
             Period = names.Select(RetentionPeriod.Parse).FirstOrDefault(static period => period is not null),
-            Notes = [.. names.Where(static name => name == OutvotedName)],
+            Notes = [.. names.Where(static name => name == OutvotedName || ProofNote.Parse(name) is not null)],
             Lineages = [.. names.Where(static name => name.StartsWith(Lineage.Prefix, StringComparison.Ordinal))],
         };
     }

@@ -19,6 +19,9 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
     /// <summary>Where the files lie.</summary>
     public IBackupStore Store => store;
 
+    /// <summary>The key of its files.</summary>
+    public BackupKey Key => key;
+
     private static ReadOnlySpan<byte> Magic => "netcdbk1"u8;
 
     /// <summary>Returns whether a read failed because the file is missing or damaged, and not the store.</summary>

@@ -38,6 +38,9 @@ internal sealed class BackupKey
             : throw new IOException($"{path} is not a backup key, which is {MinLength} to {MaxFileBytes} random ASCII characters: make one with `openssl rand -base64 32`");
     }
 
+    /// <summary>Returns whether two key files had the same secret.</summary>
+    public bool IsSameAs(BackupKey other) => CryptographicOperations.FixedTimeEquals(_secret, other._secret);
+
     /// <summary>32 bytes that depend on the secret, a salt and what they are for.</summary>
     internal byte[] Derive(byte[] salt, string purpose) => HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, 32, salt, Encoding.UTF8.GetBytes(purpose));
 }

@@ -11,23 +11,38 @@ namespace Netcd.Backup.Recording;
 /// <summary>A continuous backup: records one timeline, and begins the next whenever changes were missed.</summary>
 internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive, BackupSchedule schedule, IWorld world, MetricRegistry metrics, ILog log)
 {
+    public const string KeyStep = "read the backup key file";
+
     private const string BeginStep = "begin a timeline";
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ConfirmLimit = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxRetryPause = TimeSpan.FromSeconds(5);
 
-    private readonly RecordingContext _context = new(source, archive, schedule, new BackupStatus(world.Clock, metrics, log), world, log);
+    private volatile RecordingContext _context = new(source, archive, schedule, new BackupStatus(world.Clock, metrics, log), world, log);
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
     private volatile ChangeBuffer? _changes;
+    private volatile BackupKey? _newKey;
 
     /// <summary>How it is doing.</summary>
     public BackupStatus Status => _context.Status;
 
+    /// <summary>Reads the key file again, so that a changed one is noticed. With null, the key never changes.</summary>
+    public Func<BackupKey>? ReadKey { get; init; }
+
+    /// <summary>Opens the location again, for the proofs of a member's backup. With null, there are none.</summary>
+    public Func<IBackupStore>? OpenStore { get; init; }
+
+    /// <inheritdoc cref="RecordingContext.OnCopySaved"/>
+    public Action? OnCopySaved { get; init; }
+
+    private bool HasOtherKey => _newKey?.IsSameAs(_context.Archive.Key) == false;
+
     /// <summary>Begins to record. Once.</summary>
     public void Start()
     {
+        _context = _context with { OnCopySaved = OnCopySaved };
         if (_context.Archive.Store is S3Store store)
         {
             _context.Log.Info("chose the credentials for S3", [("source", store.CredentialSource)]);
@@ -68,8 +83,20 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
     {
         // Partly filled blocks can take up to twice the bytes that are counted.
         long backlog = _context.World.BytesOf(MemoryPlan.BackupBacklog, _context.Schedule.MaxBacklogBytes);
+        Task watching = ReadKey is null || _context.Archive.Key == BackupKey.None
+            ? Task.CompletedTask
+            : WatchKeyAsync(ReadKey, stop);
         for (TimelineStart? start = null; !stop.IsCancellationRequested;)
         {
+            if (HasOtherKey)
+            {
+                _context = _context with
+                {
+                    Archive = new(_context.Archive.Store, _newKey!),
+                    HasNewKey = start is not null,
+                };
+            }
+
             var changes = new ChangeBuffer(_context.World.Clock, backlog);
             async Task BeginAsync() => start = await TimelineStart.BeginAsync(_context, changes, start, stop);
             if (!await Status.TryAsync(BeginStep, BeginAsync, stop) || !await TryRecordAsync(start!, stop))
@@ -79,6 +106,46 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
                 await _context.PauseAsync(interval < MaxRetryPause ? interval : MaxRetryPause, stop);
             }
         }
+
+        await watching;
+    }
+
+    /// <summary>Otherwise, the key in memory would be the only copy, and the next restart would lose it.</summary>
+    private async Task WatchKeyAsync(Func<BackupKey> read, CancellationToken stop)
+    {
+        while (true)
+        {
+            await _context.PauseAsync(_context.Schedule.CheckInterval, stop);
+            if (stop.IsCancellationRequested)
+            {
+                return;
+            }
+
+            BackupKey known = _newKey ?? _context.Archive.Key;
+            await Status.TryAsync(KeyStep, () => _context.InBackgroundAsync(() => _newKey = read()), stop);
+            if (_newKey?.IsSameAs(known) == false)
+            {
+                Status.OnKeyChanged();
+            }
+
+            if (HasOtherKey)
+            {
+                _changes?.Close("the backup key has changed");
+            }
+        }
+    }
+
+    private Task ProveAsync(TimelineStart start, TimelineFiles files, FullCopyWriter copies, CancellationToken ended)
+    {
+        if (_context is not { Source: MemberBackupSource member, Schedule.ProofInterval.Ticks: > 0 }
+            || OpenStore is not { } open || ReadKey is not { } read)
+        {
+            return Task.CompletedTask;
+        }
+
+        Status.Proof.Enable(_context.Schedule.ProofInterval);
+        return new BackupProof(_context, member, start, files, copies) { OpenAfresh = () => new(open(), read()) }
+            .RunAsync(ended);
     }
 
     private async Task<bool> TryRecordAsync(TimelineStart start, CancellationToken stop)
@@ -91,6 +158,7 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
         var files = new TimelineFiles(_context, id, changes, lineage);
         var copies = new FullCopyWriter(_context, id, changes, files);
         Task copying = copies.RunAsync(ended.Token);
+        Task proving = ProveAsync(start, files, copies, ended.Token);
         try
         {
             await new SegmentWriter(_context, id, changes, files, copies).RunAsync(stop);
@@ -107,6 +175,7 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
         {
             ended.Cancel();
             await copying;
+            await proving;
             if (_context.Source.IsOutvoted)
             {
                 await Status.TryAsync(BeginStep, () => _context.MarkOutvotedAsync(id), CancellationToken.None);

@@ -19,6 +19,10 @@ public sealed record BackupSchedule
     /// <summary>Time between two full copies.</summary>
     public TimeSpan FullInterval { get; init; } = TimeSpan.FromHours(24);
 
+    /// <summary>The time between two proofs, in which a member restores its backup and compares the result.</summary>
+    /// <remarks>Zero disables them.</remarks>
+    public TimeSpan ProofInterval { get; init; } = TimeSpan.FromHours(24);
+
     /// <summary>How far back every moment stays restorable.</summary>
     /// <remarks>If you set it, it also applies to backups that were recorded with a longer retention.</remarks>
     public TimeSpan Keep { get => _keep ?? RetentionPeriod.Default.Keep; init => _keep = value; }
@@ -43,6 +47,8 @@ public sealed record BackupSchedule
     public string FirstError(string flagPrefix) =>
         Interval < TimeSpan.FromMilliseconds(10) || Interval > TimeSpan.FromHours(1) ? $"{flagPrefix}interval must be between 10ms and 1h"
         : FullInterval < Interval ? $"{flagPrefix}full-interval must not be shorter than {flagPrefix}interval"
+        : ProofInterval != TimeSpan.Zero && ProofInterval < TimeSpan.FromSeconds(1)
+            ? $"{flagPrefix}proof-interval must be 0 or at least 1s, for example 24h"
         : Keep < TimeSpan.FromSeconds(1) ? $"{flagPrefix}keep must be at least 1s, for example 168h"
         : KeepWeekly < 0 ? $"{flagPrefix}keep-weekly must not be negative"
         : "";

@@ -1,4 +1,5 @@
 using Netcd.Backup.Catalog;
+using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
@@ -10,6 +11,22 @@ internal sealed class BackupStatus
 {
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan LossLifetime = TimeSpan.FromDays(1);
+
+    // Errors can quote settings, so the metrics, which need no login, name only the kind of cause.
+    private static readonly (string Cause, string[] Words)[] Causes =
+    [
+        ("key", [BackupRecorder.KeyStep, "another key setting"]),
+        ("credentials", ["credentials", "HTTP 401", "HTTP 403"]),
+        ("space", TimelineFiles.FullWords),
+        ("proof", [BackupProof.Step]),
+    ];
+
+    private readonly Dictionary<string, string> _causes = [];
+    private readonly Counter _losses;
+    private readonly Counter _keyChanges;
+    private volatile Tuple<BackupLoss, long>? _loss;
+    private volatile TimelineId[] _ofEarlierKey = [];
     private readonly Lock _gate = new();
     private readonly Dictionary<string, long> _failures = [];
     private readonly TimeProvider _clock;
@@ -20,6 +37,7 @@ internal sealed class BackupStatus
     private readonly Counter _gaps;
     private volatile Dictionary<TimelineExtent, long> _kept = [];
     private volatile Lineage? _vanished;
+    private (BackupArchive? Archive, Dictionary<TimelineId, bool> HasOther) _keysOf;
     private long _safeUntil;
 
     internal BackupStatus(TimeProvider clock, MetricRegistry metrics, ILog log)
@@ -43,7 +61,15 @@ internal sealed class BackupStatus
             "netcd_backup_location_replaced",
             "1 if all earlier backups have vanished from the location while this member was running, otherwise 0.",
             () => _vanished is null ? 0 : 1);
+        Proof = new ProofStatus(metrics);
+        _losses = metrics.Counter(
+            "netcd_backup_losses_total", "The times that the newest backup was found incomplete or damaged.");
+        _keyChanges = metrics.Counter("netcd_backup_key_changes_total", "The changes of the backup key file.");
+        RegisterDetails(metrics);
     }
+
+    /// <summary>The results of the proofs.</summary>
+    internal ProofStatus Proof { get; }
 
     /// <summary>Whether the last attempt at some step has failed.</summary>
     public bool IsFailing => _failing.Value > 0;
@@ -89,6 +115,63 @@ internal sealed class BackupStatus
         _vanished = isReplaced ? known : null;
     }
 
+    /// <summary>Reports that the running timeline cannot be restored. The caller ends it.</summary>
+    internal void OnLoss(BackupLoss loss, string error)
+    {
+        _loss = new(loss, _clock.GetTimestamp());
+        _losses.Add();
+        _log.Error(
+            "the newest backup cannot be restored, so this member writes a new full copy; the revisions in between "
+            + "may be lost, unless another member has recorded them",
+            [
+                ("timeline", loss.Timeline.Name), ("cause", loss.Cause), ("first-revision", loss.First),
+                ("last-revision", loss.Last), ("error", error),
+            ]);
+    }
+
+    /// <summary>Reports that the key file has another key than the running timeline.</summary>
+    internal void OnKeyChanged()
+    {
+        _keyChanges.Add();
+        _log.Warn("the backup key file has changed, so this member writes a full copy with the new key");
+    }
+
+    /// <summary>Publishes the timelines that the key cannot open. Blocks.</summary>
+    internal void ReportKeys(BackupCatalog catalog, BackupArchive archive)
+    {
+        if (_keysOf.Archive != archive)
+        {
+            _keysOf = (archive, []);
+        }
+
+        Dictionary<TimelineId, bool> known = _keysOf.HasOther;
+        _keysOf.HasOther = catalog.Timelines.Where(static timeline => timeline.Copies.Length > 0).ToDictionary(
+            static timeline => timeline.Id,
+            timeline => known.TryGetValue(timeline.Id, out bool hasOther) ? hasOther : HasOtherKey(timeline));
+        TimelineId[] earlier = [.. _keysOf.HasOther.Where(static it => it.Value).Select(static it => it.Key)];
+        if (earlier.Except(_ofEarlierKey).Any())
+        {
+            _log.Warn(
+                "some backups need another backup key than the one in the key file; keep that key until they expire",
+                [("timelines", string.Join(',', earlier.Select(static id => id.Name)))]);
+        }
+
+        _ofEarlierKey = earlier;
+
+        bool HasOtherKey(Timeline timeline)
+        {
+            try
+            {
+                return archive.HasOtherKey(timeline.Id.PathOf(timeline.Copies[^1].Name));
+            }
+            catch (FileNotFoundException)
+            {
+                // Another member has just let it expire.
+                return false;
+            }
+        }
+    }
+
     /// <summary>A period cannot be restored.</summary>
     internal void Gap(string reason)
     {
@@ -122,6 +205,12 @@ internal sealed class BackupStatus
     {
         lock (_gate)
         {
+            _causes.Remove(step);
+            if (error is not null && CauseOf($"{step}: {error}") is { } cause)
+            {
+                _causes[step] = cause;
+            }
+
             if (error is null)
             {
                 if (_failures.Remove(step))
@@ -141,5 +230,37 @@ internal sealed class BackupStatus
 
             _failing.Set(Math.Min(1, _failures.Count));
         }
+    }
+
+    private static string? CauseOf(string failure) => Array.Find(
+        Causes, known => known.Words.Any(words => failure.Contains(words, StringComparison.OrdinalIgnoreCase))).Cause;
+
+    private static KeyValuePair<string[], double> Series(params string[] labels) => new(labels, 1);
+
+    private void RegisterDetails(MetricRegistry metrics)
+    {
+        metrics.GaugesFrom(
+            "netcd_backup_failure",
+            "1 for each known cause for which the continuous backup fails: key, credentials, space or proof.",
+            ["cause"],
+            () =>
+            {
+                lock (_gate)
+                {
+                    return [.. _causes.Values.Distinct().Select(static cause => Series(cause))];
+                }
+            });
+        metrics.GaugesFrom(
+            "netcd_backup_loss",
+            "1 for a day after the newest backup was found incomplete or damaged, with the revisions that may be lost.",
+            ["timeline", "cause", "first", "last"],
+            () => _loss is { Item1: var loss, Item2: var at } && _clock.GetElapsedTime(at) < LossLifetime
+                ? [Series(loss.Timeline.Name, loss.Cause, $"{loss.First}", $"{loss.Last}")]
+                : []);
+        metrics.GaugesFrom(
+            "netcd_backup_needs_other_key",
+            "1 for each timeline in the backup location that this member's key cannot open.",
+            ["timeline"],
+            () => [.. _ofEarlierKey.Select(static id => Series(id.Name))]);
     }
 }

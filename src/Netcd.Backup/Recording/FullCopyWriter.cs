@@ -26,6 +26,9 @@ internal sealed class FullCopyWriter(
     /// <summary>Whether the store has a copy that the changes can be applied to. Thread-safe.</summary>
     public bool HasCopy => _newest is not null;
 
+    /// <summary>The newest copy that was verified, or null. Thread-safe.</summary>
+    public FullCopy? Newest => _newest?.Copy;
+
     /// <summary>Runs until it is cancelled; never throws.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -106,6 +109,11 @@ internal sealed class FullCopyWriter(
         }
 
         (_newest, _isExpiryDue, _isAccessOutdated) = (stored, !_hasSeenDamage, false);
+        if (context.OnCopySaved is { } onSaved)
+        {
+            await context.InBackgroundAsync(onSaved);
+        }
+
         context.Log.Info("saved a full backup", [("timeline", timeline.Name), ("revision", copy.Revision), ("size-bytes", copy.Size), ("took", changes.Now - copy.Time)]);
     }
 
@@ -114,6 +122,8 @@ internal sealed class FullCopyWriter(
         if (!await files.IsCompleteAsync(last.Copy, last.Before))
         {
             string reason = $"a file of timeline {timeline.Name} has vanished from the store";
+            long reached = Math.Max(last.Copy.Revision, files.LastSegment?.Revision ?? 0);
+            context.Status.OnLoss(new(timeline, BackupLoss.MissingFile, last.Copy.Revision, reached), reason);
             _newest = null;
             changes.Close(reason);
 

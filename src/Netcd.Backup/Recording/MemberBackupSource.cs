@@ -1,4 +1,6 @@
+using Netcd.Backup.Restoring;
 using Netcd.Core.Host;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
 using Netcd.Protocol.Errors;
@@ -88,6 +90,23 @@ internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     public Task<bool> HasCompactedAsync(long revision, KeyValue? put, CancellationToken cancellation) =>
         Task.FromResult(put is null ? revision < member.Store.CompactedRevision
             : !UnlessDamaged(() => Has(put)) && put.ModRevision <= member.Store.CompactedRevision);
+
+    /// <summary>Returns a path beside the database. The next start deletes a file that is left there.</summary>
+    public string ProofPath => member.TemporaryPath("proof");
+
+    /// <summary>Returns what makes a long read yield to the member's clients.</summary>
+    public PacedTransfer NewTransfer(IWorld world) => new(member.Backend.Pace, world);
+
+    /// <summary>Returns the position, the revision and the digest of the member's data between two entries.</summary>
+    /// <remarks>It blocks. The result is meaningless if the timeline has ended.</remarks>
+    public (long Position, long Revision, DataDigest Digest) Capture()
+    {
+        lock (member.Backend.Gate)
+        {
+            return ((long)member.Backend.ConsistentIndex, member.Store.AppliedRevision,
+                DataDigest.Of(member.Store.AppliedFingerprint, member.Backend));
+        }
+    }
 
     long? IBackupSource.FingerprintAt(long revision) => UnlessDamaged(() => member.Store.FingerprintAt(revision));
 

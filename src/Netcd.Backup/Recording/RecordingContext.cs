@@ -8,6 +8,22 @@ namespace Netcd.Backup.Recording;
 /// <summary>What the parts of a recorder share.</summary>
 internal sealed record RecordingContext(IBackupSource Source, BackupArchive Archive, BackupSchedule Schedule, BackupStatus Status, IWorld World, ILog Log)
 {
+    /// <summary>Whether the key file was replaced during the recording, so that the backups have another key.</summary>
+    public bool HasNewKey { get; init; }
+
+    /// <summary>Is called in the background after a full copy was verified, unless it is null.</summary>
+    public Action? OnCopySaved { get; init; }
+
+    /// <summary>Publishes which timelines need another key. Blocks.</summary>
+    public void ReportKeys(BackupCatalog catalog)
+    {
+        // A recorder without a key begins only in a location whose newest backup has none either.
+        if (Archive.Key != BackupKey.None)
+        {
+            Status.ReportKeys(catalog, Archive);
+        }
+    }
+
     /// <summary>Bytes that nobody can guess.</summary>
     public byte[] RandomBytes(int count)
     {

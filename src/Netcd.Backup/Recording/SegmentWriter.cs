@@ -158,6 +158,7 @@ internal sealed class SegmentWriter(
             }
 
             _cuts.TryDequeue(out _);
+            files.StoredPosition = cut.Segment.Last;
             if (copies.HasCopy)
             {
                 context.Status.Saved(cut.Segment.Revision, changes.Now - cut.Segment.To);

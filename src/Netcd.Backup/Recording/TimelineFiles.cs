@@ -13,6 +13,9 @@ namespace Netcd.Backup.Recording;
 internal sealed class TimelineFiles(
     RecordingContext context, TimelineId timeline, ChangeBuffer changes, Lineage lineage)
 {
+    /// <summary>The words by which a store says that it is full.</summary>
+    public static readonly string[] FullWords = ["no space left", "quota", "HTTP 507"];
+
     private const string ExpiryStep = "delete expired files";
 
     // This guards the lineage too.
@@ -26,6 +29,9 @@ internal sealed class TimelineFiles(
 
     /// <summary>The newest segment that the store has accepted, or null.</summary>
     public Segment? LastSegment => _lastSegment;
+
+    /// <summary>The position up to which the store has every change.</summary>
+    public long StoredPosition { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     private IBackupStore Store => context.Archive.Store;
 
@@ -154,8 +160,8 @@ internal sealed class TimelineFiles(
     }
 
     /// <summary>Recognizes ENOSPC, EDQUOT and their S3 equivalents, for which .NET has no exception types.</summary>
-    private static bool IsFull(IOException e) => ((string[])["no space left", "quota", "HTTP 507"])
-        .Any(words => e.Message.Contains(words, StringComparison.OrdinalIgnoreCase));
+    private static bool IsFull(IOException e) =>
+        FullWords.Any(words => e.Message.Contains(words, StringComparison.OrdinalIgnoreCase));
 
     private async Task MakingRoomAsync(Task write)
     {
@@ -179,6 +185,7 @@ internal sealed class TimelineFiles(
         long last = Math.Max(changes.StartRevision, own?.Revision ?? 0);
         TimelineExtent[] rivals = [.. comparison.RivalsOf(timeline, lineage, last)];
         context.Status.ReportRivals(Store, rivals, lineage);
+        context.ReportKeys(catalog);
         return (catalog, rivals);
     }
 

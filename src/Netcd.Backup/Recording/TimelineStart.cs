@@ -18,7 +18,7 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
         RecordingContext context, ChangeBuffer changes, TimelineStart? previous, CancellationToken stop)
     {
         BackupCatalog catalog = null!;
-        await context.InBackgroundAsync(() => catalog = ReadCatalog(context.Archive));
+        await context.InBackgroundAsync(() => catalog = ReadCatalog(context));
         (ulong cluster, ulong member) = await context.Source.FollowAsync(changes, stop);
         (DateTimeOffset began, long revision, Lineage lineage) = (changes.Now, changes.StartRevision, new());
         if (changes.StartFingerprint is { } fingerprint)
@@ -94,15 +94,24 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
         bool Differs(TimelineExtent timeline) => !timeline.IsOutvoted && lineage.Of(timeline.Id).DiffersAt > 0;
     }
 
-    private static BackupCatalog ReadCatalog(BackupArchive archive)
+    private static BackupCatalog ReadCatalog(RecordingContext context)
     {
-        // A key that was mistyped or left out would otherwise show on the day of the restore.
+        // A key that was mistyped or left out would otherwise show on the day of the restore. While the members get a
+        // new key one by one, the key may fit only the newest backups of some of them.
+        BackupArchive archive = context.Archive;
         var catalog = BackupCatalog.Read(archive.Store);
-        return catalog.Chains is [.., var newest] && archive.HasOtherKey(newest.Timeline.PathOf(newest.Copy.Name))
-            ? throw new IOException(
+        if (!context.HasNewKey && catalog.Chains is [.., var newest] && catalog.Chains.Reverse()
+            .Where(chain => chain.Timeline.ClusterId == newest.Timeline.ClusterId)
+            .DistinctBy(static chain => chain.Timeline.MemberId)
+            .All(chain => archive.HasOtherKey(chain.Timeline.PathOf(chain.Copy.Name))))
+        {
+            throw new IOException(
                 $"the backups in {archive.Store.Location} were written with another key setting: "
-                + "use the key file that they were written with, or a new location")
-            : catalog;
+                + "use the key file that they were written with, or a new location");
+        }
+
+        context.ReportKeys(catalog);
+        return catalog;
     }
 
     /// <summary>

@@ -16,9 +16,16 @@ namespace Netcd.Backup.Restoring;
 internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long, long>? progress = null)
 {
     private const long BytesPerCommit = 16 << 20;
+    private const long BytesPerSync = 8 << 20;
     private const long MinBytesBetweenPrunings = 256 << 20;
 
     private static readonly BoltOptions Unsynced = new() { NoSync = true, GrowthStep = 0, FillPercent = 0.9 };
+
+    /// <summary>
+    /// Is set for a replay beside a running member. It bounds the memory, and the file is then synced in small steps,
+    /// because a large write-back would hold up that member's WAL.
+    /// </summary>
+    internal RecordSlices? Slices { get; init; }
 
     /// <summary>Writes the database as it was at a moment. The caller syncs the file, and deletes its folder after a failure.</summary>
     /// <returns>Its revision, and the time of its last change or of the copy.</returns>
@@ -38,28 +45,34 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     internal (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, Func<ChangeRecord, bool> isTooLate)
     {
         string working = WorkingPath(path);
-        Download(chain, working);
-        V2Store v2 = ReadV2Keys(chain, working);
-        (long, DateTimeOffset) reached;
-        using (BoltDatabase database = BoltDatabase.Open(disk, working, Unsynced, NullLog.Instance))
-        {
-            if (database.Check() is [var problem, ..])
-            {
-                throw new OfflineException($"the database in {chain.Timeline.PathOf(chain.Copy.Name)} is damaged: {problem}");
-            }
 
-            IEnumerable<ChangeRecord> changes = archive
-                .ReadChanges(chain.Segments.Select(segment => chain.Timeline.PathOf(segment.Name)));
-            reached = Apply(database, v2, chain.Copy, changes.Where(record => record.Position > chain.Copy.Position).TakeWhile(record => !isTooLate(record)));
-
-            // Free pages count against the quota of the member that starts on the file.
-            using ReadTransaction result = database.BeginRead();
-            BoltCompactor.Copy(result, disk, path, Unsynced, NullLog.Instance);
-        }
-
+        // Free pages count against the quota of the member that starts on the file.
+        (long revision, DateTimeOffset time, V2Store v2) = Replay(
+            working, chain, isTooLate, result => BoltCompactor.Copy(result, disk, path, Unsynced, NullLog.Instance));
         disk.Delete(working);
         V2Appendix.AddTo(disk, path, v2.View);
-        return reached;
+        return (revision, time);
+    }
+
+    /// <summary>Restores into a file that the caller must delete, and passes the result on while it is open.</summary>
+    internal (long Revision, DateTimeOffset Time, V2Store V2) Replay(
+        string path, Chain chain, Func<ChangeRecord, bool> isTooLate, Action<ReadTransaction> use)
+    {
+        Download(chain, path);
+        V2Store v2 = ReadV2Keys(chain, path);
+        using var database = BoltDatabase.Open(disk, path, Unsynced with { NoSync = Slices is null }, NullLog.Instance);
+        if (database.Check() is [var problem, ..])
+        {
+            throw new OfflineException($"the database in {chain.Timeline.PathOf(chain.Copy.Name)} is damaged: {problem}");
+        }
+
+        IEnumerable<ChangeRecord> changes = archive
+            .ReadChanges(chain.Segments.Select(segment => chain.Timeline.PathOf(segment.Name)))
+            .Where(record => record.Position > chain.Copy.Position).TakeWhile(record => !isTooLate(record));
+        (long revision, DateTimeOffset time) = Apply(database, v2, chain.Copy, changes);
+        using ReadTransaction result = database.BeginRead();
+        use(result);
+        return (revision, time, v2);
     }
 
     private void Download(Chain chain, string path)
@@ -70,6 +83,11 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         {
             file.Write(block.Span, length);
             length += block.Length;
+            if (Slices is not null && length % BytesPerSync < block.Length)
+            {
+                file.SyncData();
+            }
+
             progress?.Invoke(length, chain.Copy.Size);
         }
     }
@@ -111,12 +129,12 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
 
             if (done >= nextPruning)
             {
-                CompactedHistory.Remove(database);
+                CompactedHistory.Remove(database, Slices);
                 nextPruning = done + Math.Max(MinBytesBetweenPrunings, database.SizeInUse);
             }
         }
 
-        CompactedHistory.Remove(database);
+        CompactedHistory.Remove(database, Slices);
         return reached;
     }
 

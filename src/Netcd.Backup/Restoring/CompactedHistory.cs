@@ -12,10 +12,18 @@ internal static class CompactedHistory
     private const int DeletionsPerCommit = 20_000;
 
     /// <summary>Removes the records that the last compaction has made unreadable. The member that starts on the file marks it as finished.</summary>
-    public static void Remove(BoltDatabase database)
+    /// <param name="database">The database.</param>
+    /// <param name="slices">Bounds the memory, unless it is null.</param>
+    public static void Remove(BoltDatabase database, RecordSlices? slices = null)
     {
+        Func<IBackendReader, IBackendReader>[] parts;
+        using (ReadTransaction read = database.BeginRead())
+        {
+            parts = slices?.Of(new BoltReader(read)) ?? [static all => all];
+        }
+
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
-        foreach ((Revision, bool)[] batch in Find(database).Chunk(DeletionsPerCommit))
+        foreach ((Revision, bool)[] batch in parts.SelectMany(part => Find(database, part)).Chunk(DeletionsPerCommit))
         {
             using WriteTransaction transaction = database.BeginWrite();
             var writer = new BoltWriter(transaction);
@@ -28,10 +36,11 @@ internal static class CompactedHistory
         }
     }
 
-    private static List<(Revision Revision, bool IsTombstone)> Find(BoltDatabase database)
+    private static List<(Revision Revision, bool IsTombstone)> Find(
+        BoltDatabase database, Func<IBackendReader, IBackendReader> part)
     {
         using ReadTransaction transaction = database.BeginRead();
-        var reader = new BoltReader(transaction);
+        IBackendReader reader = part(new BoltReader(transaction));
         long compacted = CompactionMeta.Read(reader, CompactionMeta.Scheduled);
         List<(Revision Revision, bool IsTombstone)> needless = [];
         if (compacted <= CompactionMeta.Read(reader, CompactionMeta.Finished))

@@ -13,6 +13,7 @@ internal static class BackupRisks
 
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) =>
         (sample.IsDown || ClockRisks.HasWrongDate(sample) ? [] : OfAge(sample))
+        .Concat(ProofRisks.Of(sample))
         .Concat(OfOtherHistory(sample))
         .Concat(OfKeptTimelines(sample))
         .Concat(sample.Members.SelectMany(member => OfMember(sample, member)));
@@ -33,6 +34,9 @@ internal static class BackupRisks
             : sample.Members.Any(static m => m.Figures?.Integrity is null) ? ("unknown", "backups unknown")
             : ("none", "no continuous backup");
         string age = last is { } at ? $", last saved {Amounts.Of(sample.At - at)} ago" : "";
+        age += sample.Members.Max(static member => member.Figures?.Backup.LastProof) is { } proof
+            ? $", last proven {Amounts.Of(sample.At - proof)} ago"
+            : "";
         return new BackupAnswer(state, text + age, revision > 0 ? revision : null, last?.ToUnixTimeMilliseconds());
     }
 
@@ -107,6 +111,17 @@ internal static class BackupRisks
         }
     }
 
+    private static string RemedyFor(string? cause) => cause switch
+    {
+        "key" => "The backup key is unreadable, or is not that of the location. Put the right key into the file of "
+            + "--backup-key-file, or use a new location.",
+        "credentials" => "Its credentials have expired or are refused. Renew them, and restart the member if they are "
+            + "in its environment.",
+        "space" => "The location is full. Enlarge it, or shorten --backup-keep.",
+        "proof" => "Its last proof has failed, so a restore may fail too. This ends when the next proof succeeds.",
+        _ => "Check that it can write to the location of --backup-to.",
+    };
+
     private static IEnumerable<RiskAnswer> OfMember(ClusterSample sample, MemberSample member)
     {
         // A backup needs a leader, so without one its failure says nothing about its location.
@@ -115,8 +130,8 @@ internal static class BackupRisks
             yield return new(
                 Severity.Critical,
                 $"The backup of {member.Name} is failing",
-                "New writes may be missing from the backup. The member keeps retrying and logs the cause. Check that "
-                + "it can write to the location of --backup-to.",
+                "New writes may be missing from the backup. The member keeps retrying and logs the cause. "
+                + RemedyFor(member.Figures.Backup.Failure),
                 AdviceText.OnHostOf(member, "journalctl -u etcd -g backup"),
                 member.Member.Name);
         }

@@ -55,7 +55,7 @@ public sealed class EtcdServer : IAsyncDisposable
         _world = world;
         _peers = peers;
         _outputs = outputs;
-        _backup = outputs.Backups is { } archive ? new BackupRecorder(new MemberBackupSource(member), archive, options.Backup.Schedule, world, metrics, log) : null;
+        _backup = new MemberBackup(options, world, metrics, log).Build(member, outputs.Backups);
         _statefulSet = options.Cluster.StatefulSet is { Length: > 0 } name ? new(name, member, log) : null;
         Member = member;
         ServerMetrics.Register(metrics, options, member.Members, member.Maintenance, member.V2);

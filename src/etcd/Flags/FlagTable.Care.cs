@@ -18,6 +18,10 @@ internal static partial class FlagTable
         new("backup-full-interval", FlagKind.Duration, "24h0m0s", FlagGroup.Backup,
             "Interval between full copies of the database in the backup.")
             { Set = Into.BackupSchedule((o, v) => o with { FullInterval = v.Duration }) },
+        new("backup-proof-interval", FlagKind.Duration, "24h0m0s", FlagGroup.Backup,
+            "Interval between proofs, in which a member restores the backup and compares it with its data (0 disables "
+            + "them).")
+            { Set = Into.BackupSchedule((o, v) => o with { ProofInterval = v.Duration }) },
         new("backup-keep", FlagKind.Duration, "168h0m0s", FlagGroup.Backup,
             "Retention period of the backup. You can restore to any point in time within this period.")
             { Set = Into.BackupSchedule((o, v) => o with { Keep = v.Duration }), SetsOnlyIfGiven = true },
