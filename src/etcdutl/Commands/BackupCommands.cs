@@ -5,6 +5,7 @@ using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
+using Netcd.CommandLine.Output;
 using Netcd.Core.Host.Offline;
 using Netcd.Etcdutl.Answers;
 using Netcd.Storage.Disk.Local;
@@ -38,6 +39,7 @@ internal static class BackupCommands
         NeedsFullName = true,
         Summary = "Checks a continuous backup by restoring all of it",
         Description = "Restores into TMPDIR, and exits with status 1 if any part cannot be restored. "
+            + "Supports -w simple and -w json. "
             + $"{ArchiveFlags.LocationHelp}\n\n"
             + "Example: etcdutl backup verify s3://backups/etcd --key-file backup.key",
         Flags = [ArchiveFlags.KeyFile, BackupSelection.Timeline],
@@ -85,6 +87,7 @@ internal static class BackupCommands
     private static Task<int> VerifyAsync(ToolContext context, Invocation invocation)
     {
         BackupArchive archive = ArchiveFlags.Open(context, invocation);
+        bool isJson = Printer.From(context, invocation.Flags).Format == OutputFormat.Json;
         return GlobalFlags.Work(context, invocation.Flags).RunAsync("verify", isBytes: true, progress =>
         {
             var disk = new LocalDisk();
@@ -94,9 +97,18 @@ internal static class BackupCommands
             var check = new ChainCheck(new ChainReplay(archive, disk, progress.Invoke), disk, scratch);
             BackupCatalog catalog = Selected(CatalogOf(archive), archive, invocation.Flags);
             Chain[] chains = [.. catalog.Chains];
-            int failed = chains.Where((chain, i) => !IsSound(context, check, chain, chains.ElementAtOrDefault(i + 1))).Count();
+            (Chain Chain, HistoryHash? Hash, string? Error)[] results =
+                [.. chains.Select((it, i) => Check(context, check, it, chains.ElementAtOrDefault(i + 1), isJson))];
+            int failed = results.Count(static result => result.Hash is null);
             string[] losses = [.. catalog.Losses()];
             Array.ForEach(losses, loss => context.Warn($"FAILED {loss}"));
+            if (isJson)
+            {
+                context.ShowProgress("");
+                context.Out.Line(ToJson(results, losses).Utf8);
+                context.Out.Flush();
+            }
+
             return failed + losses.Length == 0 ? ExitCode.Success : throw new OfflineException(failed > 0
                 ? $"{failed} of {chains.Length} full copies cannot be restored with their changes"
                 : "some recorded changes cannot be restored: put the missing files back, or delete those timelines");
@@ -119,7 +131,20 @@ internal static class BackupCommands
         }
     }
 
-    private static bool IsSound(ToolContext context, ChainCheck check, Chain chain, Chain? next)
+    private static JsonText ToJson((Chain Chain, HistoryHash? Hash, string? Error)[] results, string[] losses) =>
+        new JsonText().Raw("{\"ok\":").Bool(losses.Length == 0 && results.All(static it => it.Hash is not null))
+            .Raw(",\"copies\":").List(results, static (json, it) =>
+            {
+                json.Raw("{\"timeline\":").Text(it.Chain.Timeline.Name)
+                    .Raw($",\"time\":\"{it.Chain.Copy.Time.UtcDateTime:O}\",\"ok\":").Bool(it.Hash is not null);
+                _ = it.Hash is { } hash
+                    ? json.Raw($",\"revision\":{hash.HashRevision},\"hash\":{hash.Hash}}}")
+                    : json.Raw(",\"error\":").Text(it.Error!).Raw("}");
+            })
+            .Raw(",\"losses\":").List(losses, static (json, loss) => json.Text(loss)).Raw("}");
+
+    private static (Chain Chain, HistoryHash? Hash, string? Error) Check(
+        ToolContext context, ChainCheck check, Chain chain, Chain? next, bool isJson)
     {
         string name = $"timeline {chain.Timeline.Name}, copy of {BackupTime.ShowStart(chain.Copy.Time)}";
         HistoryHash hash;
@@ -130,13 +155,17 @@ internal static class BackupCommands
         catch (Exception e) when (e is OfflineException or IOException)
         {
             context.Warn($"FAILED {name}: {e.Message}");
-            return false;
+            return (chain, null, e.Message);
         }
 
-        context.ShowProgress("");
-        context.Out.Line($"OK {name}: restored up to revision {hash.HashRevision}, HashKV {hash.Hash}");
-        context.Out.Flush();
-        return true;
+        if (!isJson)
+        {
+            context.ShowProgress("");
+            context.Out.Line($"OK {name}: restored up to revision {hash.HashRevision}, HashKV {hash.Hash}");
+            context.Out.Flush();
+        }
+
+        return (chain, hash, null);
     }
 
     private static async Task<int> RestoreAsync(ToolContext context, Invocation invocation)
