@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Compression;
 using Netcd.Server.Hosting;
+using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Server.Logging;
@@ -64,6 +65,12 @@ internal sealed class RotatingFileSink : ILogSink, IDisposable
         {
             try
             {
+                if (_rotates && _file is { CanWrite: true } && IsMoved(_file))
+                {
+                    _file.Dispose();
+                    _file = null;
+                }
+
                 _file ??= FileSink.Open(_path, _isPrivate);
                 if (_rotates && _file.Length > 0 && _file.Length + line.Length > MaxBytes)
                 {
@@ -96,6 +103,10 @@ internal sealed class RotatingFileSink : ILogSink, IDisposable
     private static bool IsDescriptor(string path) =>
         ((string?[])[Path.GetFullPath(path), new FileInfo(path).LinkTarget]).Any(static name =>
             name is "/dev/stdout" or "/dev/stderr" || name?.Split('/') is ["", "dev" or "proc", .., "fd", _]);
+
+    /// <summary>Returns whether another program, such as logrotate, has renamed or deleted the open file.</summary>
+    private bool IsMoved(FileStream file) =>
+        OperatingSystem.IsLinux() ? LinuxInode.IsMissingAt(file.SafeFileHandle, _path) : !File.Exists(_path);
 
     private void Rotate()
     {

@@ -14,6 +14,18 @@ namespace Netcd.Server.Tests.Audit;
 public sealed class AuditOutputTests
 {
     [LinuxFact]
+    public void The_path_is_opened_again_after_another_program_has_rotated_the_file()
+    {
+        using var folder = new TempFolder();
+        using var sink = new RotatingFileSink(folder["audit"], new AuditOptions().Rotation, TimeProvider.System);
+        File.Move(folder["audit"], folder["audit.1"]);
+        File.WriteAllText(folder["audit"], "");
+
+        Assert.True(sink.Write("line\n"u8));
+        Assert.Equal(("line\n", ""), (File.ReadAllText(folder["audit"]), File.ReadAllText(folder["audit.1"])));
+    }
+
+    [LinuxFact]
     public void A_pipe_receives_the_lines()
     {
         using var pipe = new AnonymousPipeServerStream(PipeDirection.In);
