@@ -21,6 +21,14 @@ internal static class SharingRisks
 
     public static string Where(ClientCost row) => row.Prefix.Length > 0 ? $", mostly under {row.Prefix}" : "";
 
+    /// <summary>A throttle has no effect on root, and would slow down all of Kubernetes if it had one.</summary>
+    private static string? RemedyInstead(ClientCost row) =>
+        row.Prefix.StartsWith("/registry/", StringComparison.Ordinal)
+        || row.User.StartsWith("kube-apiserver", StringComparison.Ordinal)
+            ? "It is a Kubernetes API server, so find the controller behind it, and limit that in Kubernetes."
+        : row.User == "root" ? "The root user cannot be limited, so give that application a user of its own."
+        : null;
+
     private static RiskAnswer? Growth(ClientCost[] load, ClusterSample before, ClusterSample now)
     {
         static long? InUse(ClusterSample sample) => sample.Members.Max(static member => member.Status?.DbSizeInUse);
@@ -33,8 +41,8 @@ internal static class SharingRisks
             ? new(
                 rate * TimeSpan.SecondsPerHour > left ? Severity.Warning : Severity.Info,
                 $"The database is growing by {Amounts.OfBytes(rate)} per second",
-                $"The largest writer is {Who(writer)}{Where(writer)}. If that is not intended, limit it with "
-                + "etcdctl throttle or --quota-file.",
+                $"The largest writer is {Who(writer)}{Where(writer)}. "
+                + (RemedyInstead(writer) ?? "If that is not intended, limit it with etcdctl throttle or --quota-file."),
                 "etcdctl top --by=client --sort=written")
             : null;
     }
@@ -50,7 +58,8 @@ internal static class SharingRisks
                     ? "It completes no requests, so its cost comes from TLS handshakes, logins or refused or "
                         + "unfinished requests."
                     : $"Each second, it makes {top.Requests:0.#} requests, reads {Amounts.OfBytes(top.ReadBytes)} and "
-                        + $"writes {Amounts.OfBytes(top.WrittenBytes)}. You can slow it down with etcdctl throttle."),
+                        + $"writes {Amounts.OfBytes(top.WrittenBytes)}. "
+                        + (RemedyInstead(top) ?? "You can slow it down with etcdctl throttle.")),
                 "etcdctl top --by=client")
             : null;
 
