@@ -8,6 +8,7 @@ using Netcd.Etcd.Proxies;
 using Netcd.Etcd.Terminal;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
+using Netcd.Server.Preflight;
 using Netcd.Server.Startup;
 using Netcd.Server.Startup.Process;
 using Netcd.Telemetry.Logging;
@@ -58,10 +59,14 @@ internal sealed class EtcdCommand(
         }
 
         LoadedConfiguration? loaded = new ConfigurationLoader(streams, environment, clock).Load(program, arguments, out int exitCode);
-        return loaded is null ? Task.FromResult(exitCode) : ServeAsync(loaded);
+        return loaded is null ? Task.FromResult(exitCode) : ServeAsync(loaded, Reload);
+
+        LoadedConfiguration? Reload(StandardStreams quiet, CheckReport report) =>
+            new ConfigurationLoader(quiet, environment, clock, report).Load(program, arguments, out _);
     }
 
-    private async Task<int> ServeAsync(LoadedConfiguration loaded)
+    private async Task<int> ServeAsync(
+        LoadedConfiguration loaded, Func<StandardStreams, CheckReport, LoadedConfiguration?> reload)
     {
         AppDomain.CurrentDomain.UnhandledException += (_, e) =>
             loaded.Log.Fatal("unhandled exception", [("error", (e.ExceptionObject as Exception)?.Message), ("stacktrace", e.ExceptionObject.ToString())]);
@@ -75,12 +80,18 @@ internal sealed class EtcdCommand(
         IMemberFactory members = loaded.IsWatched ? new GreetingFactory(factory, streams) : factory;
         using var heap = new HeapOwner(clock, loaded.Log);
         var metrics = new MetricRegistry();
-        if (loaded.IgnoredWithFile is { } ignored)
+        using var ended = new CancellationTokenSource();
+        if (loaded is { IgnoredWithFile: { } ignored, File: { } file })
         {
-            new ConfigurationMetrics(metrics).UseFile(ignored);
+            var configuration = new ConfigurationMetrics(metrics);
+            configuration.UseFile(ignored);
+            _ = new ConfigFileMonitor(file, reload, configuration.Invalid, loaded.Log).RunAsync(clock, ended.Token)
+                .Observe(loaded.Log, "configuration file check");
         }
 
         var process = new ServerProcess(loaded.Options, loaded.Log, metrics, members, signals, socket);
-        return await process.RunAsync();
+        int status = await process.RunAsync();
+        await ended.CancelAsync();
+        return status;
     }
 }

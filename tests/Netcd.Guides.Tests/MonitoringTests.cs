@@ -9,7 +9,10 @@ public sealed partial class MonitoringTests
 {
     /// <summary>Series that exist only between members, or after a fault.</summary>
     private static readonly string[] OfPeers =
-        ["etcd_network_peer_round_trip_time_seconds", "netcd_divergent_member", "netcd_set_aside_bytes"];
+    [
+        "etcd_network_peer_round_trip_time_seconds", "netcd_divergent_member", "netcd_set_aside_bytes",
+        "netcd_client_locked_out",
+    ];
 
     private static string Folder => Path.Join(RepositoryPaths.Root, "docs/guides/monitoring");
 

@@ -101,6 +101,14 @@ groups:
           summary: "A certificate of etcd member {{ $labels.instance }} expires within a week, or has expired"
           description: "Replace the file that --{{ $labels.flag }} names. The member needs no restart."
 
+      - alert: EtcdClientLockedOut
+        expr: netcd_client_locked_out{job="etcd"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "etcd rejects the certificate of the client {{ $labels.subject }} at {{ $labels.address }}"
+          description: "{{ $labels.error }}. Give that client a current certificate."
+
       - alert: EtcdBackupFailing
         expr: netcd_backup_failing{job="etcd"} == 1 or netcd_backup_lag_seconds{job="etcd"} > 300
         for: 5m

@@ -10,6 +10,8 @@ internal static class RiskList
     private const double SlowSyncMs = 25;
     private const double SlowNetworkMs = 100;
     private const long FarBehind = 5000;
+    private const double FewInodes = 200;
+    private const double CriticalInodes = 50;
 
     /// <summary>The risks, the worst first.</summary>
     /// <param name="sample">The newest look.</param>
@@ -29,6 +31,7 @@ internal static class RiskList
             .Concat(Connections(sample))
             .Concat(ClockRisks.Of(sample))
             .Concat(DescriptorRisks.Of(sample))
+            .Concat(ClientCertificateRisks.Of(sample))
             .Concat(BackupRisks.Of(sample))
             .Concat(SettingRisks.Of(sample))
             .Concat(TokenRisks.Of(sample))
@@ -129,6 +132,17 @@ internal static class RiskList
                 $"Free space is {Amounts.OfBytes(free)}. A member stops when its disk is full, and defragmentation "
                 + $"needs as much free space as the database uses ({Amounts.OfBytes(status.DbSize)}).",
                 null,
+                name);
+        }
+
+        if (member.Figures?.FreeInodes is < FewInodes and var inodes)
+        {
+            yield return new(
+                inodes < CriticalInodes ? Severity.Critical : Severity.Warning,
+                $"The disk of {name} is running out of inodes",
+                $"It can take {Amounts.Count((long)inodes, "more file")}. A member stops when it cannot create its "
+                + "next WAL segment. Delete files on that volume, or enlarge it.",
+                AdviceText.OnHostOf(member, "df -i"),
                 name);
         }
 

@@ -12,6 +12,15 @@ internal static class SettingRisks
 
     private static IEnumerable<RiskAnswer> Of(ClusterSample sample, MemberSample member, SettingsReport settings)
     {
+        if (settings.IsFileInvalid)
+        {
+            yield return new(
+                Severity.Critical,
+                $"{member.Name} could not restart with its configuration file",
+                "The file has changed since the member started. Its log has the error, and so does "
+                + "`etcd check --config-file FILE` on its machine. Correct the file before the member stops.");
+        }
+
         if (settings.Ignored.Count > 0)
         {
             string[] keys = [.. settings.Ignored.Where(static s => s.Key.Length > 0).Select(static s => $"`{s.Key}`")];

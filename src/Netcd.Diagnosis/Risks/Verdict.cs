@@ -123,6 +123,8 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         bool isRefused = sample.Members.All(static m => m.Problem.Contains("refused", StringComparison.Ordinal));
         string advice = ProxyFailure.In(causes) is not null ? ProxyFailure.Advice : isRefused
             ? "Check --endpoints and any port forwarding. If they are right, check the service log of each member."
+            : causes.Contains("the client certificate (--cert)", StringComparison.Ordinal)
+            ? "The members are running, but reject your client certificate. Give --cert and --key a current one."
             : "The cluster may be running. Check --endpoints and the network. If the cluster uses TLS, use https "
                 + "endpoints with --cacert, and with --cert and --key if it requires client certificates.";
         return new NextStep($"{causes.TrimEnd('.')}. {advice}", null);

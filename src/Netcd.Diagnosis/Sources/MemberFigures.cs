@@ -19,7 +19,7 @@ internal sealed record MemberFigures
         "netcd_early_compactions_total", "netcd_last_early_compaction_timestamp_seconds",
         "netcd_history_needs_retention", "netcd_backup_kept_bytes", "netcd_backup_location_replaced",
         "netcd_data_directory_lost", "netcd_backup_revision", "netcd_member_is_voter",
-        .. BackupReport.Names,
+        .. BackupReport.Names, .. ClientCertificateReport.Names, "netcd_disk_free_inodes",
         .. IntegrityReport.Names, .. SettingsReport.Names, .. RequestReport.Names, "netcd_member_peer_urls",
         PeerErrorReport.ErrorName, PeerErrorReport.RefusalName, "etcd_server_leader_changes_seen_total",
     ];
@@ -126,6 +126,12 @@ internal sealed record MemberFigures
     /// <summary>What the member says about the proofs and the faults of its backup.</summary>
     internal BackupReport Backup { get; init; } = new();
 
+    /// <summary>What the member says about the certificates of its clients.</summary>
+    internal ClientCertificateReport? ClientCertificates { get; init; }
+
+    /// <summary>How many more files its data volume can take, or null if that is unknown or unlimited.</summary>
+    internal double? FreeInodes { get; init; }
+
     /// <summary>Why its peer connections fail.</summary>
     internal PeerErrorReport PeerErrors { get; init; } = PeerErrorReport.None;
 
@@ -163,6 +169,8 @@ internal sealed record MemberFigures
             At = at,
             Settings = SettingsReport.Of(page),
             Backup = BackupReport.Of(page),
+            ClientCertificates = ClientCertificateReport.Of(page),
+            FreeInodes = page.Sum("netcd_disk_free_inodes"),
             PeerErrors = PeerErrorReport.Of(page),
             LeaderChanges = (long)(page.Sum("etcd_server_leader_changes_seen_total") ?? 0),
             Requests = RequestReport.Of(page),

@@ -4,6 +4,7 @@ namespace Netcd.Diagnosis.Sources;
 internal sealed record SettingsReport
 {
     private const string FileName = "netcd_config_file_in_use";
+    private const string InvalidName = "netcd_config_file_invalid";
     private const string IgnoredName = "netcd_ignored_setting";
     private const string PeerUrlName = "netcd_peer_url_mismatch";
     private const string AloneName = "netcd_restored_alone";
@@ -15,9 +16,15 @@ internal sealed record SettingsReport
 
     /// <summary>The metrics that are read.</summary>
     public static string[] Names =>
-        [FileName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName, TimeoutName, TokenName];
+    [
+        FileName, InvalidName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName, TimeoutName,
+        TokenName,
+    ];
 
     public bool UsesFile { get; init; }
+
+    /// <summary>Whether the file was changed so that the member could not restart.</summary>
+    public bool IsFileInvalid { get; init; }
 
     /// <summary>The settings without effect, each with the key to use instead or an empty string.</summary>
     public IReadOnlyList<(string Setting, string Key)> Ignored { get; init; } = [];
@@ -46,6 +53,7 @@ internal sealed record SettingsReport
     public static SettingsReport Of(MetricsPage page) => new()
     {
         UsesFile = page.Sum(FileName) > 0,
+        IsFileInvalid = page.Sum(InvalidName) > 0,
         Ignored = [.. page.LabelsOf(IgnoredName, "setting").Zip(page.LabelsOf(IgnoredName, "key"))],
         UnrecordedPeerUrls = page.LabelsOf(PeerUrlName, "configured").FirstOrDefault(),
         Name = page.LabelsOf(OwnName, "name").FirstOrDefault(),

@@ -58,6 +58,9 @@ internal sealed class RpcListener
     /// <summary>Is called during the handshake for a certificate that <see cref="RefuseClient"/> accepts.</summary>
     public Action<Socket, X509Certificate2, X509Chain?>? OnAccepted { get; init; }
 
+    /// <summary>Is called with the reason for a certificate that <see cref="RefuseClient"/> refuses.</summary>
+    public Action<EndPoint?, X509Certificate2, string>? OnRefused { get; init; }
+
     /// <summary>Judges, after the handshake, whether a client's certificate fits its address. Same results; may take its time.</summary>
     public Func<X509Certificate2, IPAddress?, CancellationToken, ValueTask<string?>>? RefuseAddressAsync { get; init; }
 

@@ -79,6 +79,10 @@ internal sealed class TlsHandshake(RpcListener listener, RpcServerOptions option
                     {
                         listener.OnAccepted?.Invoke(socket, presented, chain);
                     }
+                    else if (presented is not null)
+                    {
+                        listener.OnRefused?.Invoke(remote, presented, refused!);
+                    }
 
                     return refused is null;
                 };

@@ -29,6 +29,19 @@ internal static class CertificateFields
         }
     }
 
+    /// <summary>Returns the subject, or an empty string for a malformed certificate.</summary>
+    public static string SubjectOf(X509Certificate2 certificate)
+    {
+        try
+        {
+            return Shorten(certificate.Subject);
+        }
+        catch (CryptographicException)
+        {
+            return "";
+        }
+    }
+
     private static IEnumerable<string> NamesOf(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static names =>
             names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static ip => ip.ToString())));

@@ -21,7 +21,7 @@ internal sealed class TlsStream(Stream below, Connector owner, X509Certificate? 
             $"; the client certificate (--cert) expired at {end.ToUniversalTime():u}, so issue a new one",
         X509Certificate2 { NotBefore: var start } when start > DateTime.Now =>
             $"; the client certificate (--cert) is not valid before {start.ToUniversalTime():u}, so check the clocks",
-        _ => "; it may not accept the client certificate (--cert)",
+        _ => "; it may not accept the client certificate (--cert), so check that you have the current one",
     };
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>

@@ -38,6 +38,7 @@ internal sealed class ClientListeners(EtcdOptions options, TlsEndpoint? tls, ILo
                 AllowClearText = address.Any(static u => !u.IsSecure),
                 RefuseClient = isSecure ? tls!.RefuseClient : null,
                 OnAccepted = isSecure ? tls!.OnAccepted : null,
+                OnRefused = isSecure ? tls!.Rejected.Add : null,
             });
         }
     }

@@ -13,6 +13,10 @@ internal sealed class ConfigurationMetrics(MetricRegistry registry)
         "1 for each flag, variable or unknown key that a member with a configuration file ignores.",
         "setting", "key");
 
+    /// <summary>Is 1 while the configuration file has an error.</summary>
+    public Gauge Invalid { get; } = registry.Gauge(
+        "netcd_config_file_invalid", "1 if the member could not restart with its configuration file, otherwise 0.");
+
     /// <summary>Records a configuration file, and each ignored setting with the key to use instead.</summary>
     public void UseFile(IEnumerable<(string Setting, string Key)> ignored)
     {

@@ -46,7 +46,7 @@ internal static class PeerErrorMetrics
     private static KeyValuePair<string[], double> Series(params string[] labels) => new(labels, 1);
 
     /// <summary>An error can quote a stranger's certificate, which must not become a command in the advice.</summary>
-    private static string LabelOf(string error) => string.Concat(
+    public static string LabelOf(string error) => string.Concat(
         error.Take(MaxLength).Select(static c => c is '"' or '`' ? '\'' : c is '\\' or < ' ' or > '~' ? '?' : c));
 
     private sealed record Refusal(string Reason, long At);

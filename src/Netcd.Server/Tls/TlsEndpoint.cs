@@ -20,6 +20,7 @@ internal sealed class TlsEndpoint
     private readonly string _flagPrefix;
     private readonly ExpiryCheck _expiryCheck;
     private readonly ExpiringClients? _expiringClients;
+    private readonly AcceptedClients _accepted = new(TimeProvider.System);
 
     private TlsEndpoint(
         string kind, TlsEndpointOptions options, TlsOptions common, bool isSelfSigned, string serverName, ILog log)
@@ -48,6 +49,16 @@ internal sealed class TlsEndpoint
     /// <summary>When each of the port's files expires. It is empty if the files have not been needed yet.</summary>
     internal IEnumerable<CertificateExpiry> Expiries =>
         _certificates.IsValueCreated ? Certificates.Expiries(_flagPrefix, _isSelfSigned) : [];
+
+    /// <summary>The clients whose certificates the port rejects.</summary>
+    internal RejectedClients Rejected { get; } = new(TimeProvider.System);
+
+    /// <summary>The users of each CA, or none unless the port trusts several.</summary>
+    internal (string Ca, string Subject, DateTimeOffset LastUse)[] UsersOfCas =>
+        RequiresClientCertificate && _certificates.IsValueCreated
+        && Certificates.Trusted.PolicyForClients().CustomTrustStore.Count > 1
+            ? _accepted.List()
+            : [];
 
     private EndpointCertificates Certificates
     {
@@ -141,9 +152,13 @@ internal sealed class TlsEndpoint
         return refusal;
     }
 
-    /// <summary>Closes an incoming connection later if its certificate is revoked.</summary>
-    public void OnAccepted(Socket socket, X509Certificate2 certificate, X509Chain? chain) =>
+    /// <summary>Records an incoming connection, and closes it later if its certificate is revoked.</summary>
+    public void OnAccepted(Socket socket, X509Certificate2 certificate, X509Chain? chain)
+    {
         Certificates.Connections?.Add(socket, RevocationList.SerialsOf(certificate, chain));
+        _accepted.Add(socket, certificate);
+        Rejected.Remove(socket.RemoteEndPoint, certificate);
+    }
 
     /// <exception cref="AuthenticationException">The server is refused; says why.</exception>
     private bool Accept(object sender, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)

@@ -227,6 +227,7 @@ internal sealed class ConfigurationLoader(
         log.Info("Running: ", [("args", words)]);
         return new LoadedConfiguration(WithDefaults(options, log), log, level, _isWatched)
         {
+            File = path,
             IgnoredWithFile = path is null ? null : _ignored,
             Given = [.. settings.All.ExceptBy(EnvironmentVariables.ImageDefaults(environment), static s => s.Origin)],
         };

@@ -14,6 +14,9 @@ internal sealed record LoadedConfiguration(EtcdOptions Options, ILog Log, LogLev
     /// <summary>The settings without effect and the keys to use instead, or null if no file is in use.</summary>
     public IReadOnlyList<(string Setting, string Key)>? IgnoredWithFile { get; init; }
 
+    /// <summary>The configuration file, or null if none is in use.</summary>
+    public string? File { get; init; }
+
     /// <summary>The settings that the user has given and that are in effect.</summary>
     public IReadOnlyList<FlagSetting> Given { get; init; } = [];
 }

@@ -1,0 +1,80 @@
+using Netcd.Backup.Format;
+using Netcd.Etcd.Configuration;
+using Netcd.Server.Logging;
+using Netcd.Server.Preflight;
+using Netcd.Storage.Disk.Local;
+using Netcd.Telemetry.Logging;
+using Netcd.Telemetry.Metrics;
+
+namespace Netcd.Etcd.Check;
+
+/// <summary>Checks a running server's configuration file when it changes, before a restart fails on it.</summary>
+/// <param name="path">The file.</param>
+/// <param name="load">Loads the settings as a start does, with the given streams and report.</param>
+/// <param name="invalid">Is set to 1 while the file has an error.</param>
+/// <param name="log">Receives the error.</param>
+internal sealed class ConfigFileMonitor(
+    string path, Func<StandardStreams, CheckReport, LoadedConfiguration?> load, Gauge invalid, ILog log)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    /// <summary>Runs until it is canceled.</summary>
+    public async Task RunAsync(TimeProvider clock, CancellationToken stop)
+    {
+        // A pipe has no length, and cannot be read again.
+        (long Length, DateTime Written) known = Describe();
+        string? error = null;
+        using var timer = new PeriodicTimer(Interval, clock);
+        using CancellationTokenRegistration stopping = stop.Register(timer.Dispose);
+        for (bool isFile = known.Length > 0; isFile && await timer.WaitForNextTickAsync(CancellationToken.None);)
+        {
+            await Task.Yield();
+
+            // An error can also be fixed in a file that the settings name.
+            if (Describe() is var now && (now != known || error is not null))
+            {
+                (string? before, known) = (error, now);
+                error = FindError(clock);
+                invalid.Set(error is null ? 0 : 1);
+                if (error is not null && error != before)
+                {
+                    log.Error(
+                        "this member could not restart with its configuration file",
+                        [("path", path), ("error", error)]);
+                }
+            }
+        }
+    }
+
+    private (long Length, DateTime Written) Describe()
+    {
+        try
+        {
+            var file = (FileInfo)(File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path));
+            return (file.Length, file.LastWriteTimeUtc);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return default;
+        }
+    }
+
+    private string? FindError(TimeProvider clock)
+    {
+        var report = new CheckReport();
+        using var refusal = new MemoryStream();
+        LoadedConfiguration? loaded = null;
+        report.Try(() => loaded = load(new StandardStreams(Stream.Null, refusal), report));
+        if (loaded is not null)
+        {
+            new CertificateCheck(loaded.Options, clock.GetUtcNow(), report).Run();
+            if (loaded.Options.Backup is { Location.Length: > 0, KeyFile: var key })
+            {
+                report.Try(() => BackupKey.Read(new LocalDisk(), key), "--backup-key-file: ");
+            }
+        }
+
+        return report.Findings.FirstOrDefault(static finding => finding.Kind == FindingKind.Error).Text
+            ?? (loaded is null ? System.Text.Encoding.UTF8.GetString(refusal.ToArray()).Trim() : null);
+    }
+}
