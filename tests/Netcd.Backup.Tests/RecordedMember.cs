@@ -52,11 +52,16 @@ internal sealed class RecordedMember
 
     public Chain[] Chains => Chain.AllIn(_store);
 
-    public void Record(BackupSchedule schedule, bool waits = true)
+    /// <summary>Starts a recorder. With <paramref name="readKey"/>, it also proves its backup.</summary>
+    public void Record(BackupSchedule schedule, bool waits = true, Func<BackupKey>? readKey = null)
     {
-        var archive = new BackupArchive(_store, BackupKey.None);
+        var archive = new BackupArchive(_store, readKey?.Invoke() ?? BackupKey.None);
         var source = new MemberBackupSource(Machine.Member!);
-        _recorder = new(source, archive, schedule, Machine.Process!, _metrics = new MetricRegistry(), Log);
+        _recorder = new(source, archive, schedule, Machine.Process!, _metrics = new MetricRegistry(), Log)
+        {
+            ReadKey = readKey,
+            OpenStore = () => _store,
+        };
         Machine.Process!.After(TimeSpan.Zero, _recorder.Start);
         Until(() => !waits || IsUpToDate);
     }

@@ -1,0 +1,33 @@
+using Netcd.Diagnosis.Answers;
+using static Netcd.WebConsole.Tests.VerdictTests;
+
+namespace Netcd.WebConsole.Tests;
+
+/// <summary>Faults that leave the members running, and must still be reported.</summary>
+public sealed class TrueHealthTests
+{
+    [Theory]
+    [InlineData("netcd_backup_failing 1\nnetcd_backup_failure{cause=\"key\"} 1", "degraded", "backup key")]
+    [InlineData("netcd_backup_failing 1\nnetcd_backup_failure{cause=\"credentials\"} 1", "degraded", "have expired")]
+    [InlineData("netcd_backup_failing 1\nnetcd_backup_failure{cause=\"proof\"} 1", "degraded", "proof has failed")]
+    [InlineData("netcd_backup_setting_removed 1", "degraded", "was switched off")]
+    [InlineData("netcd_config_file_invalid 1", "degraded", "could not restart")]
+    [InlineData("netcd_disk_free_inodes 0", "degraded", "out of inodes")]
+    [InlineData("netcd_client_locked_out{address=\"::1\",error=\"x\",subject=\"CN=a\"} 1", "degraded", "CN=a at ::1")]
+    [InlineData("netcd_backup_needs_other_key{timeline=\"1-ab\"} 1", "healthy", "the other key: 1-ab")]
+    [InlineData("netcd_backup_loss{cause=\"x\",first=\"2\",last=\"9\",timeline=\"1-ab\"} 1", "healthy", "2 to 9")]
+    [InlineData("netcd_backup_proof_missing_bytes 5", "healthy", "no room to prove")]
+    [InlineData("netcd_backup_proof_interval_seconds 60\nnetcd_backup_proof_timestamp_seconds 1", "healthy", "proven")]
+    [InlineData("netcd_ca_last_use_timestamp_seconds{ca=\"A\",port=\"peer\",subject=\"b\"} 1", "healthy", "used by b")]
+    public void The_finding_names_the_cause(string metrics, string state, string words)
+    {
+        OverviewAnswer overview = OverviewWith(metrics);
+
+        Assert.Equal(state, overview.State);
+        Assert.Contains(words, string.Concat(overview.Risks.Select(static risk => risk.Title + risk.Reason)));
+    }
+
+    [Fact]
+    public void A_removed_setting_is_no_finding_while_a_member_records() =>
+        Assert.Empty(OverviewWith("netcd_backup_setting_removed 1\nnetcd_backup_revision 5").Risks);
+}
