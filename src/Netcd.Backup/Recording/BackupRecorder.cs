@@ -19,7 +19,9 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
     private static readonly TimeSpan ConfirmLimit = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxRetryPause = TimeSpan.FromSeconds(5);
 
-    private volatile RecordingContext _context = new(source, archive, schedule, new BackupStatus(world.Clock, metrics, log), world, log);
+    private volatile RecordingContext _context =
+        new(source, archive, schedule, new BackupStatus(world.Clock, metrics, log), world, log);
+
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
     private volatile ChangeBuffer? _changes;

@@ -63,7 +63,8 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         using var database = BoltDatabase.Open(disk, path, Unsynced with { NoSync = Slices is null }, NullLog.Instance);
         if (database.Check() is [var problem, ..])
         {
-            throw new OfflineException($"the database in {chain.Timeline.PathOf(chain.Copy.Name)} is damaged: {problem}");
+            throw new OfflineException(
+                $"the database in {chain.Timeline.PathOf(chain.Copy.Name)} is damaged: {problem}");
         }
 
         IEnumerable<ChangeRecord> changes = archive

@@ -21,8 +21,8 @@ namespace Netcd.Server.Grpc;
 /// <param name="lastBackup">Told when a client has a whole snapshot.</param>
 /// <param name="log">Takes the progress of snapshots.</param>
 internal sealed class MaintenanceService(
-    MaintenanceApi maintenance, V2Api v2, CallerAuthenticator callers, ResponseWriter responses, CallScheduling scheduling,
-    Gauge lastBackup, ILog log)
+    MaintenanceApi maintenance, V2Api v2, CallerAuthenticator callers, ResponseWriter responses,
+    CallScheduling scheduling, Gauge lastBackup, ILog log)
 {
     public void Register(RpcServiceTable table)
     {

@@ -70,7 +70,8 @@ internal static class BackupCommand
 
         var interrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using IDisposable signals = context.Interrupts.Catch(() => interrupted.TrySetResult());
-        var recorder = new BackupRecorder(source, archive, schedule, new ToolWorld(new LocalDisk()), new MetricRegistry(), context.Log)
+        var recorder = new BackupRecorder(
+            source, archive, schedule, new ToolWorld(new LocalDisk()), new MetricRegistry(), context.Log)
         {
             ReadKey = () => BackupKey.Read(new LocalDisk(), flags.Text(ArchiveFlags.KeyFile.Name)),
         };

@@ -346,5 +346,5 @@ BUGS = [
     ("repairing-member-snapshots", "a member without a database takes Raft snapshots and sends them", "damage", [
         (CORE + "Replication/Apply/ApplyLoop.cs", "if (!State.Rules.SendsSnapshots ||",
          "if ((!State.Rules.SendsSnapshots && !$BUG) ||"),
-        (CORE + "Replication/Snapshots/SnapshotTaker.cs", "if (!_state.HasDatabase)", "if (!_state.HasDatabase && !$BUG)")]),
+        (CORE + "Replication/Snapshots/SnapshotTaker.cs", "if (!mayTake)", "if (!mayTake && !$BUG)")]),
 ]

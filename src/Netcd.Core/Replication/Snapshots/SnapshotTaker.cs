@@ -144,7 +144,8 @@ internal sealed class SnapshotTaker
 
     private void Take(ulong index, ulong term, ConfState confState)
     {
-        if (!_state.HasDatabase && AllowsWithoutDatabase?.Invoke(index) != true)
+        bool mayTake = _state.HasDatabase || AllowsWithoutDatabase?.Invoke(index) == true;
+        if (!mayTake)
         {
             (_lastIndex, _bytes) = (index, 0);
             _memoryLog.CutWithoutSnapshot(index, confState);
