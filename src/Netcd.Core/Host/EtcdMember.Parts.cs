@@ -1,5 +1,4 @@
 using Netcd.Core.Bootstrap;
-using Netcd.Core.Duties.Integrity;
 using Netcd.Core.Replication.Apply;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
@@ -91,10 +90,4 @@ internal sealed partial class EtcdMember
         Auth = _auth,
         Snapshots = snapshots,
     };
-
-    private CorruptionChecker NewCorruptionChecker(TimeSpan timeLimit) =>
-        new(Store, Membership, Raft, Proposer, _environment.Calls, _environment.World, timeLimit, _environment.Log)
-        {
-            Fitness = Fitness,
-        };
 }

@@ -173,7 +173,7 @@ internal sealed partial class EtcdMember
     [MemberNotNull(nameof(_takeover), nameof(_agreement))]
     private void BuildStartupChecks(SharedParts shared)
     {
-        var (options, world, files, _, _, _, log) = _environment;
+        var (options, world, files, _, calls, _, log) = _environment;
         _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
         _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap);
         _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store) { HasLeader = () => Members.HasLeader };
@@ -186,7 +186,8 @@ internal sealed partial class EtcdMember
             State = State,
             Stopping = Stopping,
         };
-        _corruption = NewCorruptionChecker(shared.Timing.RequestTimeLimit);
+        TimeSpan limit = shared.Timing.RequestTimeLimit;
+        _corruption = new(Store, Membership, Raft, Proposer, calls, world, limit, log) { Fitness = Fitness };
     }
 
     /// <summary>Starts the timers that act on keys, leases and versions, and so need the member's database.</summary>

@@ -250,19 +250,8 @@ internal sealed partial class EtcdMember
     /// <c>--experimental-initial-corrupt-check</c>: compares the data this member starts from with that of the others. Before <see cref="Start"/>.
     /// </summary>
     /// <returns>What differs, or null; a member without data has nothing to compare.</returns>
-    /// <remarks>If the member is outvoted and must restart for its repair, <see cref="Faulted"/> completes.</remarks>
-    public async Task<string?> CheckCorruptionAsync(CancellationToken cancellation)
-    {
-        string? refusal = IsRestart && await _corruption.CompareAtStartAsync(cancellation) is { } compared
-            ? await _agreement.JudgeStartAsync(compared, cancellation)
-            : null;
-        if (_integrity.PendingRestart is { } restart)
-        {
-            Fault(restart);
-        }
-
-        return refusal;
-    }
+    public Task<string?> CheckCorruptionAsync(CancellationToken cancellation) =>
+        _integrity.CheckAtStartAsync(_corruption, cancellation);
 
     /// <summary>Runs the check of <see cref="SeparateRestore"/>. Call it when this member responds to peers.</summary>
     /// <exception cref="BootstrapException">The member must not serve clients.</exception>
@@ -302,8 +291,7 @@ internal sealed partial class EtcdMember
     }
 
     /// <inheritdoc cref="DivergenceRepairLimit.ReadLast"/>
-    internal DateTimeOffset? ReadLastRepair() => new DivergenceRepairLimit(
-        _environment.World.Disk, _environment.Options.DataDirectory, _environment.Clock).ReadLast();
+    internal DateTimeOffset? ReadLastRepair() => _integrity.ReadLastRepair();
 
     /// <summary>Returns a path next to the database. The next start deletes a file that is left there.</summary>
     internal string TemporaryPath(string name) => $"{_environment.Files.SnapshotPath}/tmp-{name}";

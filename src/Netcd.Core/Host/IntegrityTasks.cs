@@ -23,6 +23,8 @@ internal sealed class IntegrityTasks
     private readonly DivergenceCheck _divergence;
     private readonly Scrubber _scrubber;
     private readonly SetAsideMonitor _setAside;
+    private readonly AgreementParts _parts;
+    private readonly Action<Exception> _restart;
     private readonly AgreementOutcome _agreement;
     private readonly DivergenceResponse _divergenceResponse;
 
@@ -37,7 +39,7 @@ internal sealed class IntegrityTasks
         Action<Exception> restart)
     {
         DivergentMembers divergent = agreement.Divergent;
-        _environment = environment;
+        (_environment, _parts, _restart) = (environment, agreement, restart);
         (MemberOptions options, IWorld world, BootstrappedMember files, _, _, _, ILog log) = environment;
         var peers = new PeerHashes(files.Membership, environment.Calls);
         var metrics = new IntegrityMetrics(environment.Metrics);
@@ -87,8 +89,24 @@ internal sealed class IntegrityTasks
     /// <summary>Waits for a new database. It is null unless the member has started without one.</summary>
     public DatabaseRepair? Repair { get; }
 
-    /// <inheritdoc cref="DivergenceResponse.Restart"/>
-    public Exception? PendingRestart => _divergenceResponse.Restart;
+    /// <summary>Runs the initial corruption check, and asks for a restart if the member is outvoted.</summary>
+    /// <returns>The reason why the member must not start, or null.</returns>
+    public async Task<string?> CheckAtStartAsync(CorruptionChecker checker, CancellationToken cancellation)
+    {
+        string? refusal = _environment.Files.IsRestart && await checker.CompareAtStartAsync(cancellation) is { } hashes
+            ? await _parts.JudgeStartAsync(hashes, cancellation)
+            : null;
+        if (_divergenceResponse.Restart is { } reason)
+        {
+            _restart(reason);
+        }
+
+        return refusal;
+    }
+
+    /// <inheritdoc cref="DivergenceRepairLimit.ReadLast"/>
+    public DateTimeOffset? ReadLastRepair() => new DivergenceRepairLimit(
+        _environment.World.Disk, _environment.Options.DataDirectory, _environment.Clock).ReadLast();
 
     /// <summary>Turns the failure of a loop that needed damaged data into a repair, or adds advice to it.</summary>
     public Exception Explain(Exception reason) =>
