@@ -1,4 +1,6 @@
 using Netcd.Diagnosis.Answers;
+using Netcd.Diagnosis.Risks;
+using Netcd.Diagnosis.Sources;
 using static Netcd.WebConsole.Tests.VerdictTests;
 
 namespace Netcd.WebConsole.Tests;
@@ -10,7 +12,6 @@ public sealed class TrueHealthTests
     [InlineData("netcd_backup_failing 1\nnetcd_backup_failure{cause=\"key\"} 1", "degraded", "backup key")]
     [InlineData("netcd_backup_failing 1\nnetcd_backup_failure{cause=\"credentials\"} 1", "degraded", "have expired")]
     [InlineData("netcd_backup_failing 1\nnetcd_backup_failure{cause=\"proof\"} 1", "degraded", "proof has failed")]
-    [InlineData("netcd_backup_setting_removed 1", "degraded", "was switched off")]
     [InlineData("netcd_config_file_invalid 1", "degraded", "could not restart")]
     [InlineData("netcd_disk_free_inodes 0", "degraded", "out of inodes")]
     [InlineData("netcd_client_locked_out{address=\"::1\",error=\"x\",subject=\"CN=a\"} 1", "degraded", "CN=a at ::1")]
@@ -27,7 +28,14 @@ public sealed class TrueHealthTests
         Assert.Contains(words, string.Concat(overview.Risks.Select(static risk => risk.Title + risk.Reason)));
     }
 
-    [Fact]
-    public void A_removed_setting_is_no_finding_while_a_member_records() =>
-        Assert.Empty(OverviewWith("netcd_backup_setting_removed 1\nnetcd_backup_revision 5").Risks);
+    [Theory]
+    [InlineData("", "degraded")]
+    [InlineData("netcd_backup_revision 5", "healthy")]
+    public void A_removed_setting_is_a_finding_unless_a_member_records(string more, string state)
+    {
+        var page = new MetricsPage(System.Text.Encoding.UTF8.GetBytes($"\nnetcd_backup_setting_removed 1\n{more}\n"));
+        MemberFigures figures = MemberFigures.Of(page, DateTimeOffset.UnixEpoch);
+
+        Assert.Equal(state, Overview.Of(Sample([Member(0, true) with { Figures = figures }]), 0).State);
+    }
 }
