@@ -9,6 +9,7 @@ using Netcd.Etcd.Terminal;
 using Netcd.Etcd.Tracing;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
+using Netcd.Server.Preflight;
 using Netcd.Server.Startup;
 using Netcd.Server.Startup.Process;
 using Netcd.Server.World;
@@ -60,10 +61,14 @@ internal sealed class EtcdCommand(
         }
 
         LoadedConfiguration? loaded = new ConfigurationLoader(streams, environment, clock).Load(program, arguments, out int exitCode);
-        return loaded is null ? Task.FromResult(exitCode) : ServeAsync(loaded);
+        return loaded is null ? Task.FromResult(exitCode) : ServeAsync(loaded, Reload);
+
+        LoadedConfiguration? Reload(StandardStreams quiet, CheckReport report) =>
+            new ConfigurationLoader(quiet, environment, clock, report).Load(program, arguments, out _);
     }
 
-    private async Task<int> ServeAsync(LoadedConfiguration loaded)
+    private async Task<int> ServeAsync(
+        LoadedConfiguration loaded, Func<StandardStreams, CheckReport, LoadedConfiguration?> reload)
     {
         AppDomain.CurrentDomain.UnhandledException += (_, e) => loaded.Log.Fatal(
             "unhandled exception",
@@ -84,12 +89,18 @@ internal sealed class EtcdCommand(
         using IDisposable? traces =
             loaded.Options.Monitoring.EnableTracing ? TraceExporter.Start(loaded.Options.Monitoring, loaded.Log) : null;
         var metrics = new MetricRegistry();
-        if (loaded.IgnoredWithFile is { } ignored)
+        using var ended = new CancellationTokenSource();
+        if (loaded is { IgnoredWithFile: { } ignored, File: { } file })
         {
-            new ConfigurationMetrics(metrics).UseFile(ignored);
+            var configuration = new ConfigurationMetrics(metrics);
+            configuration.UseFile(ignored);
+            _ = new ConfigFileMonitor(file, reload, configuration.Invalid, loaded.Log).RunAsync(clock, ended.Token)
+                .Observe(loaded.Log, "configuration file check");
         }
 
         var process = new ServerProcess(loaded.Options, loaded.Log, metrics, members, signals, socket);
-        return await process.RunAsync();
+        int status = await process.RunAsync();
+        await ended.CancelAsync();
+        return status;
     }
 }

@@ -101,6 +101,14 @@ groups:
           summary: "A certificate of etcd member {{ $labels.instance }} expires within a week, or has expired"
           description: "Replace the file that --{{ $labels.flag }} names. The member needs no restart."
 
+      - alert: EtcdClientLockedOut
+        expr: netcd_client_locked_out{job="etcd"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "etcd rejects the certificate of the client {{ $labels.subject }} at {{ $labels.address }}"
+          description: "{{ $labels.error }}. Give that client a current certificate."
+
       - alert: EtcdBackupFailing
         expr: netcd_backup_failing{job="etcd"} == 1 or netcd_backup_lag_seconds{job="etcd"} > 300
         for: 5m
@@ -109,6 +117,40 @@ groups:
           summary: "The continuous backup of etcd member {{ $labels.instance }} is failing or far behind"
           description: >-
             The member logs the cause. The backup catches up automatically once the backup location is available again.
+
+      - alert: EtcdBackupRemoved
+        expr: >-
+          max by (job) (netcd_backup_setting_removed{job="etcd"}) == 1
+          and on (job) time() - max by (job) (netcd_last_backup_timestamp_seconds{job="etcd"}) > 86400
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The etcd cluster had a continuous backup, and now has none"
+          description: "Set --backup-to again. `etcdctl doctor` says what to do if you have removed it on purpose."
+
+      - alert: EtcdBackupNotProven
+        expr: >-
+          time() - netcd_backup_proof_timestamp_seconds{job="etcd"}
+          > 2 * (netcd_backup_proof_interval_seconds{job="etcd"} > 0) + 3600
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of etcd member {{ $labels.instance }} has not been restored for too long"
+          description: "Its regular proof does not succeed. Run `etcdctl doctor` for the cause."
+
+      - alert: EtcdBackupDamaged
+        expr: increase(netcd_backup_losses_total{job="etcd"}[1d]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of etcd member {{ $labels.instance }} was incomplete or damaged"
+          description: "The member writes a new full copy. `etcdctl doctor` names the revisions that may be lost."
+
+      - alert: EtcdBackupKeyChanged
+        expr: increase(netcd_backup_key_changes_total{job="etcd"}[1d]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup key of etcd member {{ $labels.instance }} has changed"
+          description: "Earlier backups need the old key, so keep both. `etcdctl doctor` names those backups."
 
       - alert: EtcdOverloaded
         expr: >-

@@ -1,4 +1,6 @@
+using Netcd.Backup.Restoring;
 using Netcd.Core.Host;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
 using Netcd.Protocol.Errors;
@@ -9,14 +11,21 @@ namespace Netcd.Backup.Recording;
 /// <summary>A member of this process: every write to its database is recorded, so keys, leases, users and compactions alike.</summary>
 internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
 {
+    private const string Outvoted = "this member has different keys than the majority";
+
     bool IBackupSource.WasBootstrapped => member.WasBootstrapped;
+
+    /// <inheritdoc/>
+    public bool IsOutvoted => member.RefusesKeys.IsCompleted && member.Agreement.Cause is { IsOutvoted: true };
+
+    DateTimeOffset? IBackupSource.LastRepair() => member.ReadLastRepair();
 
     /// <inheritdoc/>
     public async Task<(ulong ClusterId, ulong MemberId)> FollowAsync(ChangeBuffer changes, CancellationToken cancellation)
     {
         if (!await CatchUpAsync(changes, cancellation))
         {
-            throw new IOException("this member has lost contact with its cluster");
+            throw new IOException(IsOutvoted ? Outvoted : "this member has lost contact with its cluster");
         }
 
         lock (member.Backend.Gate)
@@ -38,6 +47,12 @@ internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     /// <inheritdoc/>
     public async Task<bool> CatchUpAsync(ChangeBuffer changes, CancellationToken cancellation)
     {
+        if (IsOutvoted)
+        {
+            changes.Close(Outvoted);
+            return false;
+        }
+
         Task<EtcdError> barrier = WaitAsync();
         await barrier.WaitOrCancelAsync(cancellation);
         return await barrier == EtcdError.None;
@@ -54,6 +69,7 @@ internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
         {
             ScratchPath = member.TemporaryPath("backup"),
             Transfer = image.Transfer,
+            V2 = member.V2.BackupView,
         };
 
         // The image can have changes that readers see only after the barrier.
@@ -74,6 +90,23 @@ internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     public Task<bool> HasCompactedAsync(long revision, KeyValue? put, CancellationToken cancellation) =>
         Task.FromResult(put is null ? revision < member.Store.CompactedRevision
             : !UnlessDamaged(() => Has(put)) && put.ModRevision <= member.Store.CompactedRevision);
+
+    /// <summary>Returns a path beside the database. The next start deletes a file that is left there.</summary>
+    public string ProofPath => member.TemporaryPath("proof");
+
+    /// <summary>Returns what makes a long read yield to the member's clients.</summary>
+    public PacedTransfer NewTransfer(IWorld world) => new(member.Backend.Pace, world);
+
+    /// <summary>Returns the position, the revision and the digest of the member's data between two entries.</summary>
+    /// <remarks>It blocks. The result is meaningless if the timeline has ended.</remarks>
+    public (long Position, long Revision, DataDigest Digest) Capture()
+    {
+        lock (member.Backend.Gate)
+        {
+            return ((long)member.Backend.ConsistentIndex, member.Store.AppliedRevision,
+                DataDigest.Of(member.Store.AppliedFingerprint, member.Backend));
+        }
+    }
 
     long? IBackupSource.FingerprintAt(long revision) => UnlessDamaged(() => member.Store.FingerprintAt(revision));
 

@@ -1,3 +1,4 @@
+using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Core.Runtime.World;
 using Netcd.Telemetry.Logging;
@@ -7,6 +8,22 @@ namespace Netcd.Backup.Recording;
 /// <summary>What the parts of a recorder share.</summary>
 internal sealed record RecordingContext(IBackupSource Source, BackupArchive Archive, BackupSchedule Schedule, BackupStatus Status, IWorld World, ILog Log)
 {
+    /// <summary>Whether the key file was replaced during the recording, so that the backups have another key.</summary>
+    public bool HasNewKey { get; init; }
+
+    /// <summary>Is called in the background after a full copy was verified, unless it is null.</summary>
+    public Action? OnCopySaved { get; init; }
+
+    /// <summary>Publishes which timelines need another key. Blocks.</summary>
+    public void ReportKeys(BackupCatalog catalog)
+    {
+        // A recorder without a key begins only in a location whose newest backup has none either.
+        if (Archive.Key != BackupKey.None)
+        {
+            Status.ReportKeys(catalog, Archive);
+        }
+    }
+
     /// <summary>Bytes that nobody can guess.</summary>
     public byte[] RandomBytes(int count)
     {
@@ -18,6 +35,13 @@ internal sealed record RecordingContext(IBackupSource Source, BackupArchive Arch
     /// <summary>Writes a file in the background.</summary>
     public Task WriteAsync(string name, IEnumerable<ReadOnlyMemory<byte>> blocks, Func<bool> isUrgent) =>
         InBackgroundAsync(() => Archive.Write(name, RandomBytes(BackupArchive.SaltBytes), blocks, isUrgent));
+
+    /// <summary>Records that a majority has contradicted the end of a timeline.</summary>
+    public Task MarkOutvotedAsync(TimelineId timeline)
+    {
+        Log.Warn("marking a backup timeline of this member as outvoted", [("timeline", timeline.Name)]);
+        return WriteAsync(timeline.PathOf(Timeline.OutvotedName), [], static () => false);
+    }
 
     /// <summary>Runs a call of the store, which may block for long, away from everything that serves clients.</summary>
     public Task InBackgroundAsync(Action work)

@@ -18,7 +18,7 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
         RecordingContext context, ChangeBuffer changes, TimelineStart? previous, CancellationToken stop)
     {
         BackupCatalog catalog = null!;
-        await context.InBackgroundAsync(() => catalog = ReadCatalog(context.Archive));
+        await context.InBackgroundAsync(() => catalog = ReadCatalog(context));
         (ulong cluster, ulong member) = await context.Source.FollowAsync(changes, stop);
         (DateTimeOffset began, long revision, Lineage lineage) = (changes.Now, changes.StartRevision, new());
         if (changes.StartFingerprint is { } fingerprint)
@@ -38,9 +38,11 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
         var comparison = new Comparison(catalog, context.Archive);
         await context.InBackgroundAsync(() => TimelineFiles.Compare(context, catalog, comparison, lineage, changes));
         await AdoptAsync(context, catalog, comparison, lineage, (cluster, revision), stop);
+        TimelineId? outvoted = await MarkOutvotedAsync(context, catalog, lineage, (cluster, member));
 
         // Names have a generation for the readers that cannot compare: earlier releases, and those without the key.
-        IGrouping<int, TimelineExtent>[] generations = [.. catalog.Extents.Where(t => t.Id.ClusterId == cluster)
+        IGrouping<int, TimelineExtent>[] generations = [.. catalog.Extents
+            .Where(t => t.Id.ClusterId == cluster && !t.IsOutvoted && t.Id != outvoted)
             .GroupBy(timeline => catalog.HistoryOf(timeline.Id).Generation).OrderBy(static group => group.Key)];
         IGrouping<int, TimelineExtent>? own = generations.LastOrDefault(g => !g.Any(Lacks) && g.Any(Contains))
             ?? generations.TakeLast(1).FirstOrDefault(group => !group.Any(Lacks));
@@ -69,15 +71,47 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
             other.IsBeyond(member, changes.Start, revision) || lineage.Of(other.Id).DiffersAt > 0;
     }
 
-    private static BackupCatalog ReadCatalog(BackupArchive archive)
+    /// <summary>A crash, or an outage of the store, can keep an outvoted member from marking its timeline.</summary>
+    private static async Task<TimelineId?> MarkOutvotedAsync(
+        RecordingContext context, BackupCatalog catalog, Lineage lineage, (ulong Cluster, ulong Member) source)
     {
-        // A key that was mistyped or left out would otherwise show on the day of the restore.
+        TimelineExtent[] own = [.. catalog.Extents.Where(t => (t.Id.ClusterId, t.Id.MemberId) == source)];
+        if (!own.Any(Differs))
+        {
+            return null;
+        }
+
+        DateTimeOffset? repaired = null;
+        await context.InBackgroundAsync(() => repaired = context.Source.LastRepair());
+        if (own.LastOrDefault(timeline => timeline.Id.Began <= repaired) is not { } last || !Differs(last))
+        {
+            return null;
+        }
+
+        await context.MarkOutvotedAsync(last.Id);
+        return last.Id;
+
+        bool Differs(TimelineExtent timeline) => !timeline.IsOutvoted && lineage.Of(timeline.Id).DiffersAt > 0;
+    }
+
+    private static BackupCatalog ReadCatalog(RecordingContext context)
+    {
+        // A key that was mistyped or left out would otherwise show on the day of the restore. While the members get a
+        // new key one by one, the key may fit only the newest backups of some of them.
+        BackupArchive archive = context.Archive;
         var catalog = BackupCatalog.Read(archive.Store);
-        return catalog.Chains is [.., var newest] && archive.HasOtherKey(newest.Timeline.PathOf(newest.Copy.Name))
-            ? throw new IOException(
+        if (!context.HasNewKey && catalog.Chains is [.., var newest] && catalog.Chains.Reverse()
+            .Where(chain => chain.Timeline.ClusterId == newest.Timeline.ClusterId)
+            .DistinctBy(static chain => chain.Timeline.MemberId)
+            .All(chain => archive.HasOtherKey(chain.Timeline.PathOf(chain.Copy.Name))))
+        {
+            throw new IOException(
                 $"the backups in {archive.Store.Location} were written with another key setting: "
-                + "use the key file that they were written with, or a new location")
-            : catalog;
+                + "use the key file that they were written with, or a new location");
+        }
+
+        context.ReportKeys(catalog);
+        return catalog;
     }
 
     /// <summary>

@@ -251,7 +251,7 @@ internal sealed partial class EtcdMember
     /// </summary>
     /// <returns>What differs, or null; a member without data has nothing to compare.</returns>
     public Task<string?> CheckCorruptionAsync(CancellationToken cancellation) =>
-        _environment.Files.IsRestart ? _corruption.CheckAtStartAsync(cancellation) : Task.FromResult<string?>(null);
+        _integrity.CheckAtStartAsync(_corruption, cancellation);
 
     /// <summary>Runs the check of <see cref="SeparateRestore"/>. Call it when this member responds to peers.</summary>
     /// <exception cref="BootstrapException">The member must not serve clients.</exception>
@@ -289,6 +289,9 @@ internal sealed partial class EtcdMember
             LearnerPromoter.Start(_environment, Members);
         }
     }
+
+    /// <inheritdoc cref="DivergenceRepairLimit.ReadLast"/>
+    internal DateTimeOffset? ReadLastRepair() => _integrity.ReadLastRepair();
 
     /// <summary>Returns a path next to the database. The next start deletes a file that is left there.</summary>
     internal string TemporaryPath(string name) => $"{_environment.Files.SnapshotPath}/tmp-{name}";

@@ -28,7 +28,7 @@ internal static class BackupCommand
         Description =
             $"""
             Works with etcd 3.4 and later. For netcd, use the server's --backup-to flag instead.
-            Keys and their leases are saved as they change. Users and roles are saved with each full copy.
+            Keys and their leases are saved as they change. A change of users or roles causes a full copy.
             {ArchiveFlags.LocationHelp}
 
             Example: etcdctl backup s3://backups/etcd --key-file backup.key
@@ -70,7 +70,11 @@ internal static class BackupCommand
 
         var interrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using IDisposable signals = context.Interrupts.Catch(() => interrupted.TrySetResult());
-        var recorder = new BackupRecorder(source, archive, schedule, new ToolWorld(new LocalDisk()), new MetricRegistry(), context.Log);
+        var recorder = new BackupRecorder(
+            source, archive, schedule, new ToolWorld(new LocalDisk()), new MetricRegistry(), context.Log)
+        {
+            ReadKey = () => BackupKey.Read(new LocalDisk(), flags.Text(ArchiveFlags.KeyFile.Name)),
+        };
         recorder.Start();
         await interrupted.Task;
         await recorder.StopAsync();

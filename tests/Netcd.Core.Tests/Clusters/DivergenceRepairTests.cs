@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.State.Backend;
@@ -39,6 +40,51 @@ public sealed class DivergenceRepairTests
         Assert.All(_cluster.Members, static member => Assert.Empty(member.Member!.Agreement.Differences));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_repair_exports_only_the_keys_that_differed_at_the_verdict(bool isCompacted)
+    {
+        Assert.Equal(EtcdError.None, _cluster.Do(() => _cluster.Leader!.PutAsync("grant", "yes")));
+        _cluster.Agree();
+        Spoil("only here");
+        WaitForVerdict();
+        _wrong.Crash();
+        Assert.Equal(EtcdError.None, _cluster.Do(() => _cluster.Leader!.PutAsync("grant", "revoked")));
+        if (isCompacted)
+        {
+            OverwriteAndCompact();
+        }
+
+        _wrong.Start();
+        Pass(30);
+
+        // After a compaction, the revoked value cannot be told from one that only this member had.
+        const string Export = Kept + "/only-in-db.1.jsonl";
+        Assert.Equal((MemberStatus.Serving, !isCompacted), (Status, _wrong.Disk.FileExists(Export)));
+        Assert.True(isCompacted || System.Text.Encoding.UTF8.GetString(_wrong.Disk.ReadFile(Export)).Split('\n')
+            is [_, """{"key":"k","value":"only here"}""", _, ""]);
+    }
+
+    [Fact]
+    public void A_member_with_a_role_that_the_others_lack_repairs_itself()
+    {
+        _wrong.Stop();
+        using (var database = BoltDatabase.Open(_wrong.Disk, "/data/member/snap/db", new(), NullLog.Instance))
+        using (WriteTransaction write = database.BeginWrite())
+        {
+            var role = new Protocol.Auth.Role { Name = ByteString.CopyFromUtf8("revoked") };
+            write.GetOrCreateBucket(BucketNames.Of(BucketId.AuthRoles)).Put(role.Name.Span, role.ToByteArray());
+            write.Commit();
+        }
+
+        _wrong.Start();
+        Pass(20);
+
+        Assert.Equal(MemberStatus.Serving, Status);
+        Assert.Null(_wrong.Member!.Backend.Get(BucketId.AuthRoles, "revoked"u8));
+    }
+
     [Fact]
     public void Crashes_and_compactions_during_the_repair_leave_the_database_as_of_the_verdict()
     {
@@ -63,6 +109,20 @@ public sealed class DivergenceRepairTests
     }
 
     [Fact]
+    public void A_crash_as_soon_as_the_verdict_is_stored_leaves_the_database_as_of_the_verdict()
+    {
+        Spoil("only here");
+        _cluster.Schedule.Run(() => _wrong.Disk.FileExists("/data/member/divergent"), TimeSpan.FromSeconds(10));
+        _wrong.Crash();
+        OverwriteAndCompact();
+        _wrong.Start();
+        Pass(30);
+
+        Assert.Equal((MemberStatus.Serving, "later"), (Status, _wrong.Local("k")));
+        Assert.Equal(["only here"], KeptValues());
+    }
+
+    [Fact]
     public void The_initial_corruption_check_lets_a_member_start_that_is_being_repaired()
     {
         Spoil("only here");
@@ -75,6 +135,87 @@ public sealed class DivergenceRepairTests
         Assert.True(_wrong.Member!.IsRepairing);
         Assert.Null(_wrong.DifferenceAtStart);
         Assert.True(_wrong.Log.Has("skipping the initial corruption check"));
+    }
+
+    [Fact]
+    public void The_initial_corruption_check_hands_an_outvoted_member_to_the_repair()
+    {
+        _wrong.ChecksAtStart = true;
+        Spoil("only here");
+        WaitForVerdict();
+        Assert.Null(_wrong.DifferenceAtStart);
+        Pass(20);
+
+        Assert.Equal((MemberStatus.Serving, "right"), (Status, _wrong.Local("k")));
+        Assert.Equal(["only here"], KeptValues());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_initial_corruption_check_lets_a_correct_member_restart_beside_a_divergent_one(bool isAlone)
+    {
+        Spoil("first");
+        Pass(20);
+        Spoil("second");
+        Pass(20);
+        TestMember[] correct = [.. _cluster.Members.Where(member => member != _wrong)];
+        Array.ForEach(isAlone ? correct : correct[..1], static member => member.Stop());
+        correct[0].ChecksAtStart = true;
+        correct[0].Start();
+        _cluster.Run(() => correct[0].Member is not null);
+
+        Assert.Null(correct[0].DifferenceAtStart);
+        Assert.False(correct[0].Log.Has("checking passed"));
+    }
+
+    [Fact]
+    public void The_initial_corruption_check_refuses_a_member_that_the_only_other_one_contradicts()
+    {
+        _cluster.Members.First(member => member != _wrong && member != _cluster.Leader).Stop();
+        _wrong.ChecksAtStart = true;
+        Spoil("only here");
+        _cluster.Run(() => _wrong.Member is not null);
+
+        Assert.Contains("found data inconsistency", _wrong.DifferenceAtStart);
+    }
+
+    [Fact]
+    public void The_initial_corruption_check_does_not_pass_without_a_response()
+    {
+        _cluster.Members.ToList().ForEach(static member => member.Stop());
+        _wrong.ChecksAtStart = true;
+        _wrong.Start();
+        _cluster.Run(() => _wrong.Member is not null);
+
+        Assert.True(_wrong.Log.Has("could not compare") && !_wrong.Log.Has("checking passed"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_that_waits_for_room_takes_snapshots_and_is_repaired_later(bool isCanceled)
+    {
+        _wrong.Options = _wrong.Options with { SnapshotCount = 5 };
+        Spoil("only here");
+        WaitForVerdict();
+        _wrong.Disk.Capacity = 1L << 40;
+        _wrong.Disk.Capacity -= _wrong.Disk.FreeBytes("/")!.Value - (4 << 20);
+        Pass(5);
+        ulong before = _wrong.Member!.SnapshotIndex;
+        Enumerable.Range(0, 20).ToList().ForEach(i => Put($"later {i}"));
+        Pass(2);
+        Assert.True(_wrong.Member!.IsRepairing && _wrong.Member.SnapshotIndex > before + 10);
+
+        // The old database can no longer be brought up to date, so the repair must continue despite the flag.
+        _wrong.Crash();
+        _wrong.Disk.Capacity = long.MaxValue;
+        _wrong.Options = _wrong.Options with { OnlyReportsDivergence = isCanceled };
+        _wrong.Start();
+        Pass(30);
+
+        Assert.Equal((MemberStatus.Serving, "later 19"), (Status, _wrong.Local("k")));
+        Assert.Equal(["only here"], KeptValues());
     }
 
     [Fact]
@@ -168,7 +309,7 @@ public sealed class DivergenceRepairTests
     /// <summary>Returns the newest value in each kept database.</summary>
     private string[] KeptValues() =>
     [
-        .. _wrong.Disk.List(Kept).Select(name =>
+        .. _wrong.Disk.List(Kept).Where(static name => name.StartsWith("db", StringComparison.Ordinal)).Select(name =>
         {
             using var database =
                 BoltDatabase.Open(_wrong.Disk, $"{Kept}/{name}", new() { ReadOnly = true }, NullLog.Instance);
