@@ -27,18 +27,32 @@ internal sealed class S3Server : IDisposable
     public IBackupStore Open(string location, string secret = Secret) =>
         BackupLocation.Open(location, name => name == "AWS_SECRET_ACCESS_KEY" ? secret : Variables.GetValueOrDefault(name), new LocalDisk(), TimeProvider.System);
 
-    public async Task StartAsync()
+    /// <summary>Starts the server, or restarts it. With another secret, it refuses the clients' credentials.</summary>
+    public async Task StartAsync(string secret = Secret)
     {
+        Stop();
         Directory.CreateDirectory(Bucket);
-        _process = Process.Start(Program, ["serve", "s3", _folder.Path, "--addr", _address, "--auth-key", $"access-id,{Secret}", "--config", "/dev/null", "--log-file", _folder["log"]]);
-        await Soon.TrueAsync(() => Record.Exception(() => Open("s3://bucket").List("")) is null, () => File.ReadAllText(_folder["log"]));
+        _process = Process.Start(
+            Program,
+            [
+                "serve", "s3", _folder.Path, "--addr", _address, "--auth-key", $"access-id,{secret}",
+                "--config", "/dev/null", "--log-file", _folder["log"],
+            ]);
+        await Soon.TrueAsync(
+            () => Record.Exception(() => Open("s3://bucket", secret).List("")) is null,
+            () => File.ReadAllText(_folder["log"]));
     }
 
     public void Dispose()
     {
+        Stop();
+        _folder.Dispose();
+    }
+
+    private void Stop()
+    {
         _process?.Kill();
         _process?.WaitForExit();
         _process?.Dispose();
-        _folder.Dispose();
     }
 }

@@ -35,7 +35,10 @@ public sealed class S3ServerTests : SdkTest, IDisposable
     [ExtendedFact]
     public async Task A_member_serves_and_raises_the_alarm_while_its_bucket_is_away()
     {
-        await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { Arguments = ["--backup-to=s3://bucket/etcd"], Environment = _s3.Variables });
+        // Only a member without data waits for its location, which may hold the data that it has lost.
+        await using EtcdProcess server =
+            await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { Environment = _s3.Variables });
+        await server.RestartAsync(arguments: ["--backup-to=s3://bucket/etcd"]);
         Assert.Equal(0, Run(NetcdServer.Tools.Etcdctl!, "--endpoints", server.Endpoint, "put", "k", "v").ExitCode);
         await Soon.Async(server.Log.LineAsync("keys in the environment"));
         await Soon.Async(server.Log.LineAsync("backup is failing"));
