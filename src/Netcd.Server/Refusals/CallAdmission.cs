@@ -1,6 +1,7 @@
 using Netcd.Core.Api;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Protocol.Errors;
+using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Server.Calls;
 
@@ -56,6 +57,13 @@ internal sealed class CallAdmission(ClusterApi cluster, MemberFitness fitness, T
             bool isCutOff = isUnary ? !await cluster.Search.WaitAsync() : fitness.Conditions.IsCutOff;
             if (isCutOff && _refusals.TrySendElsewhere(call, requestHash))
             {
+                return false;
+            }
+
+            if (isCutOff && isUnary && !await cluster.Search.WaitForLeaderAsync())
+            {
+                // etcd gives this error to a write that it could not propose, and the Go client repeats it.
+                call.Fail(RpcStatusCode.DeadlineExceeded, "context deadline exceeded");
                 return false;
             }
         }

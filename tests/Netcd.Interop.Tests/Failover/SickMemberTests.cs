@@ -49,6 +49,22 @@ public sealed class SickMemberTests
         });
     }
 
+    /// <summary>An API server with one endpoint relies on this, as it does at etcd.</summary>
+    [ExtendedFact]
+    public async Task A_write_without_another_endpoint_waits_beyond_the_timeout_of_a_proposal()
+    {
+        await using SickCluster cluster = await SickCluster.StartAsync(NetcdServer.Tools, 3, victimLeads: false);
+        await cluster.Processes.RunAsync(async () =>
+        {
+            Task outage = cluster.CutOffAsync(members: 1, seconds: 16);
+            await cluster.ShowsAsync("/readyz", "no leader");
+            CommandResult put = await Task.Run(
+                () => cluster.Victim.Process.Ctl(RealEtcd.V35, "--command-timeout=28s", "put", "late", "v"));
+            await outage;
+            Assert.True(put.ExitCode == 0, put.StderrText);
+        });
+    }
+
     [ExtendedFact]
     public async Task No_put_is_applied_twice_under_repeated_partitions()
     {

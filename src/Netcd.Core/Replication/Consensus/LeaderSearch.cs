@@ -86,5 +86,19 @@ internal sealed class LeaderSearch(RaftLoopOptions options, TimeProvider clock)
         }
     }
 
+    /// <summary>Waits for a leader for the time limit of a request, also if the search has failed.</summary>
+    /// <returns>False if the member is still without a leader.</returns>
+    public async ValueTask<bool> WaitForLeaderAsync()
+    {
+        Task found = _found.Task;
+        if (Volatile.Read(ref _beganAt) == Never)
+        {
+            return true;
+        }
+
+        await found.WaitAtMostAsync(options.RequestTimeLimit, clock);
+        return found.IsCompleted;
+    }
+
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
