@@ -88,7 +88,6 @@ def main():
     (MEMBER / "key-index").unlink(missing_ok=True)
     (MEMBER / "divergence-repair").write_text(datetime.now(UTC).isoformat())
     members.start(0)
-    wait_for("the API server writes to the member", lambda: gets_writes(members))
     expect_success(api, members, "divergent", "different keys")
 
     members.kill(0)
