@@ -90,6 +90,9 @@ internal sealed class SickCluster : IAsyncDisposable
             await member.Process.TerminateAsync();
             await member.RestartAsync();
             await Processes.HealthyAsync();
+
+            // etcd takes seconds to stop, in which clients reconnect to the previous member. Both get that time.
+            await Task.Delay(TimeSpan.FromSeconds(5));
         }
     }
 
