@@ -25,7 +25,10 @@ internal sealed record Outage(Func<SickCluster, Task> CauseAsync)
         ["Removed"] = new(RemoveAsync) { IsOfOneMember = true, Readiness = null },
         ["Stopping"] = new(static c => c.Victim.Process.TerminateAsync()) { IsOfOneMember = true, Readiness = null },
         ["StalledDisk"] = OwnFault(static c => c.HangDiskAsync(), "[-]disk failed"),
-        ["StalledDiskThatRefuses"] = OwnFault(StallAndChangeMembersAsync, "disk has stalled"),
+        ["StalledDiskThatRefuses"] = OwnFault(StallAndChangeMembersAsync, "disk has stalled") with
+        {
+            ControlAsync = FreezeAndKillAsync,
+        },
         ["DamagedPage"] = OwnFault(static c => c.RestartAsync(c.DamageValue, "--scrub-interval=200ms"), "ok") with
         {
             LogLine = "replaced the damaged database",
@@ -74,6 +77,14 @@ internal sealed record Outage(Func<SickCluster, Task> CauseAsync)
         IsOfOneMember = true,
         Readiness = readiness,
     };
+
+    /// <summary>Calls wait at a stalled member until it gives up, so they must also be waiting at its control.</summary>
+    private static async Task FreezeAndKillAsync(SickCluster cluster)
+    {
+        cluster.Victim.Process.Pause();
+        await Task.Delay(TimeSpan.FromSeconds(2));
+        await cluster.Victim.Process.KillAsync();
+    }
 
     private static Task StartAloneAsync(SickCluster cluster) => cluster.RestartAloneAsync(static () => { });
 
