@@ -49,7 +49,7 @@ internal static class ClusterSteps
     }
 
     /// <summary>Stops all members, and restores each from the database of the first.</summary>
-    /// <remarks>It is restored like a continuous backup, or like a copied file with <paramref name="asFile"/>.</remarks>
+    /// <remarks>It is restored like a backup, or like a copied file with <paramref name="asFile"/>.</remarks>
     public static void Restore(this TestCluster cluster, ulong bump, bool asFile = false)
     {
         cluster.Running.ToList().ForEach(static member => member.Stop());

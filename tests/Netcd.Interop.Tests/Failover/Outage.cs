@@ -78,7 +78,7 @@ internal sealed record Outage(Func<SickCluster, Task> CauseAsync)
         Readiness = readiness,
     };
 
-    /// <summary>Calls wait at a stalled member until it gives up, so they must also be waiting at its control.</summary>
+    /// <summary>Calls wait at a stalled member until it gives up, so they must also wait at its control.</summary>
     private static async Task FreezeAndKillAsync(SickCluster cluster)
     {
         cluster.Victim.Process.Pause();
