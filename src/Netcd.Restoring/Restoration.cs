@@ -32,11 +32,15 @@ internal sealed class Restoration(BulkKv kv, ValueSpool values)
         }
     }
 
-    /// <summary>Creates the keys that were read, and reports each outcome.</summary>
+    /// <summary>Adds a key whose value is already in the spool.</summary>
+    public void Add(Tombstone key, long offset) => _keys.Add((key, offset));
+
+    /// <summary>Creates the next keys that were read, by default all of them, and reports each outcome.</summary>
     /// <exception cref="Rpc.RpcException">A call failed.</exception>
-    public async Task WriteAsync(Action<GuardedWrite, WriteOutcome> report)
+    public async Task WriteAsync(Action<GuardedWrite, WriteOutcome> report, int count = int.MaxValue)
     {
-        foreach (var batch in kv.Batches(Remaining, static w => BulkKv.SizeOf(w.Key.Length, w.Value!.Length)))
+        IEnumerable<GuardedWrite> writes = Remaining.Take(count);
+        foreach (var batch in kv.Batches(writes, static w => BulkKv.SizeOf(w.Key.Length, w.Value!.Length)))
         {
             await kv.WriteAsync(batch, (write, outcome) =>
             {

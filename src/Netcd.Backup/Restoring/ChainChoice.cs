@@ -13,14 +13,20 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive,
     private readonly Comparison _comparison = new(catalog, archive);
 
     /// <summary>Picks the newest state of the history that was recorded last.</summary>
-    public Chain Newest()
+    /// <param name="acceptLoss">Receives the evidence of newer changes that are lost. If it is null, they are refused.</param>
+    public Chain Newest(Action<string>? acceptLoss = null)
     {
         History history = catalog.HistoryOf(catalog.Timelines[^1].Id);
         Chain chosen = catalog.Furthest(history) ?? catalog.Furthest(catalog.HistoryOf(catalog.Chains[^1].Timeline))!;
         string? newer = chosen.LacksSegment
             ? $"timeline {chosen.Timeline.Name} lacks a file with the changes after revision {chosen.LastRevision}"
             : null;
-        if ((catalog.NewerDataIn(history) ?? newer) is { } evidence)
+        string? evidence = catalog.NewerDataIn(history) ?? newer;
+        if (evidence is not null && acceptLoss is not null)
+        {
+            acceptLoss(evidence);
+        }
+        else if (evidence is not null)
         {
             throw new OfflineException(
                 $"the newest state cannot be restored, because {evidence}: put the file back, "
@@ -87,6 +93,9 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive,
 
         return ranked[^1].Chain;
     }
+
+    /// <summary>Returns the revision that a chain had reached at a time.</summary>
+    public long RevisionAt(Chain chain, DateTimeOffset time) => StateAt(chain, time).Revision;
 
     private static bool IsSameMember(Chain a, Chain b) =>
         a.Timeline.MemberId != 0 && a.Timeline.MemberId == b.Timeline.MemberId;

@@ -31,12 +31,8 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     /// <returns>Its revision, and the time of its last change or of the copy.</returns>
     /// <exception cref="IOException">Store or disk failed, the key is wrong, or a file is damaged.</exception>
     /// <exception cref="OfflineException">The database in the copy is damaged.</exception>
-    public (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, RestoreTarget target)
-    {
-        // Later segments are not opened, so damage there does not matter.
-        int before = chain.Segments.TakeWhile(segment => !(segment.To >= target.Time || segment.Revision > target.Revision)).Count();
-        return WriteTo(path, chain with { Segments = [.. chain.Segments.Take(before + 1)] }, record => record.Time > target.Time || record.Revision > target.Revision);
-    }
+    public (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, RestoreTarget target) =>
+        WriteTo(path, chain with { Segments = [.. target.SegmentsOf(chain)] }, target.IsBefore);
 
     /// <summary>Returns the temporary file that a failure leaves behind.</summary>
     internal static string WorkingPath(string path) => path + ".replay";
@@ -76,7 +72,8 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         return (revision, time, v2);
     }
 
-    private void Download(Chain chain, string path)
+    /// <summary>Writes the full copy of a chain to a new file.</summary>
+    internal void Download(Chain chain, string path)
     {
         using IDiskFile file = disk.Open(path, OpenMode.CreateNew);
         long length = 0;

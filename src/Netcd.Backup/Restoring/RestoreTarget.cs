@@ -9,6 +9,16 @@ namespace Netcd.Backup.Restoring;
 /// <param name="Revision">Everything before the next revision.</param>
 internal sealed record RestoreTarget(DateTimeOffset? Time = null, long? Revision = null)
 {
+    /// <summary>If it is set, a newest state that is lost is reported here, and the newest that is left counts.</summary>
+    public Action<string>? AcceptLoss { get; init; }
+
+    /// <summary>Returns the segments that lead to the moment. Later ones are not opened, so they may be damaged.</summary>
+    public IEnumerable<Segment> SegmentsOf(Chain chain) =>
+        chain.Segments.Take(chain.Segments.TakeWhile(s => !(s.To >= Time || s.Revision > Revision)).Count() + 1);
+
+    /// <summary>Returns whether the moment is before a change.</summary>
+    public bool IsBefore(ChangeRecord record) => record.Time > Time || record.Revision > Revision;
+
     /// <summary>Picks among chains by the names of their files. Data outside these chains is not considered.</summary>
     /// <param name="chains">At least one, in the order of <see cref="Chain.AllIn"/>.</param>
     /// <exception cref="OfflineException">None has the moment, or several have different data for it.</exception>
@@ -35,7 +45,7 @@ internal sealed record RestoreTarget(DateTimeOffset? Time = null, long? Revision
     }
 
     private Chain? Find(ChainChoice choice) =>
-        Time is { } time ? choice.At(time) : Revision is { } number ? choice.At(number) : choice.Newest();
+        Time is { } time ? choice.At(time) : Revision is { } number ? choice.At(number) : choice.Newest(AcceptLoss);
 
     private string DescribeMiss(IReadOnlyList<Chain> chains)
     {

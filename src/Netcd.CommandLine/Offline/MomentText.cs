@@ -22,8 +22,9 @@ internal static partial class MomentText
     /// <param name="text">The value of the flag.</param>
     /// <param name="now">The present time.</param>
     /// <param name="zone">The value of <c>TZ</c>, or null if it is not set.</param>
+    /// <param name="flag">The name of the flag, for errors.</param>
     /// <exception cref="CommandException">It is none of these, or it is not one moment in the local zone.</exception>
-    public static DateTimeOffset Parse(string text, DateTimeOffset now, string? zone = null)
+    public static DateTimeOffset Parse(string text, DateTimeOffset now, string? zone = null, string flag = "at")
     {
         string[] words = text.ToUpperInvariant().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         TimeSpan? age = words switch
@@ -49,17 +50,17 @@ internal static partial class MomentText
         date = parts["month"].Success
             ? $"{parts["day"]} {parts["month"]} {parts["year"]} {parts["time"]}"
             : parts["numeric"].Value;
-        date += OffsetOf(parts["zone"].Value, zone);
+        date += OffsetOf(parts["zone"].Value, zone, flag);
         return DateTime.TryParse(date, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out var time)
             && time.Year is > 1 and < 9999
             ? time.Kind == DateTimeKind.Utc ? new DateTimeOffset(time) : LocalZone.Resolve(time, zone)
             : throw CommandException.BadArguments(
-                $"--at {GoQuote.Quote(text)} is not a time: write \"10 minutes ago\", yesterday, 2026-03-01, "
+                $"--{flag} {GoQuote.Quote(text)} is not a time: write \"10 minutes ago\", yesterday, 2026-03-01, "
                 + "\"2026-03-01 14:30\" (local), 2026-03-01T14:30:00Z, @1772375400, or the output of date");
     }
 
     /// <summary>Returns a zone as a suffix that .NET can parse. It is empty for the local zone.</summary>
-    private static string OffsetOf(string name, string? zone) => name switch
+    private static string OffsetOf(string name, string? zone, string flag) => name switch
     {
         "" => "",
         "UTC" or "GMT" => " +00:00",
@@ -67,7 +68,7 @@ internal static partial class MomentText
 
         // Abbreviations are not unique (CST is used in China and in America), so only the local ones are known.
         _ => LocalZone.IsCalled(name, zone) ? "" : throw CommandException.BadArguments(
-            $"--at names the time zone {name}, which is not the local one: give an offset, such as +01:00"),
+            $"--{flag} names the time zone {name}, which is not the local one: give an offset, such as +01:00"),
     };
 
     [GeneratedRegex(@"^@[0-9]{1,10}(\.[0-9]{1,9})?$")]

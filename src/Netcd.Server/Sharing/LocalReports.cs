@@ -17,6 +17,7 @@ namespace Netcd.Server.Sharing;
 internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, AuditLog? audit, ILog log)
 {
     private const long MaxAgeMilliseconds = long.MaxValue / TimeSpan.TicksPerMillisecond;
+    private const int MaxRevisions = 4096;
 
     private static readonly string[] MetricNames = [.. MemberFigures.Names, "grpc_server_handled_total"];
 
@@ -66,6 +67,10 @@ internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, Au
             FirstRevision = request.AgeMilliseconds <= 0
                 ? 0
                 : Times.FirstWithin(TimeSpan.FromMilliseconds(Math.Min(request.AgeMilliseconds, MaxAgeMilliseconds))),
+            RevisionUnixMilliseconds =
+            {
+                request.Revisions.Take(MaxRevisions).Select(each => Times.TimeOf(each)?.ToUnixTimeMilliseconds() ?? 0),
+            },
             UnixMilliseconds = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
         };
     }

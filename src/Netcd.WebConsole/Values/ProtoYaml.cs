@@ -93,6 +93,25 @@ internal sealed partial class ProtoYaml
         return "";
     }
 
+    /// <summary>Returns the text that stands for a masked value.</summary>
+    public static string Hidden(int length) => $"(hidden, {length} bytes)";
+
+    /// <summary>Writes the name of a field. Its value must follow.</summary>
+    public void BeginField(string name, int depth) => Indent(depth).Append(Scalar(name)).Append(':');
+
+    /// <summary>Writes the dash of an item in a list. Its value must follow.</summary>
+    public void BeginItem(int depth) => Indent(depth).Append('-');
+
+    /// <summary>Begins a value of several lines. In an item, the first of them follows the dash.</summary>
+    public void BeginBlock(bool isItem)
+    {
+        _text.Append(isItem ? ' ' : '\n');
+        _continuesLine = isItem;
+    }
+
+    /// <summary>Writes a value that is already YAML.</summary>
+    public void WriteLiteral(string value) => _text.Append(' ').Append(value).Append('\n');
+
     private static string Scalar(string text) => Plain().IsMatch(text) && !Special().IsMatch(text) ? text : Quoted(text);
 
     /// <summary>Every JSON string is one of YAML.</summary>
@@ -141,7 +160,7 @@ internal sealed partial class ProtoYaml
             return;
         }
 
-        Indent(depth).Append(Scalar(field.Name)).Append(':');
+        BeginField(field.Name, depth);
         if (field.Form is FieldForm.Map or FieldForm.BytesMap or FieldForm.QuantityMap)
         {
             _text.Append('\n');
@@ -159,7 +178,7 @@ internal sealed partial class ProtoYaml
             _text.Append('\n');
             foreach (Range part in parts)
             {
-                Indent(depth).Append('-');
+                BeginItem(depth);
                 WriteValue(message[part], field, isNumber, depth, isItem: true);
             }
         }
@@ -182,10 +201,10 @@ internal sealed partial class ProtoYaml
             }
         }
 
-        Indent(depth).Append(Scalar(key)).Append(':');
+        BeginField(key, depth);
 
         // Annotations count too, because kubectl apply copies the whole Secret into one.
-        string text = IsMasked && map.Name != "labels" ? $"(hidden, {value.Length} bytes)"
+        string text = IsMasked && map.Name != "labels" ? Hidden(value.Length)
             : map.Form == FieldForm.BytesMap ? Convert.ToBase64String(value)
             : map.Form == FieldForm.QuantityMap ? TextIn(value, 1)
             : Encoding.UTF8.GetString(value);
@@ -229,9 +248,7 @@ internal sealed partial class ProtoYaml
             return;
         }
 
-        // The first line of an item stands behind its dash.
-        _text.Append(isItem ? ' ' : '\n');
-        _continuesLine = isItem;
+        BeginBlock(isItem);
         int start = _text.Length;
         if (!Write(value, field.Inner, depth + 1))
         {
@@ -247,7 +264,8 @@ internal sealed partial class ProtoYaml
         }
     }
 
-    private void WriteText(string text, int depth)
+    /// <summary>Writes a string as a value.</summary>
+    public void WriteText(string text, int depth)
     {
         // Files in configuration maps are read line by line.
         if (text.Contains('\n', StringComparison.Ordinal) && !text.Contains('\r', StringComparison.Ordinal) && !text.StartsWith(' ') && !text.StartsWith('\n') && IsText(Encoding.UTF8.GetBytes(text)))

@@ -1,92 +1,161 @@
+using System.Globalization;
 using Google.Protobuf;
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Restoring;
 using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
+using Netcd.CommandLine.Offline;
 using Netcd.Etcdctl.Output;
+using Netcd.Etcdctl.Past;
 using Netcd.Etcdctl.Session;
+using Netcd.Protocol.Errors;
+using Netcd.Protocol.Mvcc;
+using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Commands;
 
-/// <summary>diff: what changed between two revisions.</summary>
-internal static class DiffCommand
+/// <summary>The diff command.</summary>
+internal sealed class DiffCommand(CtlContext context, KeySelection selection, ChangePrinter printer)
 {
     /// <summary>diff.</summary>
     public static Command<CtlContext> Diff { get; } = new()
     {
-        Usage = "diff --from=<revision> [options] [prefix]",
+        Usage = "diff --from=<revision or time> [options] [prefix]",
         NeedsFullName = true,
-        Summary = "Shows how keys differ between two revisions",
+        Summary = "Shows how keys differ between two revisions or times",
         Description =
-            "Exits with status 0 if nothing differs, 1 if something does, and 2 or higher after an error. The command "
-            + "fails if either revision has been compacted. Binary values are shown in base64. Supports -w simple and "
-            + "-w json.",
+            """
+            Exits with status 0 if nothing differs, 1 if something does, and 2 or higher after an error. The cluster has
+            no revisions before its last compaction, and only netcd members know times. With --backup, the command needs
+            no server.
+            Kubernetes objects are compared as YAML, and other binary values are shown in base64. Supports -w simple and
+            -w json. With -w json, values are as they are stored, including Secrets.
+
+              etcdctl diff /app/ --from "10 minutes ago"
+              etcdctl diff --k8s-namespace shop --from "2026-03-01 10:00" --to "2026-03-01 10:05" --backup /backups
+            """,
         ErrorCode = ExitCode.BadConnection,
         Flags =
         [
-            Flag.Number("from", "the older revision"),
-            Flag.Number("to", "the newer revision (0 means the current one)"),
+            Flag.Text("from", "the older revision, or a time such as \"10 minutes ago\" or \"2026-03-01 14:30\" (local)"),
+            Flag.Text("to", "the newer revision or time (0 means the newest revision)", "0"),
+            KeySelection.NamespaceFlag,
+            .. BackupPast.Flags,
+            ObjectText.Reveal,
         ],
         Run = RunAsync,
     };
 
     private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
     {
-        long from = invocation.Flags.Int64("from");
-        if (from <= 0 || invocation.Arguments.Count > 1)
+        FlagValues flags = invocation.Flags;
+        RestoreTarget from = flags.IsSet("from") ? MomentOf(context, flags, "from") : new();
+        RestoreTarget to = MomentOf(context, flags, "to");
+        if (from == new RestoreTarget() || invocation.Arguments.Count > 1)
         {
-            throw CommandException.BadArguments("diff needs a revision in --from and takes at most one prefix; `etcdctl get KEY -w json` shows revisions");
+            throw CommandException.BadArguments(
+                "diff needs a revision or a time in --from and takes at most one prefix; `etcdctl history KEY` shows both");
         }
 
-        ByteString prefix = invocation.Arguments.Count > 0 ? KvArguments.BytesOf(invocation.Arguments[0]) : ByteString.Empty;
-        await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        var printer = new ChangePrinter(context.Out, session.Printer.Format, "diff");
-        try
+        ByteString prefix = KvArguments.BytesOf(invocation.Arguments is [var given] ? given : "");
+        var selection = KeySelection.Of(prefix, flags);
+        BackupPast? backup = BackupPast.Of(context, invocation);
+        await using CtlSession session =
+            backup is null ? await CtlSession.OpenAsync(context, invocation) : CtlSession.Prepare(context, invocation);
+        var printer = new ChangePrinter(context.Out, session.Printer.Format, "diff") { Objects = ObjectText.Of(flags) };
+        var command = new DiffCommand(context, selection, printer);
+        string? note = backup is not null
+            ? await command.FromBackupAsync(backup, from, to)
+            : await session.TryAsync(command.FromClusterAsync(session.Client, from, to), explain: static error =>
+                error == EtcdError.Compacted.Message() ? $"{error}. {BackupPast.Hint}" : error);
+        printer.End();
+        if (note is not null)
         {
-            await foreach (Change change in CompareAsync(Read(from), Read(invocation.Flags.Int64("to"))))
-            {
-                printer.Print(change.Kind, change.Key, change.Before, change.After);
-            }
-
-            printer.End();
-            return printer.HasPrinted ? ExitCode.Error : ExitCode.Success;
-        }
-        catch (EtcdException e)
-        {
-            throw new CommandException(ExitCode.Error, e.Message);
+            context.Warn(note);
         }
 
-        IAsyncEnumerator<EtcdEntry> Read(long revision) => session.Client.ListAsync(EtcdKeys.Prefix(prefix), new ReadOptions { Revision = revision }).GetAsyncEnumerator();
+        return printer.HasPrinted ? ExitCode.Error : ExitCode.Success;
     }
 
-    /// <summary>Goes through both states in the order of their keys.</summary>
-    private static async IAsyncEnumerable<Change> CompareAsync(
-        IAsyncEnumerator<EtcdEntry> old, IAsyncEnumerator<EtcdEntry> now)
-    {
-        await using (old)
-        await using (now)
-        {
-            EtcdEntry? before = await NextAsync(old);
-            EtcdEntry? after = await NextAsync(now);
-            while (before is not null || after is not null)
-            {
-                int order = before is null ? 1 : after is null ? -1 : before.Key.Bytes.Span.SequenceCompareTo(after.Key.Bytes.Span);
-                if (order != 0 || before!.Revision != after!.Revision)
-                {
-                    yield return new Change(order <= 0 ? before : null, order >= 0 ? after : null);
-                }
+    private static RestoreTarget MomentOf(CtlContext context, FlagValues flags, string name) =>
+        long.TryParse(flags.Text(name), CultureInfo.InvariantCulture, out long revision)
+            ? new(Revision: revision > 0 ? revision : null)
+            : new(MomentText.Parse(
+                flags.Text(name), context.Clock.GetUtcNow(), context.Environment.GetValueOrDefault("TZ"), name));
 
-                before = order <= 0 ? await NextAsync(old) : before;
-                after = order >= 0 ? await NextAsync(now) : after;
+    private static async Task<KeyValue?> NextAsync(IAsyncEnumerator<KeyValue> pairs) =>
+        await pairs.MoveNextAsync() ? pairs.Current : null;
+
+    /// <summary>Prints the differences, and returns a note on what was compared.</summary>
+    private async Task<string> FromBackupAsync(BackupPast backup, RestoreTarget from, RestoreTarget to)
+    {
+        using var versions = new KeyVersions();
+        var recorded = new RecordedVersions(selection, versions);
+        long cut = 0;
+        var read = await backup.ReadStatesAsync(from, to, recorded, () => cut = versions.End);
+        foreach (var (before, after) in versions.LastOfEachKey(v => v.Position < cut, v => v.Position >= recorded.Start))
+        {
+            if (before != after)
+            {
+                Print(Load(before), Load(after));
             }
         }
+
+        return $"Compared revision {read.From} with revision {read.To}."
+            + (to == new RestoreTarget() ? $" The backup ends there, at {BackupTime.Show(read.End)}." : "")
+            + ((from.Time ?? to.Time) is null ? "" : $" {BackupPast.Accuracy}");
+
+        KeyValue? Load(KeyVersion? version) => version is { IsDeletion: false } put ? versions.Load(put) : null;
     }
 
-    private static async Task<EtcdEntry?> NextAsync(IAsyncEnumerator<EtcdEntry> entries) => await entries.MoveNextAsync() ? entries.Current : null;
-
-    private sealed record Change(EtcdEntry? Before, EtcdEntry? After)
+    /// <inheritdoc cref="FromBackupAsync"/>
+    private async Task<string?> FromClusterAsync(EtcdClient client, RestoreTarget from, RestoreTarget to)
     {
-        public EtcdBytes Key => (Before ?? After)!.Key;
+        var kv = new BulkKv(client);
+        var older = new SelectionScan(kv, selection, await RevisionAsync(client, from));
+        var newer = new SelectionScan(kv, selection, await RevisionAsync(client, to));
+        await using IAsyncEnumerator<KeyValue> old = older.ReadAsync().GetAsyncEnumerator();
+        await using IAsyncEnumerator<KeyValue> now = newer.ReadAsync().GetAsyncEnumerator();
+        KeyValue? before = await NextAsync(old);
+        KeyValue? after = await NextAsync(now);
+        while (before is not null || after is not null)
+        {
+            int order = before is null ? 1 : after is null ? -1 : before.Key.Span.SequenceCompareTo(after.Key.Span);
+            Print(order <= 0 ? before : null, order >= 0 ? after : null);
+            before = order <= 0 ? await NextAsync(old) : before;
+            after = order >= 0 ? await NextAsync(now) : after;
+        }
 
-        public string Kind => After is null ? "deleted" : Before is null ? "created" : "changed";
+        return (from.Time ?? to.Time) is null
+            ? null
+            : $"Compared revision {older.Revision} with revision {newer.Revision}. {MemberTimes.Accuracy}";
+    }
+
+    private async Task<long> RevisionAsync(EtcdClient client, RestoreTarget moment)
+    {
+        if (moment.Time is not { } time)
+        {
+            return moment.Revision ?? 0;
+        }
+
+        TimeSpan age = context.Clock.GetUtcNow() - time;
+        return age < TimeSpan.Zero ? throw CommandException.BadArguments($"{BackupTime.Show(time)} is in the future")
+            : await new MemberTimes(client).FirstWithinAsync(age) is > 0 and var first ? first - 1
+            : throw new CommandException(
+                ExitCode.Error,
+                $"no member knows the revision at {BackupTime.Show(time)}, which takes netcd 0.7 or later and no "
+                + $"restart since then. {BackupPast.Hint}");
+    }
+
+    private void Print(KeyValue? before, KeyValue? after)
+    {
+        if (!Equals(before, after))
+        {
+            string kind = after is null ? "deleted" : before is null ? "created" : "changed";
+            printer.Print(kind, (before ?? after)!.Key, EntryOf(before), EntryOf(after));
+        }
+
+        static EtcdEntry? EntryOf(KeyValue? pair) => pair is null ? null : new(pair.Key, pair.Value, pair.ModRevision);
     }
 }

@@ -9,6 +9,7 @@ using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
 using Netcd.CommandLine.Output;
 using Netcd.Core.Host.Offline;
+using Netcd.Etcdctl.Past;
 using Netcd.Etcdctl.Session;
 using Netcd.Etcdctl.Transfer;
 using Netcd.Primitives;
@@ -20,11 +21,11 @@ using Netcd.Storage.Disk.Local;
 namespace Netcd.Etcdctl.Commands;
 
 /// <summary>The export command.</summary>
-internal sealed class ExportCommand(CtlContext context, Invocation invocation, ByteString prefix, long revision)
+internal sealed class ExportCommand(CtlContext context, Invocation invocation, KeySelection selection, long revision)
 {
     private static readonly Flag[] BackupOnly = [BackupSelection.At, ArchiveFlags.KeyFile, BackupSelection.Timeline];
 
-    private readonly ExportWriter _writer = new(context.Out, prefix);
+    private readonly ExportWriter _writer = new(context.Out, selection.Key, selection.Namespace?.Name);
     private readonly OfflineWork _work = new(context, TimeSpan.Zero);
     private readonly LocalDisk _disk = new();
 
@@ -50,6 +51,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
             Flag.Number("revision", "another name for --rev, as in etcdutl restore"),
             Flag.Text("from", "read a snapshot file, or a continuous backup in a directory or s3://BUCKET/PREFIX"),
             .. BackupOnly,
+            KeySelection.NamespaceFlag,
         ],
         Run = RunAsync,
     };
@@ -84,7 +86,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
         }
 
         ByteString prefix = KvArguments.BytesOf(prefixes is [var given] ? given : "");
-        var export = new ExportCommand(context, invocation, prefix, revision);
+        var export = new ExportCommand(context, invocation, KeySelection.Of(prefix, flags), revision);
         long exported = await (isBackup ? export.FromBackupAsync(from)
             : flags.IsSet("from") ? export.FromSnapshotAsync(from)
             : export.FromClusterAsync());
@@ -104,15 +106,11 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
 
         async Task<long> ReadAsync()
         {
-            var scan = new PrefixScan(new BulkKv(client), prefix, revision);
+            var scan = new SelectionScan(new BulkKv(client), selection, revision);
             ProgressLine? line = context.Out.IsTerminal ? null : new(context, "export");
-            await foreach (IReadOnlyList<KeyValue> page in scan.PagesAsync(keysOnly: false))
+            await foreach (KeyValue pair in scan.ReadAsync())
             {
-                foreach (KeyValue pair in page)
-                {
-                    _writer.Write(pair);
-                }
-
+                _writer.Write(pair);
                 line?.ShowCount(_writer.Count, scan.Total);
             }
 
@@ -151,44 +149,25 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, B
             context.Warn($"Exporting the state as of {BackupTime.Show(time)}");
         }
 
-        DirectoryInfo scratch = CreateScratch();
-        using var cleanup = new HangupCleanup(scratch.FullName);
-        try
+        using var scratch = new ScratchDirectory();
+        await _work.RunAsync("read backup", isBytes: true, progress =>
         {
-            string path = Path.Join(scratch.FullName, "db");
-            await _work.RunAsync("read backup", isBytes: true, progress =>
-            {
-                BackupCatalog catalog = BackupSelection.CatalogOf(archive);
-                Chain chain = BackupSelection.Choose(catalog, archive, target, "etcdctl export", invocation);
-                BackupSelection.WarnOfOtherHistories(catalog, archive, chain, context, invocation.Flags);
-                return new ChainReplay(archive, _disk, progress.Invoke).WriteTo(path, chain, target);
-            });
-            return await FromDatabaseAsync(path, 0);
-        }
-        finally
-        {
-            scratch.Delete(recursive: true);
-        }
-    }
-
-    /// <summary>Only the user can enter the directory, which matters because it holds the decrypted backup.</summary>
-    private static DirectoryInfo CreateScratch()
-    {
-        try
-        {
-            return Directory.CreateTempSubdirectory("etcdctl-");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new CommandException(
-                ExitCode.IO,
-                $"cannot write to {Path.GetTempPath()}: set TMPDIR (TMP on Windows) to a directory with room for "
-                + "twice the database");
-        }
+            BackupCatalog catalog = BackupSelection.CatalogOf(archive);
+            Chain chain = BackupSelection.Choose(catalog, archive, target, "etcdctl export", invocation);
+            BackupSelection.WarnOfOtherHistories(catalog, archive, chain, context, invocation.Flags);
+            return new ChainReplay(archive, _disk, progress.Invoke).WriteTo(scratch.Database, chain, target);
+        });
+        return await FromDatabaseAsync(scratch.Database, 0);
     }
 
     private Task<long> FromDatabaseAsync(string path, long wanted) => _work.RunAsync(
         "export",
         isBytes: false,
-        progress => new OfflineKeys(prefix, progress.Invoke).Read(_disk, path, wanted, _writer.Write));
+        progress => new OfflineKeys(selection.Key, progress.Invoke).Read(_disk, path, wanted, pair =>
+        {
+            if (selection.Contains(pair.Key.Span))
+            {
+                _writer.Write(pair);
+            }
+        }));
 }

@@ -42,6 +42,7 @@ internal static class ImportCommand
         Flags =
         [
             Flag.Switch("dry-run", "show what would change without writing"),
+            ObjectText.Reveal,
             Flag.Switch("overwrite", "replace values that differ from the input"),
             Flag.Switch("prune", "delete the keys that the input lacks under --dest-prefix, or else under --prefix"),
             Flag.Switch("force", "with --prune, accept input that looks like a slip, and also delete leased keys"),
@@ -67,7 +68,10 @@ internal static class ImportCommand
         var commands = new SuggestedCommands(invocation.Flags, context.Environment);
         await using CtlSession session = BulkClient.Prepare(context, invocation, readsInput: path == "-");
         bool isDryRun = invocation.Flags.Bool("dry-run");
-        var printer = new ChangePrinter(context.Out, session.Printer.Format, "import");
+        var printer = new ChangePrinter(context.Out, session.Printer.Format, "import")
+        {
+            Objects = ObjectText.Of(invocation.Flags),
+        };
         var report = new ImportReport(context, printer, isDryRun);
         using var desired = new DesiredKeys(options);
         if (path is not null)

@@ -3,6 +3,7 @@ using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Answers;
+using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Rpc;
@@ -20,7 +21,7 @@ internal static class KvCommands
         Usage = "get [options] <key> [range_end]",
         UsedArguments = 2,
         Summary = "Reads a key or a range of keys",
-        Flags = KvArguments.Get,
+        Flags = [.. KvArguments.Get, ObjectText.Decode, ObjectText.Reveal],
         Run = GetAsync,
     };
 
@@ -66,6 +67,7 @@ internal static class KvCommands
     {
         RangeRequest request = KvArguments.ToRange(invocation);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
+        Func<RangeResponse, RangeResponse> decode = ObjectText.DecoderOf(invocation.Flags, session.Printer.Format);
         bool isStreamed = invocation.Flags.Bool("stream") && session.Printer.Format == OutputFormat.Simple && !invocation.Flags.Bool("count-only");
         if (invocation.Flags.Bool("stream") && session.Printer.Format != OutputFormat.Simple)
         {
@@ -87,14 +89,14 @@ internal static class KvCommands
         session.Printer = valuesOnly ? session.Printer.WithValuesOnly() : session.Printer;
         if (!isStreamed)
         {
-            await session.PrintAsync(new RangeAnswer(response));
+            await session.PrintAsync(new RangeAnswer(decode(response)));
             return ExitCode.Success;
         }
 
         await using IAsyncEnumerator<RangeResponse> parts = session.Client.Kv.StreamAsync(request).GetAsyncEnumerator();
         while (await session.TryAsync(parts.MoveNextAsync().AsTask()))
         {
-            session.Print(new RangeAnswer(parts.Current));
+            session.Print(new RangeAnswer(decode(parts.Current)));
         }
 
         return ExitCode.Success;

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Kv;
 using Netcd.CommandLine.Commands;
+using Netcd.Etcdctl.Past;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Mvcc;

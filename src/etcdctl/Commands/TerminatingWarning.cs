@@ -24,6 +24,11 @@ internal sealed class TerminatingWarning(ToolContext context, EtcdClient client,
                     + $"-w json --rev {revision} {ShellText.Positional(gone.Key.Span)} | "
                     + commands.Complete("etcdctl import --overwrite -")
                 : "When it is gone, create it with kubectl, and then restore only the objects in it.";
+            if (gone.Key.Span.StartsWith("/registry/namespaces/"u8))
+            {
+                remedy = $"To restore it with all its objects, use --k8s-namespace instead. {remedy}";
+            }
+
             context.Warn(
                 $"Warning: the last value of {GoQuote.Quote(gone.Key.Span)} is Terminating, so Kubernetes will delete "
                 + $"it again. {remedy}");

@@ -1,11 +1,10 @@
 using Google.Protobuf;
-using Netcd.Client.Kv;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.Etcdctl.Past;
 using Netcd.Etcdctl.Session;
-using Netcd.Etcdctl.Transfer;
 using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
@@ -23,6 +22,8 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
     private readonly ByteString _key = KvArguments.BytesOf(argument);
     private readonly bool _isPrefix = flags.Bool("prefix");
     private readonly SuggestedCommands _commands = new(flags, context.Environment);
+    private readonly Dictionary<ByteString, KeyVersion> _recordedValues = [];
+    private RecordedPast? _recorded;
     private long _since;
     private int _restored;
     private int _skipped;
@@ -31,19 +32,22 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
     {
         Usage = "undelete [options] <key>",
         NeedsFullName = true,
-        Summary = "Restores a deleted key to its last value",
+        Summary = "Restores a deleted key, prefix or Kubernetes namespace",
         Description =
             """
-            A key can be restored until its last value is compacted. After that, use `export --from` and `import`.
+            A key can be restored until its last value is compacted. After that, add --backup.
             Existing keys are not changed. If a prefix has had separate deletions, some may have been intended, so the
             command lists them and you choose with --rev or --since.
             A key gets its lease back if that lease still exists. With --prefix, released locks and keys whose lease is
             gone are listed and skipped, because they would never expire and a lock would stay taken.
+            --k8s-namespace needs no key. It restores the state from just before the namespace's deletion began, or from
+            before --since. It skips events, expired leases, and Services whose address or node port is in use again.
             Exits with status 0 only if it restores a key, and every chosen key that it does not skip.
 
               etcdctl undelete --prefix --dry-run config/
               etcdctl undelete --prefix --rev 1234 config/
               etcdctl undelete --prefix --since 10m config/
+              etcdctl undelete --k8s-namespace shop --backup s3://bucket/prod
             """,
         Flags =
         [
@@ -52,7 +56,9 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
             Flag.Text(
                 "since", "restore the keys deleted since this revision (1 means all), or since an age such as 10m"),
             Flag.Switch("dry-run", "list the keys that would be restored without restoring them"),
-            Flag.Switch("include-expired", "with --prefix, also restore released locks and keys whose lease is gone"),
+            Flag.Switch("include-expired", "also restore released locks, events, and keys whose lease is gone"),
+            KeySelection.NamespaceFlag,
+            .. BackupPast.Flags,
         ],
         Run = RunAsync,
     };
@@ -60,48 +66,64 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
     private string? Import => _commands.Complete("etcdctl import");
 
     private string BackupAdvice =>
-        ". Get them from a continuous backup, or from a snapshot (without --at):\n"
+        (_recorded is null
+            ? $". {BackupPast.Hint}. Or get them from a backup or a snapshot (without --at) with:\n"
+            : $", and {_recorded.Beginning}. Get them from an earlier state with:\n")
         + $"  etcdctl export {(argument.StartsWith('-') ? "--prefix=" : "")}{ShellText.Quote(_key.Span)} "
         + $"--from BACKUP --at TIME | {Import} {(_isPrefix ? "" : $"--only={ShellText.Quote(_key.Span)} ")}-";
 
     private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
     {
         FlagValues flags = invocation.Flags;
-        if (invocation.Arguments is not [var argument])
-        {
-            throw CommandException.BadArguments("undelete command needs one argument, the key");
-        }
-
+        bool isNamespace = flags.IsSet(KeySelection.NamespaceFlag.Name);
+        string argument = invocation.Arguments is [var given] ? given
+            : isNamespace && invocation.Arguments is [] ? ""
+            : throw CommandException.BadArguments("undelete command needs one argument, the key");
         if (flags.IsSet("rev") && (flags.IsSet("since") || flags.Int64("rev") <= 0))
         {
             throw CommandException.BadArguments("give a positive revision in either --rev or --since");
         }
 
         SinceArgument? since = flags.IsSet("since") ? SinceArgument.Parse(flags.Text("since")) : null;
+        KeySelection selection = KeySelection.Of(KvArguments.BytesOf(argument), flags) with
+        {
+            IsPrefix = isNamespace || flags.Bool("prefix"),
+        };
+        if (selection.Namespace is { } space && (flags.IsSet("rev") || selection.Key != space.Below("")))
+        {
+            throw CommandException.BadArguments(
+                "--k8s-namespace restores a whole namespace, so it takes neither --rev nor the prefix of a resource");
+        }
+
+        BackupPast? backup = BackupPast.Of(context, invocation);
         var command = new UndeleteCommand(context, flags, argument);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        return await session.TryAsync(command.RestoreAsync(session, since), explain: error =>
-            error == EtcdError.Compacted.Message() ? $"the keys were just compacted{command.BackupAdvice}"
-            : command._restored > 0 ? $"{error}; run the command again to restore the rest"
-            : error);
+        NamespaceUndelete? whole = isNamespace ? new(context, flags, session.Client, selection, command._commands) : null;
+        return await session.TryAsync(
+            whole?.RunAsync(backup, since) ?? command.RestoreAsync(session, selection, backup, since),
+            explain: error => error == EtcdError.Compacted.Message()
+                ? isNamespace ? $"{error}. {BackupPast.Hint}" : $"the keys were just compacted{command.BackupAdvice}"
+                : (whole?.Restored.Count ?? command._restored) > 0 ? $"{error}; run the command again to restore the rest"
+                : error);
     }
 
     private static string NameOf(ByteString key) => TerminalText.Printable(key.ToStringUtf8());
 
-    private async Task<int> RestoreAsync(CtlSession session, SinceArgument? since)
+    private async Task<int> RestoreAsync(
+        CtlSession session, KeySelection selection, BackupPast? backup, SinceArgument? since)
     {
-        _since = since is null ? 0 : await since.RevisionAsync(session.Client);
-        var past = new KeyPast(session.Client);
+        using RecordedPast? recorded = _recorded = backup is null ? null : new(session.Client, backup, selection);
         var undeletion = new Undeletion(new BulkKv(session.Client));
-        KeyRange range = _isPrefix ? KeyRange.Prefix(_key) : KeyRange.One(_key);
-        await past.ScanAsync(range, onlyDeletions: true, undeletion.Add);
+        long compactedAt = recorded is null
+            ? await CollectFromClusterAsync(session, selection, since, undeletion)
+            : await CollectFromBackupAsync(recorded, since, undeletion);
         if (!_isPrefix && undeletion.Count == 0 && argument.Contains('/'))
         {
             context.Warn($"To restore the keys that begin with {GoQuote.Quote(_key.Span)}, add --prefix.");
         }
 
         ILookup<TombstoneState, Tombstone> chosen =
-            Choose(await undeletion.InspectAsync(past.CompactedAt)).ToLookup(static gone => gone.State);
+            Choose(await undeletion.InspectAsync(compactedAt)).ToLookup(static gone => gone.State);
         foreach (Tombstone present in chosen[TombstoneState.Exists])
         {
             context.Complain($"Skipped {NameOf(present.Key)}: it exists again.\n");
@@ -127,55 +149,61 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
         }
         else
         {
-            await WriteAsync(session, keys);
+            await WriteAsync(session, selection, keys);
         }
 
-        return Finish(chosen[TombstoneState.Compacted].Count(), past.CompactedAt);
+        return Finish(chosen[TombstoneState.Compacted].Count(), compactedAt);
     }
 
-    private async Task WriteAsync(CtlSession session, List<Tombstone> keys)
+    /// <summary>Collects the deletions, and returns the revision before which they are not known.</summary>
+    private async Task<long> CollectFromClusterAsync(
+        CtlSession session, KeySelection selection, SinceArgument? since, Undeletion undeletion)
     {
-        using var interrupted = new CancellationTokenSource();
-        using var values = new ValueSpool();
-        var restoration = new Restoration(new BulkKv(session.Client, interrupted.Token), values);
-        var line = new ProgressLine(context, "read");
-        await restoration.ReadAsync(keys, done => line.ShowCount(done, keys.Count));
-        line.End();
-        using IDisposable signals = context.Interrupts.Catch(interrupted.Cancel);
-        try
-        {
-            await restoration.WriteAsync((write, outcome) => Report(write.Key, outcome));
-        }
-        catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
-        {
-            throw new CommandException(ExitCode.Signaled, "interrupted; run the command again to restore the rest");
-        }
-        finally
-        {
-            // The writes so far may have set off a compaction, after which a second run would find nothing.
-            if (restoration.Finished > 0 && restoration.Finished < keys.Count)
-            {
-                string path = ShellText.Quote(Save(restoration.Remaining));
-                context.Warn(
-                    $"The {keys.Count - restoration.Finished} remaining keys are saved, unencrypted, in case their "
-                    + $"history is compacted. To write them, run:\n  {Import} {path}");
-            }
-        }
+        _since = since is null ? 0 : await since.RevisionAsync(session.Client);
+        var past = new KeyPast(session.Client);
+        await past.ScanAsync(selection.Range, onlyDeletions: true, undeletion.Add);
+        return past.CompactedAt;
     }
 
-    /// <summary>Writes an export that only the user can read, and returns its path.</summary>
-    private string Save(IEnumerable<GuardedWrite> writes)
+    /// <inheritdoc cref="CollectFromClusterAsync"/>
+    private async Task<long> CollectFromBackupAsync(RecordedPast recorded, SinceArgument? since, Undeletion undeletion)
     {
-        string path = Path.GetTempFileName();
-        using FileStream file = File.OpenWrite(path);
-        var export = new ExportWriter(new TextOutput(file, isTerminal: false), _key);
-        foreach (GuardedWrite write in writes)
+        await recorded.ReadAsync();
+        _since = since is null ? 0 : await recorded.RevisionAsync(since, context.Clock.GetUtcNow());
+        long newest = 0;
+        foreach ((Event deletion, KeyVersion value) in recorded.Deletions())
         {
-            export.Write(new KeyValue { Key = write.Key, Value = write.Value, Lease = write.Lease });
+            undeletion.Add(deletion);
+            _recordedValues[deletion.Kv.Key] = value;
+            newest = Math.Max(newest, deletion.Kv.ModRevision);
         }
 
-        export.End();
-        return path;
+        // A key may have been written and deleted again in the revisions that are missing.
+        bool isChosen = flags.IsSet("rev") || flags.IsSet("since");
+        return recorded.Ending is { } ending && (!isChosen || Math.Max(flags.Int64("rev"), _since) > newest)
+            ? throw new CommandException(
+                ExitCode.Error,
+                $"{ending}, so the last deletions may be missing. Nothing was restored"
+                + (newest > 0 ? $". To restore the last deletion that the backup has, add --rev {newest}" : ""))
+            : recorded.CompactedAt;
+    }
+
+    private async Task WriteAsync(CtlSession session, KeySelection selection, List<Tombstone> keys)
+    {
+        using var writer = new UndeleteWriter(context, session.Client, selection, _commands);
+        if (_recorded is { } recorded)
+        {
+            keys.ForEach(gone =>
+                writer.Restoration.Add(gone, writer.Values.Add(recorded.Load(_recordedValues[gone.Key]).Value.Span)));
+        }
+        else
+        {
+            var line = new ProgressLine(context, "read");
+            await writer.Restoration.ReadAsync(keys, done => line.ShowCount(done, keys.Count));
+            line.End();
+        }
+
+        await writer.WriteAsync([keys.Count], TimeSpan.Zero, Report);
     }
 
     /// <param name="all">The deleted keys, newest deletion first.</param>
@@ -247,13 +275,20 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
                 + BackupAdvice);
         }
 
+        if (_recorded?.Ending is { } ending && flags.IsSet("since"))
+        {
+            throw new CommandException(ExitCode.Error, $"{ending}, so later deletions were not restored");
+        }
+
         long first = Math.Max(flags.Int64("rev"), _since);
         bool mayMissKeys = compactedAt > 0 && first <= compactedAt;
         if (_restored > 0)
         {
             if (_isPrefix && mayMissKeys)
             {
-                context.Complain($"Keys deleted before the compaction at revision {compactedAt} cannot be found.\n");
+                string reason = _recorded is null ? $". {BackupPast.Hint}" : $": {_recorded.Beginning}";
+                context.Complain(
+                    $"Keys deleted before the compaction at revision {compactedAt} cannot be found{reason}.\n");
             }
 
             return ExitCode.Success;

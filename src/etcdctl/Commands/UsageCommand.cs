@@ -2,7 +2,9 @@ using Google.Protobuf;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.Diagnosis.Sharing;
+using Netcd.Etcdctl.Past;
 using Netcd.Etcdctl.Session;
+using Netcd.Protocol.Sharing;
 
 namespace Netcd.Etcdctl.Commands;
 
@@ -19,7 +21,7 @@ internal static class UsageCommand
             + "history. It counts only keys that you may read. Sizes are those of keys and values, and are estimated "
             + "in a large database. It also shows the quota rules in force with their use, and the number of leases "
             + "of each user. For etcd, save a snapshot and use `etcdutl du`.",
-        Flags = [UsageAnswer.Limit],
+        Flags = [UsageAnswer.Limit, KeySelection.NamespaceFlag],
         Run = RunAsync,
     };
 
@@ -32,9 +34,12 @@ internal static class UsageCommand
             [var only] => KvArguments.BytesOf(only),
             _ => throw CommandException.BadArguments("du takes at most one argument, the prefix"),
         };
+        var selection = KeySelection.Of(prefix, invocation.Flags);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        session.Print(new UsageAnswer(await session.Client.UsageAsync(prefix, limit)
-            .RequireNetcdAsync("; save a snapshot and run `etcdutl du` on it")));
+        Task<UsageResponse> usage = selection.Namespace is { } space
+            ? new NamespaceUsage(session.Client, selection, space).MeasureAsync(limit)
+            : session.Client.UsageAsync(prefix, limit);
+        session.Print(new UsageAnswer(await usage.RequireNetcdAsync("; save a snapshot and run `etcdutl du` on it")));
         return ExitCode.Success;
     }
 }

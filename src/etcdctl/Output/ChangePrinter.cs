@@ -10,14 +10,21 @@ namespace Netcd.Etcdctl.Output;
 /// <summary>Prints differences of keys piece by piece, so that a large result needs no memory.</summary>
 internal sealed class ChangePrinter(TextOutput output, OutputFormat format, string command)
 {
-    private const string Start = "{\"changes\":[";
+    /// <summary>The start of a JSON document with changes.</summary>
+    public const string Start = "{\"changes\":[";
 
-    private readonly bool _isJson = format is OutputFormat.Simple or OutputFormat.Json
+    private readonly bool _isJson = IsJson(format, command);
+
+    /// <summary>Shows Kubernetes objects. By default, it masks Secrets.</summary>
+    public ObjectText Objects { get; init; } = new(reveals: false);
+
+    public bool HasPrinted { get; private set; }
+
+    /// <exception cref="CommandException">The format is neither JSON nor the simple one.</exception>
+    public static bool IsJson(OutputFormat format, string command) => format is OutputFormat.Simple or OutputFormat.Json
         ? format == OutputFormat.Json
         : throw new CommandException(
             ExitCode.BadFeature, $"{command} supports only the output formats simple and json");
-
-    public bool HasPrinted { get; private set; }
 
     public void Print(string kind, ByteString key, EtcdEntry? before, EtcdEntry? after)
     {
@@ -32,8 +39,11 @@ internal sealed class ChangePrinter(TextOutput output, OutputFormat format, stri
         else
         {
             output.Line($"{kind} {TerminalText.Printable(TextOf(key))}");
-            WriteLines('-', before);
-            WriteLines('+', after);
+            foreach (string line in Objects.Compare(before?.Value.Bytes, after?.Value.Bytes)
+                ?? LinesOf('-', before).Concat(LinesOf('+', after)))
+            {
+                output.Line(line);
+            }
         }
 
         HasPrinted = true;
@@ -62,11 +72,8 @@ internal sealed class ChangePrinter(TextOutput output, OutputFormat format, stri
     private static string TextOf(ByteString bytes) =>
         Utf8.IsValid(bytes.Span) ? Encoding.UTF8.GetString(bytes.Span) : "base64:" + bytes.ToBase64();
 
-    private void WriteLines(char sign, EtcdEntry? entry)
-    {
-        foreach (string line in entry is null ? [] : TextOf(entry.Value).Split('\n'))
-        {
-            output.Line($"{sign} {TerminalText.Printable(line)}");
-        }
-    }
+    private IEnumerable<string> LinesOf(char sign, EtcdEntry? entry) => entry is null
+        ? []
+        : (Objects.LinesOf(entry.Value) ?? TextOf(entry.Value).Split('\n').Select(TerminalText.Printable))
+            .Select(line => $"{sign} {line}");
 }

@@ -85,6 +85,11 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
 
         _entries.Sort(KeyOrder);
         RequireDistinct();
+        if (options.Prunes && Input.IsOfNamespace)
+        {
+            throw Refusal("the export has only one namespace, so --prune would delete the objects of all others");
+        }
+
         if (options.Prunes)
         {
             RequireWholePrefix(Input, isPipe);

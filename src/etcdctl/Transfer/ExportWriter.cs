@@ -12,7 +12,7 @@ namespace Netcd.Etcdctl.Transfer;
 /// Writes an export: one line for each key, between two marks. It contains no revision, time or count, so equal keys
 /// give equal files, and a person can add or remove lines.
 /// </summary>
-internal sealed class ExportWriter(TextOutput output, ByteString prefix)
+internal sealed class ExportWriter(TextOutput output, ByteString prefix, string? kubernetesNamespace = null)
 {
     private static readonly SearchValues<byte> Binary = BytesWhere(static b => b is < 32 and not (9 or 10 or 13));
     private static readonly SearchValues<byte> Plain = BytesWhere(static b => b is > 31 and < 127 and not (34 or 92));
@@ -53,7 +53,7 @@ internal sealed class ExportWriter(TextOutput output, ByteString prefix)
     {
         output.Write($"{{\"export\":\"{mark}\"");
         WriteField(",\"prefix"u8, prefix.Span);
-        output.Line("}");
+        output.Line(kubernetesNamespace is null ? "}" : $",\"namespace\":\"{kubernetesNamespace}\"}}");
     }
 
     private void WriteField(ReadOnlySpan<byte> start, ReadOnlySpan<byte> bytes)

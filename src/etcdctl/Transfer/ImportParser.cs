@@ -36,6 +36,9 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
     /// <summary>Whether the input is the output of <c>get</c>, which does not say which range was read.</summary>
     public bool IsFromGet { get; private set; }
 
+    /// <summary>Whether the input has only one Kubernetes namespace of its prefix.</summary>
+    public bool IsOfNamespace { get; private set; }
+
     /// <summary>A key outside the exported prefixes, which only an edit can have put there, or null.</summary>
     public (byte[] Key, int Line)? Stray { get; private set; }
 
@@ -101,7 +104,7 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
     {
         bool isDocument = fields.Has("header") || fields.Has("kvs") || fields.Has("keys");
         string[] known = isDocument ? ["header", "kvs", "more", "count", "keys", "prefix", "revision", "islocal"]
-            : fields.Has("export") ? ["export", "prefix"]
+            : fields.Has("export") ? ["export", "prefix", "namespace"]
             : ["key", "value", "lease"];
         if (fields.Names.Find(name => !known.Contains(name)) is { } unknown)
         {
@@ -200,6 +203,7 @@ internal sealed class ImportParser(JsonTokens json, Action<byte[], byte[], long,
                 case "key": fields.Key = ReadBytes(spelled, isListed || isEncoded); break;
                 case "value": fields.Value = ReadBytes(spelled, isListed || isEncoded); break;
                 case "prefix": fields.Prefix = ReadBytes(spelled, isEncoded); break;
+                case "namespace": IsOfNamespace = ReadBytes(spelled, isEncoded).Length > 0; break;
                 case "export": fields.Mark = Encoding.UTF8.GetString(ReadBytes(spelled, isEncoded)); break;
                 case "lease": fields.Lease = ReadLease(isDecimal: fields.Has("mod_revision")); break;
                 case "count" when long.TryParse(json.Text, out long count): fields.Count = count; break;

@@ -21,7 +21,8 @@ internal static class ImportUndo
     /// <param name="keys">The keys that were written or deleted.</param>
     /// <param name="revision">A revision between the plan and the first write.</param>
     /// <param name="import">The start of the command, with the connection flags.</param>
-    public static string Describe(IReadOnlyList<ByteString> keys, long revision, string? import)
+    /// <param name="what">What is undone.</param>
+    public static string Describe(IReadOnlyList<ByteString> keys, long revision, string? import, string what = "import")
     {
         try
         {
@@ -30,7 +31,7 @@ internal static class ImportUndo
             string arguments = fits
                 ? "-- " + string.Join(' ', keys.Select(static key => ShellText.Quote(key.Span)))
                 : $"--{FileFlag}={ShellText.Quote(Save(keys))}";
-            return $"Until revision {revision} is compacted, you can undo the import, and any later change of the "
+            return $"Until revision {revision} is compacted, you can undo the {what}, and any later change of the "
                 + $"keys that it wrote, with:\n  {import} --{RevisionFlag}={revision} {arguments}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -8,10 +8,9 @@ using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
 using Netcd.Rpc;
-using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Keys;
 
-namespace Netcd.Etcdctl.Commands;
+namespace Netcd.Etcdctl.Past;
 
 /// <summary>
 /// Reads everything that the cluster remembers about keys since its last compaction. The console's
@@ -20,8 +19,6 @@ namespace Netcd.Etcdctl.Commands;
 /// <param name="client">Makes the calls.</param>
 internal sealed class KeyPast(EtcdClient client)
 {
-    private const long MaxHistoryBytes = 256 << 20;
-    private const int BytesPerChange = 128;
     private static readonly TimeSpan ShortestTimeout = TimeSpan.FromMinutes(1);
 
     private readonly RevisionScan _scan = new(client, isNetcd: false)
@@ -32,26 +29,18 @@ internal sealed class KeyPast(EtcdClient client)
     /// <summary>The revision of the last compaction, or 0 if there was none. Known after a scan.</summary>
     public long CompactedAt => _scan.CompactedAt;
 
-    /// <summary>Returns the changes of a key, newest first. The oldest are dropped if they exceed 256 MB.</summary>
+    /// <summary>The revision at which the last scan ended.</summary>
+    public long Revision { get; private set; }
+
+    /// <summary>Collects the changes of a key.</summary>
     /// <exception cref="CommandException">The scan timed out.</exception>
-    public async Task<HistoryAnswer> ReadChangesAsync(ByteString key)
+    public async Task ReadChangesAsync(ByteString key, KeyChanges changes)
     {
-        var changes = new Queue<KeyValue>();
-        long bytes = 0;
-        bool isComplete = true;
-        await ScanAsync(new EtcdBytes(key), onlyDeletions: false, change =>
-        {
-            changes.Enqueue(change.Kv);
-            for (bytes += SizeOf(change.Kv); bytes > MaxHistoryBytes; isComplete = false)
-            {
-                bytes -= SizeOf(changes.Dequeue());
-            }
-        });
+        await ScanAsync(new EtcdBytes(key), onlyDeletions: false, change => changes.Add(change.Kv, null));
 
         // A compaction keeps the value that was current at its revision, but a watch does not deliver it.
-        KeyValue? kept = isComplete && CompactedAt > 0 ? await ReadAsync(key, CompactedAt) : null;
-        IEnumerable<KeyValue> all = kept?.ModRevision < CompactedAt ? changes.Prepend(kept) : changes;
-        return new HistoryAnswer(CompactedAt, [.. all.Reverse().Select(ChangeOf)], isComplete);
+        KeyValue? kept = CompactedAt > 0 ? await ReadAsync(key, CompactedAt) : null;
+        (changes.CompactedAt, changes.Kept) = (CompactedAt, kept?.ModRevision < CompactedAt ? kept : null);
     }
 
     /// <summary>
@@ -69,22 +58,17 @@ internal sealed class KeyPast(EtcdClient client)
         }
     }
 
-    private static long SizeOf(KeyValue pair) => BytesPerChange + pair.Key.Length + pair.Value.Length;
-
-    private static ChangeAnswer ChangeOf(KeyValue pair) => pair.Version == 0
-        ? new(pair.ModRevision, "delete", null, 0, null)
-        : new(pair.ModRevision, "put", pair.Value.ToByteArray(), pair.Version, LeaseIds.ToText(pair.Lease));
-
-    /// <summary>Passes on the changes of a range in their order.</summary>
+    /// <summary>Passes on the changes of a range in their order, beginning with a revision.</summary>
     /// <exception cref="CommandException">The scan timed out, or the server canceled it.</exception>
-    public async Task ScanAsync(KeyRange range, bool onlyDeletions, Action<Event> take)
+    public async Task ScanAsync(KeyRange range, bool onlyDeletions, Action<Event> take, long from = 1)
     {
         var count = new RangeRequest { Key = range.Start, RangeEnd = range.End, CountOnly = true };
-        long newest = (await client.Kv.GetAsync(count)).Header.Revision;
+        Revision = (await client.Kv.GetAsync(count)).Header.Revision;
         bool isComplete;
         try
         {
-            isComplete = await _scan.ReadAsync(range, 1, newest, onlyDeletions, Take, CancellationToken.None);
+            isComplete = from > Revision
+                || await _scan.ReadAsync(range, from, Revision, onlyDeletions, Take, CancellationToken.None);
         }
         catch (WatchCanceledException e)
         {

@@ -2,11 +2,9 @@ using System.Globalization;
 using Netcd.Client;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
-using Netcd.Diagnosis.Sharing;
 using Netcd.Primitives.GoText;
-using Netcd.Protocol.Sharing;
 
-namespace Netcd.Etcdctl.Commands;
+namespace Netcd.Etcdctl.Past;
 
 /// <summary>The value of <c>--since</c>, which is either a revision or an age.</summary>
 internal sealed record SinceArgument(long Revision, TimeSpan Age)
@@ -23,28 +21,8 @@ internal sealed record SinceArgument(long Revision, TimeSpan Age)
     /// <exception cref="CommandException">No member knows it.</exception>
     public async Task<long> RevisionAsync(EtcdClient client)
     {
-        if (Revision > 0)
-        {
-            return Revision;
-        }
-
-        IEnumerable<ulong> members = (await client.ListMembersAsync()).Members
-            .Where(static member => member.Name.Length > 0).Select(static member => member.ID);
-        foreach (ulong id in members.Prepend(0UL))
-        {
-            var request = new InspectRequest
-            {
-                MemberId = id,
-                SkipMetrics = true,
-                AgeMilliseconds = (long)Math.Ceiling(Age.TotalMilliseconds),
-            };
-            if (await client.InspectAsync(request).IfOfferedAsync() is { FirstRevision: > 0 } report)
-            {
-                return report.FirstRevision;
-            }
-        }
-
-        throw new CommandException(
+        long first = Revision > 0 ? Revision : await new MemberTimes(client).FirstWithinAsync(Age);
+        return first > 0 ? first : throw new CommandException(
             ExitCode.Error,
             $"no member knows the revision of {InformalDuration.Format(Age)} ago, which takes netcd 0.7 or later and "
             + "no restart since then. Give a revision instead; without --since, --dry-run lists the deletions");
