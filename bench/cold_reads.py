@@ -19,19 +19,39 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 import grpc  # type: ignore
 import slow_volume
 from etcd3 import etcdrpc  # type: ignore
-from quiet import CLIENT_PORT, HOSTS, cluster
 
+HOSTS = [f"127.77.{os.getpid() % 256}.{n}" for n in (1, 2, 3)]
+CLIENT_PORT, PEER_PORT = 23790, 23800
 KEYS, KEYS_PER_TXN, READERS = 48_000, 125, 8
 DELAY, SECONDS, WARM_UP_SECONDS = 0.005, 6, 6
 VALUE = slow_volume.EVICTABLE * 150
 
 # gRPC does not survive a fork.
 PROCESSES = multiprocessing.get_context("spawn")
+
+
+@contextlib.contextmanager
+def cluster(programs: str, first_flags: list[str]) -> Iterator[list[int]]:
+    """Runs three members, and yields their process IDs. The first one gets the extra flags."""
+    peers = "--initial-cluster=" + ",".join(f"{host}=http://{host}:{PEER_PORT}" for host in HOSTS)
+    environment = {"PATH": os.environ["PATH"], "DOTNET_ROOT": os.environ.get("DOTNET_ROOT", "")}
+    with tempfile.TemporaryDirectory() as data, contextlib.ExitStack() as stack:
+        pids = []
+        for host in HOSTS:
+            flags = [f"--name={host}", f"--data-dir={data}/{host}", peers]
+            flags += [f"--{kind}-client-urls=http://{host}:{CLIENT_PORT}" for kind in ("listen", "advertise")]
+            flags += [f"--{kind}-peer-urls=http://{host}:{PEER_PORT}" for kind in ("listen", "initial-advertise")]
+            flags += first_flags if host == HOSTS[0] else []
+            member = subprocess.Popen([f"{programs}/etcd", *flags], env=environment, stderr=subprocess.DEVNULL)
+            stack.enter_context(member)
+            stack.callback(member.kill)
+            pids.append(member.pid)
+        yield pids
 
 
 def status_of(host: str) -> etcdrpc.StatusResponse:
@@ -113,7 +133,7 @@ def measure(programs: str) -> dict[str, float]:
                 sys.exit("The slow volume cannot be mounted.")
             time.sleep(0.1)
         flags = [f"--data-dir={volume}", f"--wal-dir={wal}/wal"]
-        pid = stack.enter_context(cluster(programs, scheme="http", first_flags=flags))[0]
+        pid = stack.enter_context(cluster(programs, flags))[0]
         prepare()
         pages = status_of(HOSTS[0]).dbSize // slow_volume.PAGE // 4
         is_evicting = start_process(stack, slow_volume.limit_cache, f"{volume}/member/snap/db", pid, pages, loaded)

@@ -1,3 +1,4 @@
+using Netcd.Bench.Interfaces;
 using Netcd.Processes;
 
 namespace Netcd.Bench;
@@ -27,6 +28,8 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --quick          small sizes, for a first look in a few minutes
           --out FILE       writes the report there after each row, with an SVG chart beside it; default: standard output at the end
           --list           names the rows and ends
+          --interfaces     other rows: each feature through each interface and tool, at two sizes;
+                           etcdctl and etcdutl must be beside each executable
           --failover       instead of rows: how long a cluster of three accepts no writes when its leader goes (use --rounds 15 or more)
           --latency        instead of rows: latency during maintenance, and the time to add a member;
                            --rows chooses between maintenance and join
@@ -45,6 +48,11 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
     /// <summary>Strings that exclude a row if its name contains one of them.</summary>
     public IReadOnlyList<string> Skipped { get; private init; } = [];
 
+    /// <summary>The scenarios whose rows can be selected.</summary>
+    public IEnumerable<Scenario> Scenarios => HasInterfaces ? InterfaceScenarios.Of(Sizes) : AllScenarios.Of(Sizes);
+
+    private bool HasInterfaces { get; init; }
+
     /// <summary>Reads the command line.</summary>
     /// <exception cref="ArgumentException">It is wrong, or an executable is missing; the message says which.</exception>
     public static BenchOptions Parse(string[] arguments)
@@ -57,7 +65,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         {
             switch (arguments[i])
             {
-                case "--quick" or "--list" or "--failover" or "--care" or "--limits" or "--latency":
+                case "--quick" or "--list" or "--failover" or "--care" or "--limits" or "--latency" or "--interfaces":
                     switches.Add(arguments[i]);
                     break;
                 case "--rows" when i + 1 < arguments.Length:
@@ -81,7 +89,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         sizes = sizes with { LargeKeys = Number("--keys", sizes.LargeKeys), LargeValueBytes = Number("--value-bytes", sizes.LargeValueBytes) };
         sizes = sizes with { PodGigabytes = Number("--gigabytes", sizes.PodGigabytes) };
         var options = new BenchOptions("", "", "", Number("--rounds", isQuick ? 1 : 5), sizes, rows, values.GetValueOrDefault("--out"), mode)
-        { Skipped = skipped };
+        { Skipped = skipped, HasInterfaces = switches.Contains("--interfaces") };
         if (mode == BenchMode.List)
         {
             return options;

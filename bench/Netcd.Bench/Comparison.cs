@@ -19,7 +19,7 @@ internal sealed class Comparison
     public Comparison(BenchOptions options)
     {
         _options = options;
-        _scenarios = [.. AllScenarios.Of(options.Sizes).Where(s => s.Rows.Any(Wants))];
+        _scenarios = [.. options.Scenarios.Where(s => s.Rows.Any(Wants))];
         if (_scenarios.Length == 0)
         {
             throw new ArgumentException("--rows: no row has such a name; --list names them");

@@ -30,6 +30,7 @@ internal sealed record Sizes
         RenewalsPerSecond = 1_000,
         KubernetesTime = TimeSpan.FromSeconds(3),
         JoinKeys = 20_000,
+        InterfaceKeys = 5_000,
         Crowd = 20_000,
         LargeKeys = 200_000,
         Settling = TimeSpan.FromSeconds(1),
@@ -38,7 +39,7 @@ internal sealed record Sizes
     /// <summary>Requests of 1,000 clients.</summary>
     public int Requests { get; private init; } = 50_000;
 
-    /// <summary>Requests of a lone client: enough for the 10 ms steps of the CPU clock not to matter.</summary>
+    /// <summary>Requests of a single client.</summary>
     public int LoneRequests { get; private init; } = 5_000;
 
     /// <summary>How long puts are started in each row of the ordinary conditions.</summary>
@@ -103,6 +104,9 @@ internal sealed record Sizes
 
     /// <summary>The keys of 1 KiB that a new member receives. They make a database of 1 GB.</summary>
     public int JoinKeys { get; private init; } = 725_000;
+
+    /// <summary>The larger of the two sizes of <c>--interfaces</c>.</summary>
+    public int InterfaceKeys { get; private init; } = 50_000;
 
     /// <summary>Watchers, and leases, at the limits.</summary>
     public int Crowd { get; private init; } = 1_000_000;

@@ -1,6 +1,7 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using Netcd.Client.Kv;
 
 namespace Netcd.Client.Bench;
 
@@ -9,6 +10,9 @@ internal interface IContestant : IAsyncDisposable
 {
     /// <summary>Reads a key.</summary>
     Task GetAsync(string key);
+
+    /// <summary>Reads all keys with a prefix.</summary>
+    Task ListAsync(string prefix);
 
     /// <summary>Stores a value.</summary>
     Task PutAsync(string key, string value);
@@ -23,6 +27,8 @@ internal sealed class Ours(string endpoint) : IContestant
     private readonly EtcdClient _client = new(endpoint);
 
     public Task GetAsync(string key) => _client.GetAsync(key);
+
+    public Task ListAsync(string prefix) => _client.Kv.GetAsync(KeyRange.Prefix(prefix));
 
     public Task PutAsync(string key, string value) => _client.PutAsync(key, value);
 
@@ -41,9 +47,12 @@ internal sealed class Ours(string endpoint) : IContestant
 /// <summary>The package dotnet-etcd.</summary>
 internal sealed class DotnetEtcd(string endpoint) : IContestant
 {
-    private readonly dotnet_etcd.EtcdClient _client = new(endpoint, configureChannelOptions: static o => o.Credentials = ChannelCredentials.Insecure);
+    private readonly dotnet_etcd.EtcdClient _client = new(endpoint, configureChannelOptions: static o =>
+        (o.Credentials, o.MaxReceiveMessageSize) = (ChannelCredentials.Insecure, null));
 
     public async Task GetAsync(string key) => await _client.GetAsync(key);
+
+    public async Task ListAsync(string prefix) => await _client.GetRangeAsync(prefix);
 
     public async Task PutAsync(string key, string value) => await _client.PutAsync(key, value);
 

@@ -14,6 +14,19 @@ if (args is ["write", var endpoints])
     return 0;
 }
 
+// Netcd.Bench measures this mode from outside, as a whole process.
+if (args is ["repeat", var work, var count, var key, var endpoint, var library])
+{
+    await using IContestant client = ours[library](endpoint);
+    string value = new('v', 256);
+    for (int left = int.Parse(count, CultureInfo.InvariantCulture); left > 0; left--)
+    {
+        await (work == "get" ? client.GetAsync(key) : work == "put" ? client.PutAsync(key, value) : client.ListAsync(key));
+    }
+
+    return 0;
+}
+
 if (args is [var measurement, var server, var contestant] && Measurements.All.TryGetValue(measurement, out var measure))
 {
     foreach ((string row, double figure) in await measure(() => ours[contestant](server)))

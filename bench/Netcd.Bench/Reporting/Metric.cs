@@ -35,6 +35,12 @@ internal sealed record Metric(string Name, string Heading, string Format, bool I
     public static readonly Metric Share =
         new("% of the limit", "netcd's share of the limit (%)", "0", IsMoreBetter: true) { IsNetcdOnly = true };
 
+    /// <summary>The CPU time of the process that a row names: the members, a proxy or a tool.</summary>
+    public static readonly Metric WorkCpu = new("CPU", "CPU (ms)", "#,0.0");
+    public static readonly Metric Peak = new("peak memory", "Peak memory (MB)", "0");
+    public static readonly Metric Scaling =
+        new("growth", "netcd's CPU relative to a tenth of the work", "0.0") { IsNetcdOnly = true };
+
     /// <summary>Whether a cell shows netcd's value instead of a comparison.</summary>
     public bool IsNetcdOnly { get; private init; }
 }

@@ -48,13 +48,13 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
 
     private void WriteSection(StringBuilder text, Section section)
     {
-        Row[] measured = [.. rows.Where(r => r.Section == section && section.Columns.Any(m => figures.Of(r.Name, m) is not null))];
+        Row[] measured = [.. rows.Where(r => r.Section == section && section.Columns.Any(m => Values(r, m) is not null))];
         if (measured.Length == 0)
         {
             return;
         }
 
-        Metric[] columns = [.. section.Columns.Where(m => measured.Any(r => figures.Of(r.Name, m) is not null))];
+        Metric[] columns = [.. section.Columns.Where(m => measured.Any(r => Values(r, m) is not null))];
         text.AppendLine($"## {section.Title}").AppendLine();
         text.AppendLine($"| {section.RowHeading} | {string.Join(" | ", columns.Select(static m => m.Heading))} |");
         text.AppendLine($"|---|{string.Concat(columns.Select(static _ => "---:|"))}");
@@ -71,6 +71,15 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
             text.AppendLine(
                 $"The geometric mean of the {ratios.Length} throughput ratios is "
                 + $"**{Math.Exp(ratios.Average(Math.Log)):0.00}**, and the lowest is {ratios.Min():0.00}.");
+            text.AppendLine();
+        }
+        else if (section == Section.Interfaces && measured.Any(static row => !row.IsNetcdOnly))
+        {
+            double[] ratios = [.. measured.Where(static r => !r.IsNetcdOnly).Select(r => Ratio(r, Metric.WorkCpu))];
+            text.AppendLine(
+                $"Of the {ratios.Length} CPU ratios, {ratios.Count(static ratio => ratio <= 0.5)} are at most 0.5 and "
+                + $"{ratios.Count(static ratio => ratio > 1)} are above 1. "
+                + $"Their geometric mean is **{Math.Exp(ratios.Average(Math.Log)):0.00}**.");
             text.AppendLine();
         }
     }
@@ -112,15 +121,23 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
 
     private string? Cell(Row row, Metric metric)
     {
-        if (figures.Of(row.Name, metric) is not var (real, netcd))
+        if (Values(row, metric) is not var (real, netcd))
         {
             return null;
         }
 
-        return metric.IsNetcdOnly ? Text(netcd) : $"{Text(real)} → {Text(netcd)} (**{Ratio(row, metric):0.00}**)";
+        return metric.IsNetcdOnly || row.IsNetcdOnly
+            ? Text(netcd)
+            : $"{Text(real)} → {Text(netcd)} (**{Ratio(row, metric):0.00}**)";
 
         string Text(Spread values) => values.Median.ToString(metric.Format, CultureInfo.InvariantCulture);
     }
+
+    /// <summary>Returns the values of both servers. A row without etcd has netcd's values on both sides.</summary>
+    private (Spread Real, Spread Netcd)? Values(Row row, Metric metric) =>
+        row.IsNetcdOnly && figures.Of(row.Name, metric, Contestant.Netcd) is { } own
+            ? (own, own)
+            : figures.Of(row.Name, metric);
 
     private double Ratio(Row row, Metric metric) =>
         figures.Of(row.Name, metric) is var (real, netcd) ? netcd.Median / real.Median : double.NaN;
@@ -133,7 +150,7 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
             return "failed";
         }
 
-        if (row.Targets.Any(target => figures.Of(row.Name, target.Metric) is null))
+        if (row.Targets.Any(target => Values(row, target.Metric) is null))
         {
             return NotMeasured;
         }
@@ -143,7 +160,7 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
     }
 
     private bool IsMet(Row row, Target target) =>
-        (figures.Of(row.Name, target.Metric) is var (_, netcd)
+        (Values(row, target.Metric) is var (_, netcd)
             && target.IsMet(target.IsAbsolute ? netcd.Median : Ratio(row, target.Metric)))
         || (target.Alternative is { } alternative && IsMet(row, alternative));
 }

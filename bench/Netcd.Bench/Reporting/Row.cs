@@ -4,4 +4,8 @@ namespace Netcd.Bench;
 /// <param name="Name">What it says; <c>--rows</c> selects by it.</param>
 /// <param name="Section">The table it stands in.</param>
 /// <param name="Targets">What netcd wants to reach.</param>
-internal sealed record Row(string Name, Section Section, params IReadOnlyList<Target> Targets);
+internal sealed record Row(string Name, Section Section, params IReadOnlyList<Target> Targets)
+{
+    /// <summary>Whether only netcd is measured.</summary>
+    public bool IsNetcdOnly { get; init; }
+}

@@ -16,9 +16,12 @@ internal sealed record Section(string Title, params IReadOnlyList<Metric> Column
         "Startup and maintenance", Metric.Time, Metric.CpuTime, Metric.ReadStall, Metric.WriteStall, Metric.Resident)
     { RowHeading = "Task" };
     public static readonly Section Growth = new("Growth", Metric.Cpu, Metric.Growth, Metric.PerSecond, Metric.P99);
+    public static readonly Section Interfaces =
+        new("Interfaces", Metric.WorkCpu, Metric.Time, Metric.Peak, Metric.Scaling) { RowHeading = "Use" };
 
     /// <summary>All tables in their order.</summary>
-    public static IReadOnlyList<Section> All { get; } = [Ordinary, Load, Kubernetes, Auth, Memory, Maintenance, Growth];
+    public static IReadOnlyList<Section> All { get; } =
+        [Ordinary, Load, Kubernetes, Auth, Memory, Maintenance, Growth, Interfaces];
 
     /// <summary>The heading of the column that names the rows.</summary>
     public string RowHeading { get; private init; } = "Load";

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace Netcd.Bench;
 
@@ -7,8 +8,11 @@ namespace Netcd.Bench;
 /// <param name="processes">Their ids.</param>
 internal sealed class ProcessCost(params IReadOnlyList<int> processes)
 {
-    /// <summary>User and system time, in steps of 10 ms.</summary>
-    public TimeSpan Cpu => TimeSpan.FromMicroseconds(Sum(static p => p.TotalProcessorTime.TotalMicroseconds));
+    /// <summary>User and system time.</summary>
+    public TimeSpan Cpu => TimeSpan.FromSeconds(processes.Sum(CpuSecondsOf));
+
+    /// <summary>The most resident memory in megabytes since the start, or since <see cref="ResetPeak"/>.</summary>
+    public double PeakMegabytes => Sum(static p => 1024 * Field($"/proc/{p.Id}/status", "VmHWM:")) / 1e6;
 
     /// <summary>Resident memory in megabytes, pages of mapped files included.</summary>
     public double ResidentMegabytes => Sum(static p => p.WorkingSet64) / 1e6;
@@ -18,6 +22,29 @@ internal sealed class ProcessCost(params IReadOnlyList<int> processes)
 
     /// <summary>Bytes of the page cache that the processes have made dirty.</summary>
     public double WrittenBytes => Sum(static p => Field($"/proc/{p.Id}/io", "write_bytes:"));
+
+    public void ResetPeak()
+    {
+        foreach (int id in processes)
+        {
+            File.WriteAllText($"/proc/{id}/clear_refs", "5");
+        }
+    }
+
+    /// <summary>Reads the CPU clock of a process, because /proc has only steps of 10 ms.</summary>
+    private static double CpuSecondsOf(int process)
+    {
+        long[] time = new long[2];
+        return GetCpuClock(process, out int clock) == 0 && GetTime(clock, time) == 0
+            ? time[0] + (time[1] / 1e9)
+            : throw new InvalidOperationException($"Process {process} has ended.");
+    }
+
+    [DllImport("libc", EntryPoint = "clock_getcpuclockid")]
+    private static extern int GetCpuClock(int process, out int clock);
+
+    [DllImport("libc", EntryPoint = "clock_gettime")]
+    private static extern int GetTime(int clock, [Out] long[] time);
 
     private static double Field(string file, string name)
     {
