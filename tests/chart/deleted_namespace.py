@@ -1,87 +1,135 @@
 #!/usr/bin/env python3
-"""Gets the ConfigMaps of a deleted namespace back from an encrypted backup, under an API server that keeps running.
+"""Brings a deleted namespace back from an encrypted backup, while the API server and the controllers keep running.
 
 Run this through `scripts/soak.sh undo`, as root. BIN names the directory with etcd and etcdctl, and KUBE the one with
 kube-apiserver and kube-controller-manager.
 """
 
-import base64
 import json
-import random
-import shlex
 import subprocess
-from datetime import UTC, datetime
+import time
 from pathlib import Path
 
 from control_plane import KUBE, ApiServer, run, spawn, wait_for
 from kubeadm import Members, sandbox
 
-COUNT = 200
-NAMESPACES = "/api/v1/namespaces"
-MAPS = f"{NAMESPACES}/shop/configmaps"
-NAMESPACE_KEY = "/registry/namespaces/shop"
-PREFIX = "/registry/configmaps/shop/"
+COUNT = 500
+DEPLOYMENTS, REPLICAS = 20, 3
+CORE, APPS = "/api/v1/namespaces/shop", "/apis/apps/v1/namespaces/shop"
+CARTS = "/apis/example.com/v1/namespaces/shop/carts"
+LABELS = {"pod-security.kubernetes.io/enforce": "baseline"}
+RESOURCES = [
+    *(f"{CORE}/{name}" for name in ("configmaps", "secrets", "serviceaccounts", "pods", "persistentvolumeclaims")),
+    *(f"{CORE}/{name}" for name in ("services", "endpoints")),
+    *(f"{APPS}/{name}" for name in ("deployments", "replicasets")),
+    "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices",
+    CARTS,
+]
+CONTROLLERS = (
+    "namespace,garbagecollector,deployment,replicaset,serviceaccount,root-ca-cert-publisher,endpoint,endpointslice,"
+    "pvc-protection"
+)
 
 
-def listed(api, query=""):
-    items = api.request("GET", MAPS + query)["items"]
-    return {item["metadata"]["name"]: (item["metadata"]["uid"], item["binaryData"]) for item in items}
+def listed(api):
+    """Returns the identity and the data of each object. A replacement by a controller has another UID."""
+    return {
+        f"{path}/{item['metadata']['name']}": (
+            item["metadata"]["uid"],
+            item["metadata"].get("deletionTimestamp"),
+            item.get("data"),
+        )
+        for path in RESOURCES
+        for item in api.request("GET", path)["items"]
+    }
 
 
-def create(api, number, content):
-    data = {"content": base64.b64encode(content).decode()}
-    api.request("POST", MAPS, {"metadata": {"name": f"map-{number}"}, "binaryData": data})
+def start_api_server(members):
+    """Kubernetes encrypts the Secrets, as many clusters do."""
+    provider = {"aescbc": {"keys": [{"name": "a", "secret": run("openssl", "rand", "-base64", "32").strip()}]}}
+    config = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration"}
+    Path("encryption").write_text(
+        json.dumps(config | {"resources": [{"resources": ["secrets"], "providers": [provider]}]})
+    )
+    api = ApiServer(*members.api_flags, "--encryption-provider-config=encryption")
+    version = {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}
+    names = {"plural": "carts", "kind": "Cart"}
+    spec = {"group": "example.com", "scope": "Namespaced", "names": names, "versions": [version]}
+    definition = {"metadata": {"name": "carts.example.com"}, "spec": spec}
+    api.request("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
+    wait_for("the custom resource is served", lambda: api.request("GET", CARTS))
+    return api
+
+
+def fill(api):
+    def create(path, name, metadata=None, **fields):
+        return api.request("POST", path, {"metadata": {"name": name} | (metadata or {}), **fields})
+
+    create("/api/v1/namespaces", "shop", {"labels": LABELS})
+    for number in range(DEPLOYMENTS):
+        name, labels = f"app-{number}", {"app": f"app-{number}"}
+        cart = create(CARTS, name, apiVersion="example.com/v1", kind="Cart")
+        owner = {"apiVersion": "example.com/v1", "kind": "Cart", "name": name, "uid": cart["metadata"]["uid"]}
+        owned = {"ownerReferences": [owner]}
+        template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "app", "image": "app"}]}}
+        spec = {"replicas": REPLICAS, "selector": {"matchLabels": labels}, "template": template}
+        create(f"{APPS}/deployments", name, owned, spec=spec)
+        create(f"{CORE}/secrets", name, owned, stringData={"password": name})
+        create(f"{CORE}/services", name, spec={"type": "NodePort", "selector": labels, "ports": [{"port": 80}]})
+        claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+        create(f"{CORE}/persistentvolumeclaims", name, {"finalizers": ["kubernetes.io/pvc-protection"]}, spec=claim)
+
+    # The controllers add a ReplicaSet, pods, Endpoints and a slice for each, and a ServiceAccount and a ConfigMap.
+    count = DEPLOYMENTS * (8 + REPLICAS) + 2
+    wait_for("the controllers have created their objects", lambda: len(listed(api)) == count)
+    for number in range(count, COUNT + 1):
+        create(f"{CORE}/configmaps", f"map-{number}", data={"number": str(number)})
+    api.request("DELETE", f"{CORE}/configmaps/map-{COUNT}")
 
 
 def main():
     Path("backup.key").write_text(run("openssl", "rand", "-base64", "32"))
     members = Members("db", 3, "--backup-to=backups", "--backup-key-file=backup.key")
-    api = ApiServer(*members.api_flags)
-    controllers = "--kubeconfig=kubeconfig", "--secure-port=0", "--leader-elect=false", "--controllers=namespace"
-    spawn("controllers", KUBE / "kube-controller-manager", *controllers)
-
-    def attempt(*arguments, **options):
-        command = members.etcdctl_command(*arguments)
-        return subprocess.run(command, capture_output=True, text=True, check=False, **options)
-
-    api.request("POST", NAMESPACES, {"metadata": {"name": "shop"}})
-    for number in range(COUNT):
-        create(api, number, random.Random(number).randbytes(2000))
+    api = start_api_server(members)
+    flags = "--kubeconfig=kubeconfig", "--secure-port=0", "--leader-elect=false", f"--controllers={CONTROLLERS}"
+    spawn("controllers", KUBE / "kube-controller-manager", *flags)
+    fill(api)
     expected = listed(api)
-    moment = datetime.now(UTC).isoformat()
+    assert len(expected) == COUNT, len(expected)
+    undelete = "undelete", "--k8s-namespace=shop"
 
     def delete_namespace():
-        api.request("DELETE", f"{NAMESPACES}/shop")
-        wait_for("the namespace is gone", lambda: not members.etcdctl("get", NAMESPACE_KEY, "--keys-only"))
+        api.request("DELETE", CORE)
+        assert "still Terminating" in refusal()
+        wait_for("the namespace is gone", lambda: not members.etcdctl("get", "/registry/namespaces/shop"))
+        assert not listed(api)
 
-    # Before a compaction, the steps of the guide need only the history.
+    def refusal():
+        done = subprocess.run(members.etcdctl_command(*undelete), capture_output=True, text=True, check=False)
+        assert done.returncode == 1, done
+        return done.stderr
+
+    def check():
+        found, namespace = listed(api), api.request("GET", CORE)
+        assert found == expected, sorted({name for name in found | expected if found.get(name) != expected.get(name)})
+        assert namespace["status"]["phase"] == "Active" and LABELS.items() <= namespace["metadata"]["labels"].items()
+
+    # Before a compaction, the command needs only the cluster's history.
     delete_namespace()
-    warning = attempt("undelete", "--dry-run", NAMESPACE_KEY).stderr
-    assert "is Terminating" in warning, warning
-    command = warning.splitlines()[-1]
-    run("sh", "-c", command.replace("etcdctl ", shlex.quote(str(members.etcdctl_command()[0])) + " "))
-    members.etcdctl("undelete", "--prefix", PREFIX, "--since", command.split("--rev ")[1].split()[0])
-    assert api.request("GET", f"{NAMESPACES}/shop")["status"]["phase"] == "Active"
-    assert listed(api) == expected
+    members.etcdctl(*undelete)
+    check()
 
     delete_namespace()
     members.etcdctl("compaction", str(json.loads(members.etcdctl("get", "k", "-w", "json"))["header"]["revision"]))
-    assert not listed(api) and f"etcdctl export {PREFIX} --from" in attempt("undelete", "--prefix", PREFIX).stderr
+    assert "--backup" in refusal()
+    members.etcdctl(*undelete, "--backup=backups", "--key-file=backup.key")
+    check()
 
-    # This newer object must survive the import.
-    api.request("POST", NAMESPACES, {"metadata": {"name": "shop"}})
-    wait_for("the namespace accepts objects", lambda: create(api, 0, b"newer") is None)
-    expected |= listed(api)
-
-    export = "export", PREFIX, "--from=backups", "--key-file=backup.key", f"--at={moment}"
-    keys = wait_for("the backup covers the moment", lambda: attempt(*export).stdout, seconds=90)
-    imported = attempt("import", "-", input=keys)
-    assert (imported.returncode, imported.stdout) == (1, f"different {PREFIX}map-0\n"), imported
-
-    assert listed(api) == expected
-    wait_for("the watch cache has the objects", lambda: listed(api, "?resourceVersion=0") == expected, seconds=60)
-    assert api.request("PATCH", f"{MAPS}/map-1", {"data": {"edited": "yes"}})["data"] == {"edited": "yes"}
-    print(f"undo: {COUNT - 1} ConfigMaps restored, 1 newer one kept")
+    # This is the time in which a controller would delete or replace an object.
+    time.sleep(60)
+    check()
+    assert api.request("PATCH", f"{CORE}/configmaps/map-{COUNT - 1}", {"data": {"edited": "yes"}})["data"]["edited"]
+    print(f"undo: {COUNT} objects restored after a compaction, and all still there after a minute")
 
 
 if __name__ == "__main__":

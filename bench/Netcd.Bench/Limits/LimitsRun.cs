@@ -4,7 +4,7 @@ namespace Netcd.Bench.Limits;
 internal static class LimitsRun
 {
     private static readonly string[] Parts =
-        ["redis", "replication", "ranges", "crowds", "pods", "growth", "restart", "join", "maintenance"];
+        ["redis", "replication", "ranges", "crowds", "pods", "past", "growth", "restart", "join", "maintenance"];
 
     /// <summary>Measures the parts that are asked for and prints each line of a Markdown table when it is known.</summary>
     /// <exception cref="ArgumentException">No part has such a name.</exception>
@@ -42,7 +42,12 @@ internal static class LimitsRun
             await LargePods.RunAsync(options, table);
         }
 
-        if (Parts[5..].Any(options.Selects))
+        if (options.Selects("past"))
+        {
+            await BackupHistory.RunAsync(options, table);
+        }
+
+        if (Parts[6..].Any(options.Selects))
         {
             await RunLargeAsync(options, table);
         }

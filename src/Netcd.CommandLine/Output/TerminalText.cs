@@ -15,7 +15,7 @@ internal static class TerminalText
     /// <summary>The text with everything that could move the cursor, change colours or turn the direction of writing as an escape of Go.</summary>
     public static string Printable(string text)
     {
-        if (text.EnumerateRunes().All(ShellText.IsPrintable))
+        if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~') || text.EnumerateRunes().All(ShellText.IsPrintable))
         {
             return text;
         }

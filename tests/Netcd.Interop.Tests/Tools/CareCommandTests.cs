@@ -23,7 +23,8 @@ public sealed class CareCommandTests
         Run(server, "del", "--prefix", "config/");
         Run(server, "put", "config/c", "here again");
 
-        Assert.Equal("6 deleted\n3 changed two\\nlines\n2 created one\n", Run(server, "history", "config/a").StdoutText);
+        Assert.Matches(
+            @"^6 \S+ deleted\n3 \S+ changed two\\nlines\n2 \S+ created one\n$", Run(server, "history", "config/a").StdoutText);
         Assert.Equal("config/a\nconfig/b\n", Lines(Run(server, "undelete", "--prefix", "--dry-run", "config/")));
         Assert.Equal("", Run(server, "get", "config/a").StdoutText);
         Assert.Equal("config/a\nconfig/b\n", Lines(Run(server, "undelete", "--prefix", "config/")));
