@@ -17,6 +17,7 @@ COUNT = 500
 DEPLOYMENTS, REPLICAS = 20, 3
 CORE, APPS = "/api/v1/namespaces/shop", "/apis/apps/v1/namespaces/shop"
 CARTS = "/apis/example.com/v1/namespaces/shop/carts"
+NAMESPACE_KEY = "/registry/namespaces/shop"
 LABELS = {"pod-security.kubernetes.io/enforce": "baseline"}
 RESOURCES = [
     *(f"{CORE}/{name}" for name in ("configmaps", "secrets", "serviceaccounts", "pods", "persistentvolumeclaims")),
@@ -101,7 +102,7 @@ def main():
     def delete_namespace():
         api.request("DELETE", CORE)
         assert "still Terminating" in refusal()
-        wait_for("the namespace is gone", lambda: not members.etcdctl("get", "/registry/namespaces/shop"))
+        wait_for("the namespace is gone", lambda: not members.etcdctl("get", NAMESPACE_KEY, "--keys-only"))
         assert not listed(api)
 
     def refusal():

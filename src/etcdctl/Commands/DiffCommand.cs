@@ -18,6 +18,9 @@ namespace Netcd.Etcdctl.Commands;
 /// <summary>The diff command.</summary>
 internal sealed class DiffCommand(CtlContext context, KeySelection selection, ChangePrinter printer)
 {
+    /// <summary>A backup that ends earlier than this is too old to stand for the present.</summary>
+    private static readonly TimeSpan MaxLag = TimeSpan.FromMinutes(1);
+
     /// <summary>diff.</summary>
     public static Command<CtlContext> Diff { get; } = new()
     {
@@ -27,8 +30,8 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
         Description =
             """
             Exits with status 0 if nothing differs, 1 if something does, and 2 or higher after an error. The cluster has
-            no revisions before its last compaction, and only netcd members know times. With --backup, the command needs
-            no server.
+            no revisions before its last compaction. Only netcd members know times, to about a second. With --backup,
+            the command needs no server, and times are those of the recording.
             Kubernetes objects are compared as YAML, and other binary values are shown in base64. Supports -w simple and
             -w json. With -w json, values are as they are stored, including Secrets.
 
@@ -65,12 +68,12 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
             backup is null ? await CtlSession.OpenAsync(context, invocation) : CtlSession.Prepare(context, invocation);
         var printer = new ChangePrinter(context.Out, session.Printer.Format, "diff") { Objects = ObjectText.Of(flags) };
         var command = new DiffCommand(context, selection, printer);
-        string? note = backup is not null
+        string note = backup is not null
             ? await command.FromBackupAsync(backup, from, to)
             : await session.TryAsync(command.FromClusterAsync(session.Client, from, to), explain: static error =>
                 error == EtcdError.Compacted.Message() ? $"{error}. {BackupPast.Hint}" : error);
         printer.End();
-        if (note is not null)
+        if (note.Length > 0 && context.Error.IsTerminal)
         {
             context.Warn(note);
         }
@@ -87,7 +90,7 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
     private static async Task<KeyValue?> NextAsync(IAsyncEnumerator<KeyValue> pairs) =>
         await pairs.MoveNextAsync() ? pairs.Current : null;
 
-    /// <summary>Prints the differences, and returns a note on what was compared.</summary>
+    /// <summary>Prints the differences, and returns a note for a terminal on what was compared.</summary>
     private async Task<string> FromBackupAsync(BackupPast backup, RestoreTarget from, RestoreTarget to)
     {
         using var versions = new KeyVersions();
@@ -102,15 +105,19 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
             }
         }
 
+        if (to == new RestoreTarget() && context.Clock.GetUtcNow() - read.End > MaxLag)
+        {
+            context.Warn($"The backup ends at {BackupTime.Show(read.End)}, so any later change is not shown.");
+        }
+
         return $"Compared revision {read.From} with revision {read.To}."
-            + (to == new RestoreTarget() ? $" The backup ends there, at {BackupTime.Show(read.End)}." : "")
             + ((from.Time ?? to.Time) is null ? "" : $" {BackupPast.Accuracy}");
 
         KeyValue? Load(KeyVersion? version) => version is { IsDeletion: false } put ? versions.Load(put) : null;
     }
 
     /// <inheritdoc cref="FromBackupAsync"/>
-    private async Task<string?> FromClusterAsync(EtcdClient client, RestoreTarget from, RestoreTarget to)
+    private async Task<string> FromClusterAsync(EtcdClient client, RestoreTarget from, RestoreTarget to)
     {
         var kv = new BulkKv(client);
         var older = new SelectionScan(kv, selection, await RevisionAsync(client, from));
@@ -128,7 +135,7 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
         }
 
         return (from.Time ?? to.Time) is null
-            ? null
+            ? ""
             : $"Compared revision {older.Revision} with revision {newer.Revision}. {MemberTimes.Accuracy}";
     }
 

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Backup.Catalog;
 using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Past;
 using Netcd.Etcdctl.Session;
@@ -24,8 +25,9 @@ internal static class HistoryCommands
             Each line shows the revision, the time (or - if it is not known), the kind of change and the value. To see a
             long value in full, run `get KEY --rev REVISION`. A change of a Kubernetes object is shown as a diff of its
             YAML. With -w json, values are as they are stored, including Secrets.
-            The cluster has no changes before its last compaction, and only netcd members know times. With --backup, the
-            command needs no server. It exits with status 1 if it finds no change, or if the backup has a gap.
+            The cluster has no changes before its last compaction. Only netcd members know times, to about a second.
+            With --backup, the command needs no server, and times are those of the recording. It exits with status 1 if
+            it finds no change, or if the backup has a gap.
 
               etcdctl history /app/limit --backup s3://bucket/prod
             """,
@@ -43,57 +45,64 @@ internal static class HistoryCommands
             backup is null ? await CtlSession.OpenAsync(context, invocation) : CtlSession.Prepare(context, invocation);
         var printer = new HistoryPrinter(context.Out, session.Printer.Format, ObjectText.Of(invocation.Flags));
         using var changes = new KeyChanges(key);
-        string limits = backup is null
-            ? await session.TryAsync(FromClusterAsync(session, key, changes, printer))
-            : await FromBackupAsync(backup, changes, printer);
+        Chain? newest = backup is null ? null : await FromBackupAsync(backup, changes, printer);
+        if (backup is null)
+        {
+            await session.TryAsync(FromClusterAsync(session, key, changes, printer));
+        }
+
         string[] gaps =
         [
             .. changes.Gaps.Select(static gap => $"it lacks the changes from revision {gap.First} to {gap.Last}"),
             .. backup?.Loss is { } loss ? (string[])[loss] : [],
         ];
-        printer.End(changes.CompactedAt, isComplete: gaps.Length == 0);
-        if (limits.Length > 0)
+        printer.End(changes.CompactedAt, isComplete: gaps.Length == 0, newest);
+
+        // JSON has fields for what the notes say.
+        foreach (string note in session.Printer.Format == OutputFormat.Json ? [] : Notes(printer, newest))
         {
-            context.Warn(limits);
+            context.Warn(note);
         }
 
+        if (changes.CompactedAt > 0)
+        {
+            context.Warn($"The changes before revision {changes.CompactedAt} " + (backup is null
+                ? $"are compacted. {BackupPast.Hint}."
+                : "were compacted before the backup's oldest changes."));
+        }
+
+        string since = changes.CompactedAt > 0 ? $" since revision {changes.CompactedAt}" : "";
         return gaps.Length > 0
             ? throw new CommandException(
                 ExitCode.Error, $"the history is incomplete, because the backup has a gap: {string.Join("; ", gaps)}")
             : printer.Count > 0 ? ExitCode.Success
-            : throw new CommandException(
-                ExitCode.Error,
-                $"no history for {GoQuote.Quote(key.ToStringUtf8())}"
-                + (changes.CompactedAt > 0 ? $" since revision {changes.CompactedAt}; earlier revisions are compacted" : ""));
+            : throw new CommandException(ExitCode.Error, $"no history for {GoQuote.Quote(key.ToStringUtf8())}{since}");
     }
 
-    /// <summary>Prints the changes, and returns the lines that say how complete and exact they are.</summary>
-    private static async Task<string> FromClusterAsync(
+    /// <summary>Prints the changes, and returns their number.</summary>
+    private static async Task<long> FromClusterAsync(
         CtlSession session, ByteString key, KeyChanges changes, HistoryPrinter printer)
     {
         await new KeyPast(session.Client).ReadChangesAsync(key, changes);
         var members = new MemberTimes(session.Client);
 
-        // The values are read a second time, so that a whole inquiry's worth of them is never in memory.
+        // The changes are read a second time, so that the values of a whole inquiry are never in memory.
         using IEnumerator<KeyChange> change = changes.NewestFirst().GetEnumerator();
-        foreach (long[] revisions in changes.NewestFirst().Select(static c => c.Pair.ModRevision).Chunk(ChangesPerInquiry))
+        IEnumerable<long> revisions = changes.NewestFirst().Select(static each => each.Pair.ModRevision);
+        foreach (long[] inquiry in revisions.Chunk(ChangesPerInquiry))
         {
-            foreach (DateTimeOffset? time in await members.TimesOfAsync(revisions))
+            foreach (DateTimeOffset? time in await members.TimesOfAsync(inquiry))
             {
                 change.MoveNext();
                 printer.Print(change.Current.Pair, time, isExact: false);
             }
         }
 
-        return Lines(
-            printer.Count > printer.Undated ? MemberTimes.Accuracy : null,
-            printer.Undated > 0 ? "Only a netcd member that has run since a change knows its time." : null,
-            changes.CompactedAt > 0 ? $"The changes before revision {changes.CompactedAt} are compacted." : null,
-            changes.CompactedAt > 0 || printer.Undated > 0 ? $"{BackupPast.Hint}." : null);
+        return printer.Count;
     }
 
-    /// <inheritdoc cref="FromClusterAsync"/>
-    private static async Task<string> FromBackupAsync(BackupPast backup, KeyChanges changes, HistoryPrinter printer)
+    /// <summary>Prints the changes, and returns the chain with which the backup ends.</summary>
+    private static async Task<Chain> FromBackupAsync(BackupPast backup, KeyChanges changes, HistoryPrinter printer)
     {
         Chain newest = await backup.NewestAsync();
         await backup.ReadAllAsync(newest, changes);
@@ -102,12 +111,27 @@ internal static class HistoryCommands
             printer.Print(change.Pair, change.Time, isExact: true);
         }
 
-        return Lines(
-            printer.Count > printer.Undated ? BackupPast.Accuracy : null,
-            printer.Undated > 0 ? "A change without a time comes from a full copy, and happened before it." : null,
-            $"The backup has the changes from revision {Math.Max(1, changes.CompactedAt)} to {newest.LastRevision}, "
-            + $"and ends at {BackupTime.Show(newest.End)}.");
+        return newest;
     }
 
-    private static string Lines(params string?[] lines) => string.Join('\n', lines.OfType<string>());
+    /// <summary>Says how exact the times are, and where a backup ends.</summary>
+    private static IEnumerable<string> Notes(HistoryPrinter printer, Chain? newest)
+    {
+        if (printer.Count > printer.Undated)
+        {
+            yield return newest is null ? MemberTimes.Accuracy : BackupPast.Accuracy;
+        }
+
+        if (printer.Undated > 0)
+        {
+            yield return newest is null
+                ? "Only a netcd member that has run since a change knows its time. A backup has all times."
+                : "A change without a time comes from a full copy, and happened before that was taken.";
+        }
+
+        if (newest is not null)
+        {
+            yield return $"The backup ends at revision {newest.LastRevision}, at {BackupTime.Show(newest.End)}.";
+        }
+    }
 }

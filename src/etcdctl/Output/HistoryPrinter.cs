@@ -54,13 +54,19 @@ internal sealed class HistoryPrinter(TextOutput output, OutputFormat format, Obj
     }
 
     /// <summary>Completes the output.</summary>
-    public void End(long compactedAt, bool isComplete)
+    /// <param name="compactedAt">The revision before which the changes are compacted, or 0.</param>
+    /// <param name="isComplete">Whether no later change is missing.</param>
+    /// <param name="newest">The chain with which the backup ends, or null if the changes come from the cluster.</param>
+    public void End(long compactedAt, bool isComplete, Chain? newest)
     {
         PrintObject(before: null);
         if (_isJson)
         {
+            string end = newest is null
+                ? ""
+                : $",\"backupEnd\":{{\"revision\":{newest.LastRevision},\"at\":{newest.End.ToUnixTimeMilliseconds()}}}";
             output.Line(new JsonText().Raw(Count == 0 ? ChangePrinter.Start : "").Raw("],\"compactedAt\":")
-                .Number(compactedAt).Raw(",\"isComplete\":").Bool(isComplete).Raw(",\"isLocal\":false}").Utf8);
+                .Number(compactedAt).Raw(",\"isComplete\":").Bool(isComplete).Raw($",\"isLocal\":false{end}}}").Utf8);
         }
     }
 
