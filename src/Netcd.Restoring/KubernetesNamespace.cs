@@ -17,7 +17,8 @@ internal sealed class KubernetesNamespace(ByteString root, string name)
     public string Name => name;
 
     /// <summary>The key of the namespace's own object.</summary>
-    public ByteString Key { get; } = ByteString.CopyFrom([.. root.Span, .. Encoding.UTF8.GetBytes($"namespaces/{name}")]);
+    public ByteString Key { get; } =
+        ByteString.CopyFrom([.. root.Span, .. Encoding.UTF8.GetBytes($"namespaces/{name}")]);
 
     /// <summary>Returns a key or prefix below the root.</summary>
     public ByteString Below(string path) => ByteString.CopyFrom([.. root.Span, .. Encoding.UTF8.GetBytes(path)]);

@@ -18,7 +18,7 @@ internal readonly struct KubernetesObject(ByteString value)
     // A time is a string in JSON, and a message in protobuf.
     private static readonly Step Seconds = ("", 1);
 
-    /// <summary>Whether the fields can be read. If not, as in an encrypted value, all of them seem to be unset.</summary>
+    /// <summary>Whether the fields can be read. If not, as in an encrypted value, they all seem unset.</summary>
     public bool IsReadable => value.Span.StartsWith("k8s\0"u8) || value.Span.StartsWith("{"u8);
 
     public string? Uid => Find(Metadata, ("uid", 5)).FirstOrDefault();

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Netcd.Restoring;
 
-/// <summary>Orders Kubernetes objects after their owners, because an object whose owner is missing is deleted.</summary>
+/// <summary>Orders Kubernetes objects after their owners, because one without its owner is deleted.</summary>
 internal sealed class OwnerOrder
 {
     /// <summary>The deepest level that is guessed for an encrypted object.</summary>
@@ -25,7 +25,7 @@ internal sealed class OwnerOrder
     /// <summary>Returns whether any object names this one as its owner.</summary>
     public bool IsOwner(string? uid) => uid is not null && _byKey.Values.Any(node => node.Owners.Contains(uid));
 
-    /// <summary>Returns a number that is greater than that of each owner. Call it after all objects are added.</summary>
+    /// <summary>Returns a level above that of each owner. Call it after all objects are added.</summary>
     public int LevelOf(ByteString key) => LevelOf(_byKey[key], 0);
 
     private static int Guess(string resource) => resource switch

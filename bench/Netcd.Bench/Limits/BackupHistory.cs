@@ -5,12 +5,12 @@ using Netcd.TestSupport;
 
 namespace Netcd.Bench.Limits;
 
-/// <summary>Compares history and diff of a continuous backup with its restore, at a quarter of its size and in full.</summary>
+/// <summary>Compares history and diff of a continuous backup with its restore, at two sizes.</summary>
 internal static class BackupHistory
 {
     private const int MaxMegabytes = 256;
 
-    /// <summary>The backup has a tenth as many changes as <c>--keys</c>, and each of its keys is written twice.</summary>
+    /// <summary>The backup has a tenth as many changes as <c>--keys</c>, and two for each key.</summary>
     public static async Task RunAsync(BenchOptions options, LimitsTable table)
     {
         int changes = options.Sizes.LargeKeys / 10;
@@ -79,8 +79,8 @@ internal static class BackupHistory
     private static async Task<Cost> TimeAsync(int status, params string[] command)
     {
         long started = Stopwatch.GetTimestamp();
-        using Process process = Process.Start(
-            new ProcessStartInfo("sh", ["-c", "exec \"$@\" > /dev/null", "sh", .. command]) { RedirectStandardError = true })!;
+        string[] silenced = ["-c", "exec \"$@\" > /dev/null", "sh", .. command];
+        using Process process = Process.Start(new ProcessStartInfo("sh", silenced) { RedirectStandardError = true })!;
         Task<string> errors = process.StandardError.ReadToEndAsync();
         long peak = 0;
         for (; await Task.WhenAny(errors, Task.Delay(20)) != errors; process.Refresh())

@@ -13,7 +13,7 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive,
     private readonly Comparison _comparison = new(catalog, archive);
 
     /// <summary>Picks the newest state of the history that was recorded last.</summary>
-    /// <param name="acceptLoss">Receives the evidence of newer changes that are lost. If it is null, they are refused.</param>
+    /// <param name="acceptLoss">Receives the evidence of newer changes that are lost. If null, that fails.</param>
     public Chain Newest(Action<string>? acceptLoss = null)
     {
         History history = catalog.HistoryOf(catalog.Timelines[^1].Id);

@@ -9,10 +9,10 @@ namespace Netcd.Backup.Restoring;
 /// <param name="Revision">Everything before the next revision.</param>
 internal sealed record RestoreTarget(DateTimeOffset? Time = null, long? Revision = null)
 {
-    /// <summary>If it is set, a newest state that is lost is reported here, and the newest that is left counts.</summary>
+    /// <summary>If it is set, lost changes are reported here, and the newest state that is left counts.</summary>
     public Action<string>? AcceptLoss { get; init; }
 
-    /// <summary>Returns the segments that lead to the moment. Later ones are not opened, so they may be damaged.</summary>
+    /// <summary>Returns the segments that lead to the moment. Damage in later ones does not matter.</summary>
     public IEnumerable<Segment> SegmentsOf(Chain chain) =>
         chain.Segments.Take(chain.Segments.TakeWhile(s => !(s.To >= Time || s.Revision > Revision)).Count() + 1);
 

@@ -41,7 +41,8 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
         ErrorCode = ExitCode.BadConnection,
         Flags =
         [
-            Flag.Text("from", "the older revision, or a time such as \"10 minutes ago\" or \"2026-03-01 14:30\" (local)"),
+            Flag.Text(
+                "from", "the older revision, or a time such as \"10 minutes ago\" or \"2026-03-01 14:30\" (local)"),
             Flag.Text("to", "the newer revision or time (0 means the newest revision)", "0"),
             KeySelection.NamespaceFlag,
             .. BackupPast.Flags,
@@ -58,14 +59,15 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
         if (from == new RestoreTarget() || invocation.Arguments.Count > 1)
         {
             throw CommandException.BadArguments(
-                "diff needs a revision or a time in --from and takes at most one prefix; `etcdctl history KEY` shows both");
+                "diff needs a revision or a time in --from, which `etcdctl history KEY` shows, and at most one prefix");
         }
 
         ByteString prefix = KvArguments.BytesOf(invocation.Arguments is [var given] ? given : "");
         var selection = KeySelection.Of(prefix, flags);
         BackupPast? backup = BackupPast.Of(context, invocation);
-        await using CtlSession session =
-            backup is null ? await CtlSession.OpenAsync(context, invocation) : CtlSession.Prepare(context, invocation);
+        await using CtlSession session = backup is null
+            ? await CtlSession.OpenAsync(context, invocation, expectsRefusals: true)
+            : CtlSession.Prepare(context, invocation);
         var printer = new ChangePrinter(context.Out, session.Printer.Format, "diff") { Objects = ObjectText.Of(flags) };
         var command = new DiffCommand(context, selection, printer);
         string note = backup is not null
@@ -97,7 +99,8 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
         var recorded = new RecordedVersions(selection, versions);
         long cut = 0;
         var read = await backup.ReadStatesAsync(from, to, recorded, () => cut = versions.End);
-        foreach (var (before, after) in versions.LastOfEachKey(v => v.Position < cut, v => v.Position >= recorded.Start))
+        foreach ((KeyVersion? before, KeyVersion? after) in
+            versions.LastOfEachKey(version => version.Position < cut, version => version.Position >= recorded.Start))
         {
             if (before != after)
             {

@@ -41,8 +41,9 @@ internal static class HistoryCommands
             ? KvArguments.BytesOf(argument)
             : throw CommandException.BadArguments("history command needs one argument, the key");
         BackupPast? backup = BackupPast.Of(context, invocation);
-        await using CtlSession session =
-            backup is null ? await CtlSession.OpenAsync(context, invocation) : CtlSession.Prepare(context, invocation);
+        await using CtlSession session = backup is null
+            ? await CtlSession.OpenAsync(context, invocation, expectsRefusals: true)
+            : CtlSession.Prepare(context, invocation);
         var printer = new HistoryPrinter(context.Out, session.Printer.Format, ObjectText.Of(invocation.Flags));
         using var changes = new KeyChanges(key);
         Chain? newest = backup is null ? null : await FromBackupAsync(backup, changes, printer);

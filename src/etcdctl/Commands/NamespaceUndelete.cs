@@ -42,7 +42,8 @@ internal sealed class NamespaceUndelete(
         long revision = Math.Max(1, began - 1);
         if (revision < recorded?.CompactedAt || revision > recorded?.End)
         {
-            string reason = revision < recorded.CompactedAt ? recorded.Beginning : recorded.Ending ?? "it is in the future";
+            string reason =
+                revision < recorded.CompactedAt ? recorded.Beginning : recorded.Ending ?? "it is in the future";
             throw Refusal($"revision {revision}, from before the deletion, is not known: {reason}");
         }
 
@@ -74,8 +75,8 @@ internal sealed class NamespaceUndelete(
         if (content.IsTerminating || (!content.IsReadable && current?.Version > 1))
         {
             throw Refusal(content.IsReadable
-                ? $"{Namespace} is still Terminating, so Kubernetes would delete the objects again. Wait until `kubectl "
-                    + $"get namespace {_space.Name}` no longer finds it"
+                ? $"{Namespace} is still Terminating, so Kubernetes would delete the objects again. Wait until "
+                    + $"`kubectl get namespace {_space.Name}` no longer finds it"
                 : $"{Namespace} exists and is encrypted, so it may still be Terminating");
         }
     }
@@ -87,7 +88,8 @@ internal sealed class NamespaceUndelete(
         await (recorded is null ? new KeyPast(client).ReadChangesAsync(_space.Key, live) : Task.CompletedTask);
         IEnumerable<KeyValue> changes = recorded?.NamespaceChanges ?? live.NewestFirst().Select(static c => c.Pair);
         KeyValue[] deletion = [.. changes.SkipWhile(static pair => pair.Version > 0).TakeWhile(IsPartOfDeletion)];
-        KeyValue? active = changes.SkipWhile(static pair => pair.Version > 0).SkipWhile(IsPartOfDeletion).FirstOrDefault();
+        KeyValue? active =
+            changes.SkipWhile(static pair => pair.Version > 0).SkipWhile(IsPartOfDeletion).FirstOrDefault();
         string history = $"`etcdctl history {ShellText.Quote(_space.Key.Span)}` shows its changes";
         if (recorded?.Ending is { } ending)
         {
@@ -122,7 +124,8 @@ internal sealed class NamespaceUndelete(
                 + $"--since {deletion[^1].ModRevision}")
             : deletion[^1].ModRevision;
 
-        static bool IsPartOfDeletion(KeyValue pair) => pair.Version == 0 || new KubernetesObject(pair.Value).IsTerminating;
+        static bool IsPartOfDeletion(KeyValue pair) =>
+            pair.Version == 0 || new KubernetesObject(pair.Value).IsTerminating;
     }
 
     private async Task WriteAsync(UndeleteWriter writer, NamespacePlan plan)
@@ -159,7 +162,8 @@ internal sealed class NamespaceUndelete(
         }
         else
         {
-            context.Warn($"Skipped {name}: {(outcome == WriteOutcome.Conflict ? "it exists again" : "its lease is gone")}.");
+            string reason = outcome == WriteOutcome.Conflict ? "it exists again" : "its lease is gone";
+            context.Warn($"Skipped {name}: {reason}.");
         }
     }
 
@@ -173,7 +177,9 @@ internal sealed class NamespaceUndelete(
             plan.Unreadable == 0 ? null
                 : $"Warning: {plan.Unreadable} objects are encrypted. Their owners are guessed, and Kubernetes deletes "
                     + "again any that were already being deleted.",
-            keepsNamespace ? $"Warning: {Namespace} exists again, so its earlier labels and annotations are not restored." : null,
+            keepsNamespace
+                ? $"Warning: {Namespace} exists again, so its earlier labels and annotations are not restored."
+                : null,
             $"{(isDryRun ? "Would restore" : "Restored")} {Restored.Count} objects as of revision {revision}.",
             isDryRun || Restored.Count == 0 ? null
                 : ImportUndo.Describe(Restored, beforeWrites, commands.Complete("etcdctl import"), "restore"),

@@ -97,13 +97,15 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
 
         BackupPast? backup = BackupPast.Of(context, invocation);
         var command = new UndeleteCommand(context, flags, argument);
-        await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        NamespaceUndelete? whole = isNamespace ? new(context, flags, session.Client, selection, command._commands) : null;
+        await using CtlSession session = await CtlSession.OpenAsync(context, invocation, expectsRefusals: true);
+        NamespaceUndelete? whole =
+            isNamespace ? new(context, flags, session.Client, selection, command._commands) : null;
         return await session.TryAsync(
             whole?.RunAsync(backup, since) ?? command.RestoreAsync(session, selection, backup, since),
             explain: error => error == EtcdError.Compacted.Message()
                 ? isNamespace ? $"{error}. {BackupPast.Hint}" : $"the keys were just compacted{command.BackupAdvice}"
-                : (whole?.Restored.Count ?? command._restored) > 0 ? $"{error}; run the command again to restore the rest"
+                : (whole?.Restored.Count ?? command._restored) > 0
+                    ? $"{error}; run the command again to restore the rest"
                 : error);
     }
 

@@ -73,7 +73,8 @@ internal sealed class UndeleteWriter : IDisposable
     {
         string path = Path.GetTempFileName();
         using FileStream file = File.OpenWrite(path);
-        var export = new ExportWriter(new TextOutput(file, isTerminal: false), _selection.Key, _selection.Namespace?.Name);
+        var export = new ExportWriter(
+            new TextOutput(file, isTerminal: false), _selection.Key, _selection.Namespace?.Name);
         foreach (GuardedWrite write in writes)
         {
             export.Write(new KeyValue { Key = write.Key, Value = write.Value, Lease = write.Lease });

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Buffers.Text;
 using System.Text;
 using System.Text.Unicode;
 using Google.Protobuf;
@@ -14,6 +16,7 @@ internal sealed class ChangePrinter(TextOutput output, OutputFormat format, stri
     public const string Start = "{\"changes\":[";
 
     private readonly bool _isJson = IsJson(format, command);
+    private readonly ArrayBufferWriter<byte> _encoded = new();
 
     /// <summary>Shows Kubernetes objects. By default, it masks Secrets.</summary>
     public ObjectText Objects { get; init; } = new(reveals: false);
@@ -39,10 +42,14 @@ internal sealed class ChangePrinter(TextOutput output, OutputFormat format, stri
         else
         {
             output.Line($"{kind} {TerminalText.Printable(TextOf(key))}");
-            foreach (string line in Objects.Compare(before?.Value.Bytes, after?.Value.Bytes)
-                ?? LinesOf('-', before).Concat(LinesOf('+', after)))
+            if (Objects.Compare(before?.Value.Bytes, after?.Value.Bytes) is { } lines)
             {
-                output.Line(line);
+                output.Write(string.Concat(lines.Select(static line => line + "\n")));
+            }
+            else
+            {
+                WriteLines('-', before);
+                WriteLines('+', after);
             }
         }
 
@@ -72,8 +79,27 @@ internal sealed class ChangePrinter(TextOutput output, OutputFormat format, stri
     private static string TextOf(ByteString bytes) =>
         Utf8.IsValid(bytes.Span) ? Encoding.UTF8.GetString(bytes.Span) : "base64:" + bytes.ToBase64();
 
-    private IEnumerable<string> LinesOf(char sign, EtcdEntry? entry) => entry is null
-        ? []
-        : (Objects.LinesOf(entry.Value) ?? TextOf(entry.Value).Split('\n').Select(TerminalText.Printable))
-            .Select(line => $"{sign} {line}");
+    private void WriteLines(char sign, EtcdEntry? entry)
+    {
+        if (entry?.Value.Bytes is not { } value)
+        {
+            return;
+        }
+
+        string[]? yaml = Objects.LinesOf(value);
+        if (yaml is null && !Utf8.IsValid(value.Span))
+        {
+            // A diff of a whole backup would spend most of its time on turning these bytes into strings.
+            Span<byte> encoded = _encoded.GetSpan(Base64.GetMaxEncodedToUtf8Length(value.Length));
+            Base64.EncodeToUtf8(value.Span, encoded, out _, out int length);
+            output.Write($"{sign} base64:");
+            output.Line(encoded[..length]);
+            return;
+        }
+
+        foreach (string line in yaml ?? value.ToStringUtf8().Split('\n'))
+        {
+            output.Line($"{sign} {TerminalText.Printable(line)}");
+        }
+    }
 }

@@ -72,7 +72,8 @@ internal sealed class HistoryPrinter(TextOutput output, OutputFormat format, Obj
 
     private static string Short(ByteString value)
     {
-        string text = TerminalText.Printable(Encoding.UTF8.GetString(value.Span[..Math.Min(value.Length, LongestValue)]));
+        string text =
+            TerminalText.Printable(Encoding.UTF8.GetString(value.Span[..Math.Min(value.Length, LongestValue)]));
         return value.Length > LongestValue ? $"{text} … ({HumanBytes.Format((ulong)value.Length)})" : text;
     }
 

@@ -8,7 +8,7 @@ internal static class LineDiff
     /// <summary>Beyond this, the differing part is shown as replaced, which is longer but still correct.</summary>
     private const int MaxTableCells = 4 << 20;
 
-    /// <summary>Returns the lines that differ, with a sign, and the lines around them. It is empty for equal texts.</summary>
+    /// <summary>Returns the lines that differ, with a sign, and the lines around them.</summary>
     public static IEnumerable<string> Of(string[] before, string[] after)
     {
         List<(char Sign, string Text)> lines = Align(before, after);

@@ -41,7 +41,8 @@ internal sealed class ObjectText(bool reveals)
     /// <summary>Returns the lines that show a change, or null unless each value is missing or an object.</summary>
     public IEnumerable<string>? Compare(ByteString? before, ByteString? after)
     {
-        if ((before is null ? [] : LinesOf(before)) is not { } old || (after is null ? [] : LinesOf(after)) is not { } now)
+        if ((before is null ? [] : LinesOf(before)) is not { } old
+            || (after is null ? [] : LinesOf(after)) is not { } now)
         {
             return null;
         }
@@ -54,7 +55,8 @@ internal sealed class ObjectText(bool reveals)
     {
         foreach (Protocol.Mvcc.KeyValue pair in response.Kvs)
         {
-            pair.Value = LinesOf(pair.Value) is { } lines ? ByteString.CopyFromUtf8(string.Join('\n', lines)) : pair.Value;
+            pair.Value =
+                LinesOf(pair.Value) is { } lines ? ByteString.CopyFromUtf8(string.Join('\n', lines)) : pair.Value;
         }
 
         return response;

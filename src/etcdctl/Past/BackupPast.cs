@@ -42,7 +42,8 @@ internal sealed class BackupPast(ToolContext context, FlagValues flags, BackupAr
         }
 
         ArgumentBytes.RequireText([.. Flags.Select(flag => flags.Text(flag.Name))]);
-        return new(context, flags, ArchiveFlags.Open(context, invocation with { Arguments = [flags.Text(Location.Name)] }));
+        string location = flags.Text(Location.Name);
+        return new(context, flags, ArchiveFlags.Open(context, invocation with { Arguments = [location] }));
     }
 
     /// <summary>Lists the backup anew, and returns the chain with the newest changes that can be read.</summary>
@@ -52,7 +53,7 @@ internal sealed class BackupPast(ToolContext context, FlagValues flags, BackupAr
         return Choose(new RestoreTarget());
     });
 
-    /// <summary>Passes on all changes that lead to the end of the chain that <see cref="NewestAsync"/> returned.</summary>
+    /// <summary>Passes on all changes up to the end of the chain from <see cref="NewestAsync"/>.</summary>
     public Task ReadAllAsync(Chain newest, IChangeSink sink) => ReadAsync(sink, reader =>
     {
         BackupSelection.WarnOfOtherHistories(_all, archive, newest, context, flags);

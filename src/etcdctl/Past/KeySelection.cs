@@ -32,7 +32,8 @@ internal sealed record KeySelection(ByteString Key, bool IsPrefix, KubernetesNam
         }
 
         string name = flags.Text(NamespaceFlag.Name);
-        if (name is [] or ['-', ..] || !name.All(static c => char.IsAsciiLetterLower(c) || c is '-' or (>= '0' and <= '9')))
+        if (name is [] or ['-', ..]
+            || !name.All(static c => char.IsAsciiLetterLower(c) || c is '-' or (>= '0' and <= '9')))
         {
             throw CommandException.BadArguments(
                 $"--{NamespaceFlag.Name} needs a name of lowercase letters, digits and dashes, but got "

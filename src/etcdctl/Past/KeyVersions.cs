@@ -52,7 +52,8 @@ internal sealed class KeyVersions(int runBytes = 16 << 20) : IDisposable
         }
     }
 
-    public KeyValue Load(KeyVersion version) => KeyValue.Parser.ParseFrom(_spool.Read(version.Position, version.Length));
+    public KeyValue Load(KeyVersion version) =>
+        KeyValue.Parser.ParseFrom(_spool.Read(version.Position, version.Length));
 
     /// <summary>Returns, in key order, the last change of each key that fits each of two conditions.</summary>
     public IEnumerable<(KeyVersion? First, KeyVersion? Second)> LastOfEachKey(

@@ -60,7 +60,8 @@ internal sealed class MemberTimes(EtcdClient client)
         }
 
         yield return own;
-        _members ??= [.. (await client.ListMembersAsync()).Members.Where(static m => m.Name != "").Select(static m => m.ID)];
+        _members ??= [.. (await client.ListMembersAsync()).Members
+            .Where(static m => m.Name != "").Select(static m => m.ID)];
         foreach (ulong id in _members.Where(id => id != own.Id).ToList())
         {
             request.MemberId = id;

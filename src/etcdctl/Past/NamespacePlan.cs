@@ -77,7 +77,8 @@ internal sealed class NamespacePlan(BulkKv kv, KubernetesNamespace space, ValueS
         {
             warn($"Skipped {NameOf(pair.Key)}: {(exists ? "it exists again" : "it was already being deleted")}.");
         }
-        else if (!IncludesExpired && (isExpired || resource == "events" || (resource == "leases" && content.HasExpired(Now))))
+        else if (!IncludesExpired
+            && (isExpired || resource == "events" || (resource == "leases" && content.HasExpired(Now))))
         {
             Expired++;
         }

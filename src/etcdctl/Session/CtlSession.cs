@@ -49,13 +49,18 @@ internal sealed class CtlSession : IAsyncDisposable
     public EtcdClient Client { get; private set; } = null!;
 
     /// <summary>Reads environment and flags, makes the client and logs in.</summary>
+    /// <param name="context">The run.</param>
+    /// <param name="invocation">The command line.</param>
+    /// <param name="expectsRefusals">Whether the command probes the server, so failed calls get no log line.</param>
     /// <exception cref="CommandException">The flags make no sense, or user and password are refused.</exception>
-    public static async Task<CtlSession> OpenAsync(CtlContext context, Invocation invocation)
+    public static async Task<CtlSession> OpenAsync(
+        CtlContext context, Invocation invocation, bool expectsRefusals = false)
     {
         CtlSession session = Prepare(context, invocation);
         try
         {
-            session.Client = await session.ConnectAsync(session.Options);
+            session.Client = await session.ConnectAsync(
+                expectsRefusals ? session.Options with { OnFailure = null } : session.Options);
             return session;
         }
         catch

@@ -40,9 +40,10 @@ internal sealed class BackedUpServer : IAsyncDisposable
     public Task<ToolRun> RunAsync(params string[] words) =>
         new ToolRun().RunAsync(["etcdctl", $"--endpoints={Process.ClientUrl}", "--command-timeout=60s", .. words]);
 
-    public async Task<long> PutAsync(string key, string value) => (await Client.Kv.PutAsync(key, value)).Header.Revision;
+    public async Task<long> PutAsync(string key, string value) =>
+        (await Client.Kv.PutAsync(key, value)).Header.Revision;
 
-    /// <summary>Waits until the backup has the current revision, and returns a time at which that was the state.</summary>
+    /// <summary>Waits until the backup has the current revision, and returns a time with that state.</summary>
     public async Task<string> RecordedAsync()
     {
         long revision = (await Client.Kv.GetAsync("any")).Header.Revision;

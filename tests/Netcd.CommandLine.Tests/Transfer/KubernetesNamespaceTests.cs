@@ -33,21 +33,25 @@ public sealed class KubernetesNamespaceTests
         await server.RecordedAsync();
         string export = (await server.RunAsync("export", "--k8s-namespace=shop")).Output;
 
-        Assert.Equal(inside.Select(static key => "/registry/" + key), export.Split('\n')[1..^2].Select(l => l.Split('"')[3]));
+        Assert.Equal(
+            inside.Select(static key => "/registry/" + key), export.Split('\n')[1..^2].Select(l => l.Split('"')[3]));
         Assert.Equal(
             export.Replace("/registry/", "/custom/"),
             (await server.RunAsync("export", "/custom", "--k8s-namespace=shop")).Output);
         Assert.Equal(
-            export, (await server.RunAsync(["export", "--k8s-namespace=shop", "--from", .. server.Backup[1..]])).Output);
+            export,
+            (await server.RunAsync(["export", "--k8s-namespace=shop", "--from", .. server.Backup[1..]])).Output);
         string created = string.Concat(inside.Select(static key => $"created /registry/{key}\n+ v\n"));
         Assert.Equal(created, (await server.RunAsync("diff", "--from=1", "--k8s-namespace=shop")).Output);
-        Assert.Equal(created, (await server.RunAsync(["diff", "--from=1", "--k8s-namespace=shop", .. server.Backup])).Output);
+        Assert.Equal(
+            created, (await server.RunAsync(["diff", "--from=1", "--k8s-namespace=shop", .. server.Backup])).Output);
         using var usage = JsonDocument.Parse((await server.RunAsync("du", "--k8s-namespace=shop", "-w=json")).Output);
         Assert.Equal(inside.Length, usage.RootElement.GetProperty("total").GetProperty("keys").GetInt32());
         Assert.Contains("needs a name", (await server.RunAsync("export", "--k8s-namespace=")).Error);
 
         ToolRun prune = await new ToolRun { Input = Encoding.UTF8.GetBytes(export) }.RunAsync(
-            "etcdctl", $"--endpoints={server.Process.ClientUrl}", "import", "-", "--prune", "--force", "--prefix=/registry/");
+            "etcdctl", $"--endpoints={server.Process.ClientUrl}", "import", "-",
+            "--prune", "--force", "--prefix=/registry/");
         Assert.Contains("only one namespace", prune.Error);
     }
 
@@ -85,7 +89,8 @@ public sealed class KubernetesNamespaceTests
         ToolRun run = await server.RunAsync([.. Undelete, .. server.Backup]);
 
         Assert.Equal((1, Restored), (run.ExitCode, run.Output));
-        Assert.Matches("address 10.0.0.7 now belongs to /registry/services/specs/other/web.*node port 30007", run.Error);
+        Assert.Matches(
+            "address 10.0.0.7 now belongs to /registry/services/specs/other/web.*node port 30007", run.Error);
         Assert.DoesNotContain("deletionTimestamp", (await server.RunAsync("export", "/registry/")).Output);
         Assert.Contains("already undone", (await server.RunAsync([.. Undelete, .. server.Backup])).Error);
         await TransferServer.FollowAdviceAsync(run);
@@ -117,7 +122,8 @@ public sealed class KubernetesNamespaceTests
         await using BackedUpServer server = await BackedUpServer.StartAsync();
         await server.PutAsync("proto", Proto);
         await server.PutAsync("json", Json);
-        foreach (string command in (string[])["get --decode --from-key j", "history proto", "history json", "diff --from=1"])
+        foreach (string command in (string[])
+            ["get --decode --from-key j", "history proto", "history json", "diff --from=1"])
         {
             string masked = (await server.RunAsync(command.Split(' '))).Output;
             Assert.Equal((true, false), (masked.Contains("kind: Secret"), masked.Contains("aHVudGVyMg")));
@@ -126,7 +132,8 @@ public sealed class KubernetesNamespaceTests
 
         await server.PutAsync("proto", Proto.Replace("hunter2", "hunter3"));
         Assert.Equal(
-            "changed proto\n  (hidden data differs; see --reveal)\n", (await server.RunAsync("diff", "--from=3")).Output);
+            "changed proto\n  (hidden data differs; see --reveal)\n",
+            (await server.RunAsync("diff", "--from=3")).Output);
 
         long before = await server.PutAsync("cart", Object("c", spec: """{"items":[{"a":1,"b":[]},"x"],"size":1}"""));
         await server.PutAsync("cart", Object("c", spec: """{"items":[{"a":2,"b":[]},"x"],"size":3}"""));

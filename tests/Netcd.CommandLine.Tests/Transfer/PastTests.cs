@@ -27,7 +27,8 @@ public sealed class PastTests
 
         using var json = JsonDocument.Parse((await server.RunAsync("history", "app/limit", "-w=json")).Output);
         long at = json.RootElement.GetProperty("changes")[0].GetProperty("at").GetInt64();
-        Assert.InRange(DateTimeOffset.FromUnixTimeMilliseconds(at), DateTimeOffset.Parse(first).AddSeconds(-1), DateTimeOffset.Now);
+        Assert.InRange(
+            DateTimeOffset.FromUnixTimeMilliseconds(at), DateTimeOffset.Parse(first).AddSeconds(-1), DateTimeOffset.Now);
         Assert.Contains("+ twenty", (await server.RunAsync("diff", "app/", "--from=1 day ago")).Output);
 
         await server.CompactAsync();
@@ -88,17 +89,20 @@ public sealed class PastTests
         await server.CompactAsync();
         string[] history = ["history", "key", .. server.Backup];
         Assert.Equal(
-            "5 T changed d\n4 T changed c\n3 T changed b\n2 T created a\n", WithoutTimes(await server.RunAsync(history)));
+            "5 T changed d\n4 T changed c\n3 T changed b\n2 T created a\n",
+            WithoutTimes(await server.RunAsync(history)));
 
         Lose(server, revision: 3);
         ToolRun bridged = await server.RunAsync(history);
         Assert.Equal(
-            (0, "5 T changed d\n4 - changed c\n3 - changed b\n2 T created a\n"), (bridged.ExitCode, WithoutTimes(bridged)));
+            (0, "5 T changed d\n4 - changed c\n3 - changed b\n2 T created a\n"),
+            (bridged.ExitCode, WithoutTimes(bridged)));
 
         await server.Process.KillAsync();
         Lose(server, revision: 5);
         ToolRun cut = await server.RunAsync(history);
-        Assert.Equal((1, true, false), (cut.ExitCode, cut.Error.Contains("has a gap"), cut.Output.Contains("changed d")));
+        Assert.Equal(
+            (1, true, false), (cut.ExitCode, cut.Error.Contains("has a gap"), cut.Output.Contains("changed d")));
         Assert.Contains("has a gap", (await server.RunAsync(["diff", "--from=2", .. server.Backup])).Error);
     }
 
@@ -122,7 +126,8 @@ public sealed class PastTests
 
         Assert.Equal((1, true), (history.ExitCode, history.Error.Contains("from revision 4 to 6")));
         Assert.Contains("has a gap", (await server.RunAsync(["undelete", "gone", .. server.Backup])).Error);
-        Assert.Equal("deleted gone\n- v\n", (await server.RunAsync(["diff", "g", "--from=3", .. server.Backup])).Output);
+        Assert.Equal(
+            "deleted gone\n- v\n", (await server.RunAsync(["diff", "g", "--from=3", .. server.Backup])).Output);
     }
 
     [LinuxFact]
@@ -145,10 +150,11 @@ public sealed class PastTests
     {
         using var versions = new KeyVersions(runBytes: 40_000);
         var random = new Random(1);
+        string AnyKey() => $"{random.Next(900)}";
         KeyValue[] pairs =
         [
             .. Enumerable.Range(1, 5000).Select(i =>
-                new KeyValue { Key = ByteString.CopyFromUtf8($"{random.Next(900)}"), ModRevision = i, Version = i % 3 }),
+                new KeyValue { Key = ByteString.CopyFromUtf8(AnyKey()), ModRevision = i, Version = i % 3 }),
         ];
         Array.ForEach(pairs, versions.Add);
 

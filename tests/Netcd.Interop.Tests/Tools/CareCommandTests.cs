@@ -24,7 +24,8 @@ public sealed class CareCommandTests
         Run(server, "put", "config/c", "here again");
 
         Assert.Matches(
-            @"^6 \S+ deleted\n3 \S+ changed two\\nlines\n2 \S+ created one\n$", Run(server, "history", "config/a").StdoutText);
+            @"^6 \S+ deleted\n3 \S+ changed two\\nlines\n2 \S+ created one\n$",
+            Run(server, "history", "config/a").StdoutText);
         Assert.Equal("config/a\nconfig/b\n", Lines(Run(server, "undelete", "--prefix", "--dry-run", "config/")));
         Assert.Equal("", Run(server, "get", "config/a").StdoutText);
         Assert.Equal("config/a\nconfig/b\n", Lines(Run(server, "undelete", "--prefix", "config/")));
