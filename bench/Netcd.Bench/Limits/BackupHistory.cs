@@ -10,6 +10,9 @@ internal static class BackupHistory
 {
     private const int MaxMegabytes = 256;
 
+    /// <summary>Linear growth gives 4. The rest allows for the noise of a run that takes a second.</summary>
+    private const int MaxGrowth = 5;
+
     /// <summary>The backup has a tenth as many changes as <c>--keys</c>, and two for each key.</summary>
     public static async Task RunAsync(BenchOptions options, LimitsTable table)
     {
@@ -20,7 +23,7 @@ internal static class BackupHistory
         foreach ((int i, string name) in ((int, string)[])[(1, "history of one key"), (2, "diff of all keys")])
         {
             table.Compare($"{name} in {size}: seconds, beside a restore", full[i].Seconds, full[0].Seconds, most: i);
-            table.Compare($"{name}: seconds, beside a quarter of the changes", full[i].Seconds, quarter[i].Seconds, 4);
+            table.Compare($"{name}: seconds, beside a quarter of it", full[i].Seconds, quarter[i].Seconds, MaxGrowth);
             table.Add($"{name}: peak memory, MB", full[i].Megabytes, MaxMegabytes);
         }
     }

@@ -58,6 +58,7 @@ internal static class HistoryCommands
             .. backup?.Loss is { } loss ? (string[])[loss] : [],
         ];
         printer.End(changes.CompactedAt, isComplete: gaps.Length == 0, newest);
+        context.Out.Flush();
 
         // JSON has fields for what the notes say.
         foreach (string note in session.Printer.Format == OutputFormat.Json ? [] : Notes(printer, newest))

@@ -184,6 +184,7 @@ internal sealed class NamespaceUndelete(
             isDryRun || Restored.Count == 0 ? null
                 : ImportUndo.Describe(Restored, beforeWrites, commands.Complete("etcdctl import"), "restore"),
         ];
+        context.Out.Flush();
         context.Warn(string.Join('\n', notes.OfType<string>()));
         return plan.Conflicts > 0
             ? throw new CommandException(
