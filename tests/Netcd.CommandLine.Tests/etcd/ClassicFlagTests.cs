@@ -89,6 +89,13 @@ public sealed class ClassicFlagTests
         Assert.Equal((ulong)long.MaxValue, options.Raft.SnapshotCount);
     }
 
+    [Theory]
+    [InlineData("peer-heartbeat-interval", "50ms")]
+    [InlineData("peer-election-timeout", "slow")]
+    public void Timing_that_is_no_number_is_refused(string name, string value) => Assert.Equal(
+        $"-{name} must be a number of milliseconds, but is \"{value}\"",
+        Start.With("-n", "a", $"-{name}={value}").Refusal);
+
     [Fact]
     public void Without_old_names_nothing_changes()
     {

@@ -1,3 +1,4 @@
+using Netcd.Primitives.GoText;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcd.Flags.Classic;
@@ -159,6 +160,14 @@ internal static class ClassicTranslation
 
         string heartbeat = settings.Find("peer-heartbeat-interval")?.Value.Text ?? "";
         string election = settings.Find("peer-election-timeout")?.Value.Text ?? "";
+        foreach ((string name, string text) in new[] { ("heartbeat-interval", heartbeat), ("election-timeout", election) })
+        {
+            if (text.Length > 0 && !FlagValueParser.TryParse(FlagTable.Get(name), text, out _, out _))
+            {
+                return $"-peer-{name} must be a number of milliseconds, but is {GoQuote.Quote(text)}";
+            }
+        }
+
         if (heartbeat.Length > 0)
         {
             Default(settings, "heartbeat-interval", heartbeat);
