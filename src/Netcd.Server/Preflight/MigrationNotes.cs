@@ -29,13 +29,17 @@ internal static class MigrationNotes
     }
 
     public static IEnumerable<string> Features(EtcdOptions options, MemberOptions member) => Applicable(
+        (!member.OnlyReportsDivergence,
+            "self-repair if a majority contradicts this member's keys (--divergence-report-only disables it)"),
+        (!options.Http.Cors.Contains("*"), "the refusal of pages of other websites (--cors=* disables it)"),
         (options.Http.EnableConsole, "the web console (--enable-console=false disables it)"),
         (member.CompactsEarly,
             "early compaction near the quota, if the cluster compacts at all (--auto-compaction-size=0 disables it)"),
         (member.AutoDisarmNoSpace, "automatic recovery from NOSPACE (--auto-disarm-nospace=false disables it)"),
         (member.FastFailover, "failover before the election timeout (--fast-failover=false disables it)"),
         (member.FairScheduling, "fair scheduling under overload (--fair-scheduling=false disables it)"),
-        (member.ScrubInterval > TimeSpan.Zero, "a regular scrub of all files (--scrub-interval=0 disables it)"));
+        (member.ScrubInterval > TimeSpan.Zero, "a regular scrub of all files (--scrub-interval=0 disables it)"),
+        (true, "further safeguards, which the migration guide lists under \"What netcd switches on\""));
 
     private static IEnumerable<string> Applicable(params (bool Applies, string Text)[] notes) =>
         notes.Where(static note => note.Applies).Select(static note => note.Text);

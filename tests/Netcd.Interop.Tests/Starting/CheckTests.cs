@@ -59,6 +59,7 @@ public sealed class CheckTests
         Assert.Contains("would restart", result.StdoutText);
         Assert.Contains("a running member has in use", result.StdoutText);
         Assert.Equal(isEtcd, result.StdoutText.Contains("precaution:", StringComparison.Ordinal));
+        Assert.Equal(isEtcd, result.StdoutText.Contains("self-repair", StringComparison.Ordinal));
         string[] calls = File.ReadAllLines(files["trace"]);
         Assert.DoesNotContain(calls, static call => call.Contains("socket(", StringComparison.Ordinal));
         Assert.All(
