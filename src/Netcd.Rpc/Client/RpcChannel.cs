@@ -83,7 +83,9 @@ internal sealed class RpcChannel : IDisposable
     {
         RpcClientStream stream = Start(path, MessageContent.Of(request, _options.MaxSendMessageSize), options);
         await using ConfiguredAsyncDisposable end = stream.ConfigureAwait(false);
-        byte[] response = (await ReadOnlyAsync(stream).ConfigureAwait(false)).Payload.ToArray();
+        stream.AllocatesLargeMessages = true;
+        RpcMessage message = await ReadOnlyAsync(stream).ConfigureAwait(false);
+        byte[] response = stream.LargeMessage ?? message.Payload.ToArray();
         await EndAsync(stream).ConfigureAwait(false);
         return response;
     }

@@ -11,8 +11,15 @@ internal sealed partial class RpcClientStream
 {
     private SequencePosition _messageEnd;
     private bool _holdsMessage;
-    private byte[]? _inflated;
+    private Stream? _responseBody;
+    private byte[]? _rented;
     private ReadOnlySequence<byte> _peeked;
+
+    /// <summary>Whether large messages get arrays of their own, instead of ones from the pool.</summary>
+    internal bool AllocatesLargeMessages { get; set; }
+
+    /// <summary>The array that holds exactly the last large message, if it is not from the pool.</summary>
+    internal byte[]? LargeMessage { get; private set; }
 
     /// <summary>
     /// Waits for the next message. If it has at least a size, the caller must read it with <see cref="PeekAsync"/>.
@@ -73,8 +80,34 @@ internal sealed partial class RpcClientStream
             throw Failure(broken, null);
         }
 
-        Stream body = await response.Content.ReadAsStreamAsync(_cancellation.Token).ConfigureAwait(false);
-        return PipeReader.Create(body, new StreamPipeReaderOptions(bufferSize: 16 * 1024));
+        _responseBody = await response.Content.ReadAsStreamAsync(_cancellation.Token).ConfigureAwait(false);
+        return PipeReader.Create(_responseBody, new StreamPipeReaderOptions(bufferSize: 16 * 1024));
+    }
+
+    /// <summary>Returns the length of a large uncompressed message of which only the start has arrived.</summary>
+    private int? LengthIfLarge(ReadOnlySequence<byte> buffer) =>
+        MessageFrame.TryRead(buffer, _channel.Options.MaxReceiveMessageSize, out _, out uint length) == FrameResult.Incomplete
+        && length > BytePool.MaxSharedSize && length <= Array.MaxLength && new SequenceReader<byte>(buffer).IsNext(0)
+            ? (int)length
+            : null;
+
+    /// <summary>Reads the rest of a message into one array, which spares the pipe thousands of segments.</summary>
+    private async ValueTask<RpcMessage> ReadLargeAsync(ReadOnlySequence<byte> start, int length)
+    {
+        byte[] whole = AllocatesLargeMessages ? GC.AllocateUninitializedArray<byte>(length) : BytePool.Rent(length);
+        start.Slice(MessageFrame.PrefixSize).CopyTo(whole);
+        Memory<byte> rest = whole.AsMemory(((int)start.Length - MessageFrame.PrefixSize)..length);
+        _reader!.AdvanceTo(start.End);
+        int count = await _responseBody!
+            .ReadAtLeastAsync(rest, rest.Length, throwOnEndOfStream: false, _cancellation.Token).ConfigureAwait(false);
+        if (count < rest.Length)
+        {
+            return Finish(isWhole: false);
+        }
+
+        // The array is recorded only now, because disposing during the read would return it to the pool too early.
+        (LargeMessage, _rented) = AllocatesLargeMessages ? (whole, null) : ((byte[]?)null, whole);
+        return new RpcMessage(false, new ReadOnlySequence<byte>(whole, 0, length));
     }
 
     private bool TryTake(ReadResult result, out RpcMessage message)
@@ -119,7 +152,7 @@ internal sealed partial class RpcClientStream
             throw Failure(failure, null);
         }
 
-        _inflated = inflated;
+        _rented = inflated;
         return new ReadOnlySequence<byte>(inflated, 0, size);
     }
 
@@ -151,10 +184,10 @@ internal sealed partial class RpcClientStream
             _reader!.AdvanceTo(_messageEnd);
         }
 
-        if (_inflated is { } inflated)
+        if (_rented is { } rented)
         {
-            _inflated = null;
-            BytePool.Return(inflated);
+            _rented = null;
+            BytePool.Return(rented);
         }
     }
 }

@@ -142,6 +142,11 @@ internal sealed partial class RpcClientStream : IAsyncDisposable
             while (true)
             {
                 ReadResult result = await _reader.ReadAsync(_cancellation.Token).ConfigureAwait(false);
+                if (LengthIfLarge(result.Buffer) is { } length)
+                {
+                    return await ReadLargeAsync(result.Buffer, length).ConfigureAwait(false);
+                }
+
                 if (TryTake(result, out RpcMessage message))
                 {
                     return message;
