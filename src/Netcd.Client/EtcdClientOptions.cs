@@ -125,6 +125,9 @@ public sealed record EtcdClientOptions
     /// <summary>Opens connections instead of the client's own sockets, for tests and tunnels.</summary>
     public Func<EndPoint, CancellationToken, ValueTask<Stream>>? Dial { get; init; }
 
+    /// <summary>Whether the stream of all watches waits briefly for a reader that is behind, to save memory.</summary>
+    internal bool PacesWatches { get; init; }
+
     /// <summary>The endpoints to use.</summary>
     internal IReadOnlyList<string> EndpointsOrDefault => ReferenceEquals(Endpoints, NotSet) ? ["127.0.0.1:2379"] : Endpoints;
 

@@ -129,8 +129,10 @@ public sealed class SharedWatchTests
         Assert.Equal([11, 12, 12, 12, 13], seen);
     }
 
-    [Fact]
-    public async Task A_slow_reader_fills_no_memory_and_misses_nothing()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_slow_reader_fills_no_memory_and_misses_nothing(bool isPaced)
     {
         const int last = 100;
         await using FakeMember member = await ServeAsync(async (create, id, writer) =>
@@ -142,7 +144,8 @@ public sealed class SharedWatchTests
                 await writer.WriteAsync(batch);
             }
         });
-        await using var client = new EtcdClient(member.Endpoint);
+        await using var client =
+            new EtcdClient(new EtcdClientOptions { Endpoints = [member.Endpoint], PacesWatches = isPaced });
         using var stop = new CancellationTokenSource(Patience);
         var seen = new List<long>();
         await foreach (WatchResponse batch in client.Watch.WatchAsync("k", stop.Token))

@@ -21,13 +21,13 @@ internal static class GrpcUses
         Use.OfAllKeys($"{way}: list of N keys", static stage => stage.Grpc.CallAsync("KV/Range", All()))
             with { Divisor = keyDivisor },
         Use.OfAllKeys($"{way}: watch of a history of N changes", WatchHistoryAsync) with { Divisor = keyDivisor },
-        new($"{way}: N lease renewals", 10, RenewAsync),
         Use.OfCalls($"{way}: N puts", 25, static (stage, n) => stage.Grpc.PutAsync($"/put/{n}", Small)),
     ];
 
     /// <summary>The other uses. The last ones remove the history.</summary>
     public static IEnumerable<Use> Others { get; } =
     [
+        Renewals("gRPC"),
         Use.OfAllKeys("gRPC: N keys in pages of 500", ReadPagesAsync),
         Ranges("count of N keys", new(All()) { CountOnly = true }, calls: 100),
         Ranges("the last of N keys", new(All()) { Limit = 1, SortOrder = RangeRequest.Types.SortOrder.Descend }, 10),
@@ -57,6 +57,9 @@ internal static class GrpcUses
             await stage.Grpc.CallAsync("Maintenance/Defragment", new DefragmentRequest());
         })),
     ];
+
+    /// <summary>etcd's gRPC proxy cannot take part, because it responds only once in a third of the TTL.</summary>
+    public static Use Renewals(string way) => new($"{way}: N lease renewals", 10, RenewAsync);
 
     /// <summary>Returns a use that starts puts at a fixed rate, whether or not the earlier ones have finished.</summary>
     public static Use PacedPuts(string way, int perSecond, int divisor) =>

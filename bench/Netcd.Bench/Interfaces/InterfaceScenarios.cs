@@ -22,6 +22,7 @@ internal static class InterfaceScenarios
         [
             new($"{Quiet}: N ms without calls", 10, static (stage, count) => stage.MeasureAsync(() => Task.Delay(count))),
             .. GrpcUses.Common(Quiet, keyDivisor: 5),
+            GrpcUses.Renewals(Quiet),
             GrpcUses.PacedPuts(Quiet, perSecond: 100, divisor: 100),
             GrpcUses.PacedPuts(Quiet, perSecond: 1000, divisor: 10),
             GrpcUses.NewConnections(Quiet),
@@ -71,7 +72,7 @@ internal static class InterfaceScenarios
             foreach (Use use in uses)
             {
                 Row row = rows[(use, size)];
-                Cost cost = await use.MeasureAsync(stage, size / use.Divisor);
+                Cost cost = await use.MeasureAsync(stage, size / use.Divisor).WaitAsync(TimeSpan.FromMinutes(10));
                 trial.Record(row, Metric.WorkCpu, cost.Cpu.TotalMilliseconds);
                 trial.Record(row, Metric.Time, cost.Elapsed.TotalMilliseconds);
                 trial.Record(row, Metric.Peak, cost.PeakMegabytes);

@@ -48,7 +48,9 @@ internal static class ToolMeter
         Task<string> errors = process.StandardError.ReadToEndAsync();
         await OutputDrain.ReadAsync(process.StandardOutput.BaseStream, null);
         await process.WaitForExitAsync();
-        return process.ExitCode == 0
+
+        // Like diff(1), etcdctl diff exits with status 1 if it has found differences.
+        return process.ExitCode == (command.Contains("diff") ? 1 : 0)
             ? await errors
             : throw new InvalidOperationException($"{string.Join(' ', command)} failed: {await errors}");
     }

@@ -51,6 +51,9 @@ internal sealed class CallRunner : IDisposable
     /// <summary>Whether any member responds.</summary>
     public EtcdConnectionState State => _members.State;
 
+    /// <inheritdoc cref="EtcdClientOptions.PacesWatches"/>
+    public bool PacesWatches => _options.PacesWatches;
+
     private bool NeedsLeader { get; init; }
 
     /// <summary>Returns a view whose unary calls fail at a member that has no leader.</summary>

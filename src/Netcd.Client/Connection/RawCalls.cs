@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 
 namespace Netcd.Client.Connection;
@@ -26,6 +28,10 @@ public sealed class RawCalls
             request,
             _calls.HasChoice && MethodTraits.IsRepeatable(path) ? Repeat.IfUnavailable : Repeat.IfUnsent,
             cancellation);
+
+    /// <summary>Reads keys with the retries of any other read, and returns the encoded response.</summary>
+    internal Task<byte[]> RangeAsync(RangeRequest request) =>
+        _calls.CallAsync("/etcdserverpb.KV/Range", request.ToByteArray(), Repeat.IfUnavailable, CancellationToken.None);
 
     /// <inheritdoc cref="CallRunner.RequiringLeader"/>
     internal RawCalls RequiringLeader() => new(_calls.RequiringLeader());

@@ -24,6 +24,9 @@ internal abstract class SharedStream<TRequest, TResponse>(CallRunner calls, stri
     /// <summary>Guards the state of derived classes; the members below that say so are called inside it.</summary>
     protected Lock Gate { get; } = new();
 
+    /// <summary>Set while a response is received, to delay the next read until the task ends. Inside the gate.</summary>
+    protected Task ReadyForNext { get; set; } = Task.CompletedTask;
+
     /// <summary>The client's clock.</summary>
     protected TimeProvider Clock => calls.Clock;
 
@@ -138,6 +141,7 @@ internal abstract class SharedStream<TRequest, TResponse>(CallRunner calls, stri
             {
                 pause.Reset();
                 LastFailure = null;
+                Task ready;
                 lock (Gate)
                 {
                     if (_open != open)
@@ -149,7 +153,11 @@ internal abstract class SharedStream<TRequest, TResponse>(CallRunner calls, stri
                     {
                         throw refusal;
                     }
+
+                    (ready, ReadyForNext) = (ReadyForNext, Task.CompletedTask);
                 }
+
+                await ready.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             throw new RpcException(RpcStatusCode.Unavailable, "the server ended the stream");

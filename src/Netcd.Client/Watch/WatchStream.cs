@@ -13,6 +13,7 @@ internal sealed class WatchStream(CallRunner calls) : SharedStream<WatchRequest,
     private readonly Dictionary<long, WatchSubscription> _byId = [];
     private readonly WatchCreations _creations = new();
     private readonly WatchHeartbeat _heartbeat = new();
+    private readonly bool _isPaced = calls.PacesWatches;
 
     /// <summary>The watches that wait for the next progress request. An earlier one may be outdated.</summary>
     private readonly HashSet<WatchSubscription> _asking = [];
@@ -162,6 +163,10 @@ internal sealed class WatchStream(CallRunner calls) : SharedStream<WatchRequest,
             if (watch.IsPaused)
             {
                 Cancel(watch);
+            }
+            else if (_isPaced)
+            {
+                ReadyForNext = watch.WaitForReaderAsync(Clock);
             }
         }
 

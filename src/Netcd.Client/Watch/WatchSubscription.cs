@@ -14,9 +14,13 @@ internal sealed class WatchSubscription
     /// <summary>Bytes that may wait for the reader. Above it the watch is ended at the server and goes on from there when all is read.</summary>
     private const long MostWaiting = 16 * 1024 * 1024;
 
+    private const long MaxReadAhead = 256 * 1024;
+    private static readonly TimeSpan MaxWaitForReader = TimeSpan.FromMilliseconds(100);
+
     private readonly WatchStream _stream;
     private readonly WatchInbox _received = new();
 
+    private TaskCompletionSource? _drained;
     private long _waiting;
     private long _lastContact;
     private long _establishedInRound;
@@ -141,6 +145,24 @@ internal sealed class WatchSubscription
         _received.Add(response, size);
     }
 
+    /// <summary>
+    /// Gives a reader that is behind a moment to catch up. A reader that misses it is not waited for again until it has
+    /// caught up, so it cannot stall the stream.
+    /// </summary>
+    public Task WaitForReaderAsync(TimeProvider clock)
+    {
+        if (Interlocked.Read(ref _waiting) <= MaxReadAhead || Volatile.Read(ref _drained) is not null)
+        {
+            return Task.CompletedTask;
+        }
+
+        var drained = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Interlocked.Exchange(ref _drained, drained);
+        return Interlocked.Read(ref _waiting) == 0 && Interlocked.Exchange(ref _drained, null) is not null
+            ? Task.CompletedTask
+            : drained.Task.WaitAsync(MaxWaitForReader, clock);
+    }
+
     /// <summary>It is over; the reader learns why after what it has not read yet.</summary>
     public void End(Exception reason) => _received.End(reason);
 
@@ -154,6 +176,7 @@ internal sealed class WatchSubscription
                 (WatchResponse response, int size) = await _received.TakeAsync(cancellation).ConfigureAwait(false);
                 if (Interlocked.Add(ref _waiting, -size) == 0)
                 {
+                    Interlocked.Exchange(ref _drained, null)?.TrySetResult();
                     _stream.Drained(this);
                 }
 

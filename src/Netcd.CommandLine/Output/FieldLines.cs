@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Text;
 using Netcd.Primitives.GoText;
 
 namespace Netcd.CommandLine.Output;
@@ -6,11 +6,19 @@ namespace Netcd.CommandLine.Output;
 /// <summary>Lines of the fields format: <c>"Name" : value</c>.</summary>
 internal static class FieldLines
 {
-    /// <summary>A number.</summary>
-    public static void Field(this TextOutput output, string name, long value) => output.Bare(name, value.ToString(CultureInfo.InvariantCulture));
+    /// <summary>A number, optionally in a .NET number format.</summary>
+    public static void Field(this TextOutput output, string name, long value, string? format = null)
+    {
+        Begin(output, name).WriteNumber(value, format);
+        output.Write("\n"u8);
+    }
 
-    /// <summary>A number.</summary>
-    public static void Field(this TextOutput output, string name, ulong value) => output.Bare(name, value.ToString(CultureInfo.InvariantCulture));
+    /// <summary>A number, optionally in a .NET number format.</summary>
+    public static void Field(this TextOutput output, string name, ulong value, string? format = null)
+    {
+        Begin(output, name).WriteNumber(value, format);
+        output.Write("\n"u8);
+    }
 
     /// <summary>True or false.</summary>
     public static void Field(this TextOutput output, string name, bool value) => output.Bare(name, value ? "true" : "false");
@@ -19,8 +27,23 @@ internal static class FieldLines
     public static void Field(this TextOutput output, string name, string value) => output.Bare(name, GoQuote.Quote(value));
 
     /// <summary>Bytes, quoted.</summary>
-    public static void Field(this TextOutput output, string name, ReadOnlySpan<byte> value) => output.Bare(name, GoQuote.Quote(value));
+    public static void Field(this TextOutput output, string name, ReadOnlySpan<byte> value)
+    {
+        GoQuote.Write(value, Begin(output, name));
+        output.Write("\n"u8);
+    }
 
     /// <summary>A text as it is.</summary>
-    public static void Bare(this TextOutput output, string name, string text) => output.Line($"\"{name}\" : {text}");
+    public static void Bare(this TextOutput output, string name, string text) => Begin(output, name).Line(text);
+
+    private static TextOutput Begin(TextOutput output, string name)
+    {
+        ReadOnlySpan<byte> end = "\" : "u8;
+        Span<byte> line = output.GetSpan(1 + Encoding.UTF8.GetMaxByteCount(name.Length) + end.Length);
+        line[0] = (byte)'"';
+        int length = 1 + Encoding.UTF8.GetBytes(name, line[1..]);
+        end.CopyTo(line[length..]);
+        output.Advance(length + end.Length);
+        return output;
+    }
 }

@@ -7,38 +7,65 @@ namespace Netcd.Primitives.GoText;
 /// <summary>Go's <c>%q</c>: a string in double quotes with escapes. Pure and thread-safe.</summary>
 internal static class GoQuote
 {
-    /// <summary>The quoted text.</summary>
-    public static string Quote(string text)
-    {
-        var result = new StringBuilder(text.Length + 2).Append('"');
-        foreach (Rune rune in text.EnumerateRunes())
-        {
-            Append(result, rune);
-        }
+    // The escape of a single byte, such as \x00, is the longest for its input.
+    private const int MaxGrowth = 4;
+    private const int MaxRuneLength = 4;
+    private const int ChunkLength = 4096;
 
-        return result.Append('"').ToString();
-    }
+    private static readonly SearchValues<byte> Plain =
+        SearchValues.Create([.. Enumerable.Range(' ', 0x7f - ' ').Except(['"', '\\']).Select(static c => (byte)c)]);
+
+    private static ReadOnlySpan<byte> HexDigits => "0123456789abcdef"u8;
+
+    /// <summary>The quoted text.</summary>
+    public static string Quote(string text) => Quote(Encoding.UTF8.GetBytes(text));
 
     /// <summary>The quoted form of bytes that should be UTF-8; bytes that are not become <c>\xNN</c>.</summary>
     public static string Quote(ReadOnlySpan<byte> utf8)
     {
-        var result = new StringBuilder(utf8.Length + 2).Append('"');
+        var result = new ArrayBufferWriter<byte>();
+        Write(utf8, result);
+        return Encoding.UTF8.GetString(result.WrittenSpan);
+    }
+
+    /// <summary>Writes the result of <see cref="Quote(ReadOnlySpan{byte})"/> as UTF-8.</summary>
+    public static void Write(ReadOnlySpan<byte> utf8, IBufferWriter<byte> output)
+    {
+        output.Write("\""u8);
         while (!utf8.IsEmpty)
         {
-            if (Rune.DecodeFromUtf8(utf8, out Rune rune, out int length) == OperationStatus.Done)
+            int end = Math.Min(utf8.Length, ChunkLength), read = 0, written = 0;
+            Span<byte> target = output.GetSpan((end + MaxRuneLength) * MaxGrowth);
+            while (read < end)
             {
-                Append(result, rune);
-            }
-            else
-            {
-                length = 1;
-                result.Append("\\x").Append(utf8[0].ToString("x2", CultureInfo.InvariantCulture));
+                int length;
+                if (Plain.Contains(utf8[read]))
+                {
+                    length = utf8[read..end].IndexOfAnyExcept(Plain) is >= 0 and var plain ? plain : end - read;
+                    utf8.Slice(read, length).CopyTo(target[written..]);
+                    written += length;
+                }
+                else
+                {
+                    written += WriteSpecial(utf8[read..], target[written..], out length);
+                }
+
+                read += length;
             }
 
-            utf8 = utf8[length..];
+            output.Advance(written);
+            utf8 = utf8[read..];
         }
 
-        return result.Append('"').ToString();
+        output.Write("\""u8);
+    }
+
+    /// <summary>Writes a byte as <c>\xNN</c>, and returns the length of that escape.</summary>
+    public static int WriteByteEscape(byte value, Span<byte> target)
+    {
+        ReadOnlySpan<byte> digits = HexDigits;
+        (target[3], target[2], target[1], target[0]) = (digits[value & 0xf], digits[value >> 4], (byte)'x', (byte)'\\');
+        return 4;
     }
 
     /// <summary>A symbol in single quotes (Go's <c>%q</c> of a rune); only ASCII letters and digits are expected here.</summary>
@@ -130,36 +157,35 @@ internal static class GoQuote
         return true;
     }
 
-    private static void Append(StringBuilder result, Rune rune)
+    /// <summary>Writes the first character, which is not plain ASCII, and returns the number of bytes written.</summary>
+    private static int WriteSpecial(ReadOnlySpan<byte> utf8, Span<byte> target, out int read)
     {
-        switch (rune.Value)
+        byte first = utf8[0];
+        if (first >= 0xc2 && Rune.DecodeFromUtf8(utf8, out Rune rune, out read) == OperationStatus.Done)
         {
-            case '"': result.Append("\\\""); break;
-            case '\\': result.Append("\\\\"); break;
-            case '\a': result.Append("\\a"); break;
-            case '\b': result.Append("\\b"); break;
-            case '\f': result.Append("\\f"); break;
-            case '\n': result.Append("\\n"); break;
-            case '\r': result.Append("\\r"); break;
-            case '\t': result.Append("\\t"); break;
-            case '\v': result.Append("\\v"); break;
-            case < 0x20 or 0x7f: result.Append("\\x").Append(rune.Value.ToString("x2", CultureInfo.InvariantCulture)); break;
-            default:
-                if (IsPrintable(rune))
-                {
-                    result.Append(rune);
-                }
-                else if (rune.Value < 0x10000)
-                {
-                    result.Append("\\u").Append(rune.Value.ToString("x4", CultureInfo.InvariantCulture));
-                }
-                else
-                {
-                    result.Append("\\U").Append(rune.Value.ToString("x8", CultureInfo.InvariantCulture));
-                }
-
-                break;
+            return IsPrintable(rune) ? rune.EncodeToUtf8(target)
+                : rune.IsBmp ? WriteEscape(target, 'u', rune.Value, digits: 4)
+                : WriteEscape(target, 'U', rune.Value, digits: 8);
         }
+
+        read = 1;
+        return first switch
+        {
+            (byte)'"' or (byte)'\\' => WriteEscape(target, (char)first, 0, digits: 0),
+            >= (byte)'\a' and <= (byte)'\r' => WriteEscape(target, "abtnvfr"[first - '\a'], 0, digits: 0),
+            _ => WriteByteEscape(first, target),
+        };
+    }
+
+    private static int WriteEscape(Span<byte> target, char letter, int value, int digits)
+    {
+        (target[0], target[1]) = ((byte)'\\', (byte)letter);
+        for (int i = digits + 1; i > 1; i--, value >>= 4)
+        {
+            target[i] = HexDigits[value & 0xf];
+        }
+
+        return digits + 2;
     }
 
     private static bool IsPrintable(Rune rune) => rune.Value == ' ' || Rune.GetUnicodeCategory(rune) is not (

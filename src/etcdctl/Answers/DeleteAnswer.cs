@@ -26,7 +26,7 @@ internal sealed class DeleteAnswer(DeleteRangeResponse response) : MessageAnswer
         output.Field("Deleted", response.Deleted);
         foreach (KeyValue pair in response.PrevKvs)
         {
-            output.PairFields(pair, style, "Prev");
+            output.PairFields(pair, style, isPrevious: true);
         }
     }
 }

@@ -11,8 +11,9 @@ namespace Netcd.Etcdctl.Answers;
 internal abstract class MessageAnswer(IMessage message, MessageShape shape) : Answer
 {
     /// <inheritdoc/>
-    public override void WriteJson(TextOutput output, PrintStyle style) => output.Line(new JsonText().Message(message, shape).Utf8);
+    public override void WriteJson(TextOutput output, PrintStyle style) =>
+        new JsonText(output).Message(message, shape).Raw("\n");
 
     /// <inheritdoc/>
-    public override void WriteProtobuf(TextOutput output) => output.Write(message.ToByteArray());
+    public override void WriteProtobuf(TextOutput output) => message.WriteTo(output);
 }

@@ -23,7 +23,7 @@ internal sealed class PutAnswer(PutResponse response) : MessageAnswer(response, 
         output.Header(response.Header, style);
         if (response.PrevKv is { } previous)
         {
-            output.PairFields(previous, style, "Prev");
+            output.PairFields(previous, style, isPrevious: true);
         }
     }
 }

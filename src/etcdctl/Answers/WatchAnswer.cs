@@ -35,7 +35,8 @@ internal sealed class WatchAnswer(WatchResponse response) : Answer
     /// <inheritdoc/>
     public override void WriteJson(TextOutput output, PrintStyle style)
     {
-        JsonText json = new JsonText().Raw("{\"Header\":").Message(response.Header, MessageShapes.Header).Raw(",\"Events\":");
+        JsonText json = new JsonText(output).Raw("{\"Header\":").Message(response.Header, MessageShapes.Header);
+        json.Raw(",\"Events\":");
         bool isNew = style.Release == EtcdRelease.Newest;
         if (isNew && response.Events.Count == 0)
         {
@@ -48,7 +49,7 @@ internal sealed class WatchAnswer(WatchResponse response) : Answer
 
         json.Raw(",\"CompactRevision\":").Number(response.CompactRevision);
         json.Raw(",\"Canceled\":").Bool(response.Canceled).Raw(",\"Created\":").Bool(response.Created);
-        output.Line((isNew ? json.Raw(",\"CancelReason\":").Text(response.CancelReason) : json).Raw("}").Utf8);
+        (isNew ? json.Raw(",\"CancelReason\":").Text(response.CancelReason) : json).Raw("}\n");
     }
 
     /// <inheritdoc/>
@@ -60,7 +61,7 @@ internal sealed class WatchAnswer(WatchResponse response) : Answer
             output.Bare("Type", TypeName(change));
             if (change.PrevKv is { } previous)
             {
-                output.PairFields(previous, style, "Prev");
+                output.PairFields(previous, style, isPrevious: true);
             }
 
             output.PairFields(change.Kv, style);
@@ -78,6 +79,6 @@ internal sealed class WatchAnswer(WatchResponse response) : Answer
             Created = response.Created,
             Events = { response.Events },
         };
-        output.Write(shown.ToByteArray());
+        shown.WriteTo(output);
     }
 }

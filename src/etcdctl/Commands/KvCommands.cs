@@ -72,7 +72,7 @@ internal static class KvCommands
             context.Warn("Warning: --stream only applies to --write-out=simple, so the range is read in one piece.");
         }
 
-        RangeResponse response = isStreamed ? new RangeResponse() : await session.TryAsync(session.Client.Kv.GetAsync(request));
+        byte[] response = isStreamed ? [] : await session.TryAsync(session.Client.Raw.RangeAsync(request));
         if (invocation.Flags.Bool("count-only") && session.Printer.Format != OutputFormat.Fields)
         {
             throw CommandException.BadArguments("--count-only is only for `--write-out=fields`");

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Netcd.Etcdctl.Output;
 
 /// <summary>A field of a message.</summary>
@@ -6,4 +8,8 @@ namespace Netcd.Etcdctl.Output;
 /// <param name="Kind">How it becomes JSON.</param>
 /// <param name="Message">Shape of a message.</param>
 /// <param name="IsRepeated">Whether it is a list.</param>
-internal sealed record FieldShape(int Number, string Name, FieldKind Kind, MessageShape? Message = null, bool IsRepeated = false);
+internal sealed record FieldShape(int Number, string Name, FieldKind Kind, MessageShape? Message = null, bool IsRepeated = false)
+{
+    /// <summary>The JSON before its value: a comma, the name, and the bracket of a list.</summary>
+    public byte[] Opening => field ??= Encoding.UTF8.GetBytes($",\"{Name}\":{(IsRepeated ? "[" : "")}");
+}

@@ -1,5 +1,8 @@
+using System.Text;
 using Google.Protobuf;
 using Netcd.CommandLine.Output;
+using Netcd.Primitives.Protobuf;
+using Netcd.Protocol.Codec;
 
 namespace Netcd.Etcdctl.Output;
 
@@ -9,53 +12,53 @@ internal static class MessageJson
     /// <summary>Adds a message.</summary>
     public static JsonText Message(this JsonText json, IMessage message, MessageShape shape)
     {
-        Append(json, message.ToByteArray(), shape);
-        return json;
+        int size = message.CalculateSize();
+        using var buffer = new PooledBuffer(size);
+        Span<byte> wire = buffer.GetSpan(size)[..size];
+        message.WriteTo(wire);
+        return json.Message(wire, shape);
     }
 
-    private static void Append(JsonText json, ReadOnlySpan<byte> wire, MessageShape shape)
+    /// <summary>Adds a well-formed encoded message whose fields are in the order of their numbers.</summary>
+    public static JsonText Message(this JsonText json, ReadOnlySpan<byte> wire, MessageShape shape)
     {
-        json.Raw(shape.Wrapper is { } wrapper ? $"{{\"{wrapper}\":{{" : "{");
-        var reader = new CodedInputStream(wire.ToArray());
-        string separator = "";
-        int openList = 0;
-        uint tag;
-        while ((tag = reader.ReadTag()) != 0)
+        _ = shape.Wrapper is { } wrapper ? json.Raw($"{{\"{wrapper}\":{{") : json.Raw("{"u8);
+        FieldShape? last = null;
+        for (var reader = new ProtoReader(wire); reader.Next();)
         {
-            int number = WireFormat.GetTagFieldNumber(tag);
-            if (shape.Find(number) is not { } field)
+            if (shape.Find(reader.Field) is not { } field)
             {
-                reader.SkipLastField();
+                reader.Skip();
                 continue;
             }
 
-            if (openList != number)
+            if (last is { IsRepeated: true } && last.Number == field.Number)
             {
-                json.Raw(openList != 0 ? "]" : "").Raw(separator).Raw($"\"{field.Name}\":").Raw(field.IsRepeated ? "[" : "");
-                openList = field.IsRepeated ? number : 0;
+                json.Raw(","u8);
             }
             else
             {
-                json.Raw(",");
+                // The opening starts with the comma that the first field does not need.
+                (last is { IsRepeated: true } ? json.Raw("]"u8) : json).Raw(field.Opening.AsSpan(last is null ? 1 : 0));
             }
 
-            AppendValue(json, reader, field);
-            separator = ",";
+            AppendValue(json, ref reader, field);
+            last = field;
         }
 
-        json.Raw(openList != 0 ? "]" : "").Raw(shape.Wrapper is null ? "}" : "}}");
+        return (last is { IsRepeated: true } ? json.Raw("]"u8) : json).Raw(shape.Wrapper is null ? "}"u8 : "}}"u8);
     }
 
-    private static void AppendValue(JsonText json, CodedInputStream reader, FieldShape field)
+    private static void AppendValue(JsonText json, ref ProtoReader reader, FieldShape field)
     {
         switch (field.Kind)
         {
-            case FieldKind.Signed: json.Number(reader.ReadInt64()); break;
-            case FieldKind.Unsigned: json.Number(reader.ReadUInt64()); break;
-            case FieldKind.Bool: json.Bool(reader.ReadBool()); break;
-            case FieldKind.Text: json.Text(reader.ReadString()); break;
-            case FieldKind.Bytes: json.Bytes(reader.ReadBytes().Span); break;
-            case FieldKind.Message: Append(json, reader.ReadBytes().Span, field.Message!); break;
+            case FieldKind.Signed: json.Number(reader.Int64()); break;
+            case FieldKind.Unsigned: json.Number(reader.Varint()); break;
+            case FieldKind.Bool: json.Bool(reader.Bool()); break;
+            case FieldKind.Text: json.Text(Encoding.UTF8.GetString(reader.Bytes())); break;
+            case FieldKind.Bytes: json.Bytes(reader.Bytes()); break;
+            case FieldKind.Message: json.Message(reader.Bytes(), field.Message!); break;
         }
     }
 }

@@ -38,6 +38,7 @@ internal static class ClientSettings
             MaxReceiveBytes = Size(flags, GlobalFlags.MaxReceiveBytes, int.MaxValue),
             Proxy = EnvironmentProxy.ForEtcd(context.Environment),
             Clock = context.Clock,
+            PacesWatches = true,
         };
     }
 

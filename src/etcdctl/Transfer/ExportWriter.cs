@@ -62,7 +62,7 @@ internal sealed class ExportWriter(TextOutput output, ByteString prefix)
         if (bytes.ContainsAny(Binary) || !Utf8.IsValid(bytes))
         {
             output.Write("_base64\":"u8);
-            output.Write(new JsonText().Bytes(bytes).Utf8);
+            new JsonText(output).Bytes(bytes);
             return;
         }
 

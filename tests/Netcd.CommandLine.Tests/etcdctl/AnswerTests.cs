@@ -1,6 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.CommandLine.Answers;
+using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Answers;
@@ -29,6 +30,33 @@ public sealed class AnswerTests
             "{\"header\":{\"cluster_id\":1,\"member_id\":18446744073709551615,\"revision\":3,\"raft_term\":4},"
             + "\"kvs\":[{\"key\":\"YQ==\",\"mod_revision\":3,\"value\":\"PGI+\"},{\"key\":\"Yw==\",\"lease\":-1}],\"more\":true,\"count\":2}\n",
             Json(new RangeAnswer(response)));
+    }
+
+    [Fact]
+    public void A_truncated_range_is_refused_before_anything_is_printed()
+    {
+        KeyValue pair = new() { Key = Bytes("key"), Value = Bytes("value") };
+        byte[] whole = new RangeResponse { Header = Header, Kvs = { pair, pair } }.ToByteArray();
+        Assert.Throws<CommandException>(() => new RangeAnswer(whole[..^1]));
+        Assert.Throws<CommandException>(() => new RangeAnswer([0x0a, 0x01, 0x08]));
+        Assert.Throws<CommandException>(() => new RangeAnswer([0x12, 0x02, 0x0a, 0x05]));
+    }
+
+    [Theory]
+    [InlineData("Simple")]
+    [InlineData("Json")]
+    [InlineData("Fields")]
+    [InlineData("Protobuf")]
+    public void Printing_a_large_range_does_not_copy_it(string format)
+    {
+        KeyValue pair = new() { Key = Bytes("key"), Version = 7, Value = ByteString.CopyFrom(new byte[300]) };
+        byte[] response = new RangeResponse { Kvs = { Enumerable.Repeat(pair, 20_000) } }.ToByteArray();
+        var printer = new Printer(new TextOutput(Stream.Null, false), Enum.Parse<OutputFormat>(format), Plain);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        printer.Print(new RangeAnswer(response));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, response.Length / 10);
     }
 
     [Fact]

@@ -44,4 +44,20 @@ public sealed class GoTextTests
     [InlineData("a\"b\\c\n", "\"a\\\"b\\\\c\\n\"")]
     [InlineData("\u0001é", "\"\\x01é\"")]
     public void Quotes_are_Gos(string text, string quoted) => Assert.Equal(quoted, GoQuote.Quote(text));
+
+    [Theory]
+    [InlineData("0708090a0b0c0d0e7f", @"\a\b\t\n\v\f\r\x0e\x7f")]
+    [InlineData("80c0afe282", @"\x80\xc0\xaf\xe2\x82")]
+    [InlineData("eda080", @"\xed\xa0\x80")]
+    [InlineData("c2a0e2808bf3a08081", @"\u00a0\u200b\U000e0001")]
+    [InlineData("f09f988041", "😀A")]
+    public void Bytes_are_quoted_alike_at_every_offset(string hex, string escaped)
+    {
+        foreach (int offset in Enumerable.Range(4080, 20).Append(0))
+        {
+            Assert.Equal(
+                $"\"{string.Concat(Enumerable.Repeat(@"\x00", offset))}{escaped}\"",
+                GoQuote.Quote([.. new byte[offset], .. Convert.FromHexString(hex)]));
+        }
+    }
 }
