@@ -160,9 +160,11 @@ internal static class ClassicTranslation
 
         string heartbeat = settings.Find("peer-heartbeat-interval")?.Value.Text ?? "";
         string election = settings.Find("peer-election-timeout")?.Value.Text ?? "";
-        foreach ((string name, string text) in new[] { ("heartbeat-interval", heartbeat), ("election-timeout", election) })
+        (string, string)[] timings = [("heartbeat-interval", heartbeat), ("election-timeout", election)];
+        foreach ((string name, string text) in timings)
         {
-            if (text.Length > 0 && !FlagValueParser.TryParse(FlagTable.Get(name), text, out _, out _))
+            // etcd accepts these flags without a value, which is read as "true".
+            if (text is not ("" or "true") && !FlagValueParser.TryParse(FlagTable.Get(name), text, out _, out _))
             {
                 return $"-peer-{name} must be a number of milliseconds, but is {GoQuote.Quote(text)}";
             }
