@@ -1,3 +1,4 @@
+using Netcd.Primitives.GoText;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcd.Flags.Classic;
@@ -159,6 +160,16 @@ internal static class ClassicTranslation
 
         string heartbeat = settings.Find("peer-heartbeat-interval")?.Value.Text ?? "";
         string election = settings.Find("peer-election-timeout")?.Value.Text ?? "";
+        (string, string)[] timings = [("heartbeat-interval", heartbeat), ("election-timeout", election)];
+        foreach ((string name, string text) in timings)
+        {
+            // etcd accepts these flags without a value, which is read as "true".
+            if (text is not ("" or "true") && !FlagValueParser.TryParse(FlagTable.Get(name), text, out _, out _))
+            {
+                return $"-peer-{name} must be a number of milliseconds, but is {GoQuote.Quote(text)}";
+            }
+        }
+
         if (heartbeat.Length > 0)
         {
             Default(settings, "heartbeat-interval", heartbeat);
