@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Google.Protobuf;
+using Netcd.Bench.Interfaces;
 using Netcd.Protocol.Rpc;
 using Netcd.TestSupport;
 
@@ -22,10 +22,13 @@ internal static class BackupHistory
         string size = $"a backup with {Sizes.Short(changes)} changes of {options.Sizes.LargeValueBytes} B";
         foreach ((int i, string name) in ((int, string)[])[(1, "history of one key"), (2, "diff of all keys")])
         {
-            table.Compare($"{name} in {size}: seconds, beside a restore", full[i].Seconds, full[0].Seconds, most: i);
-            table.Compare($"{name}: seconds, beside a quarter of it", full[i].Seconds, quarter[i].Seconds, MaxGrowth);
-            table.Add($"{name}: peak memory, MB", full[i].Megabytes, MaxMegabytes);
+            double seconds = Seconds(full[i]);
+            table.Compare($"{name} in {size}: seconds, beside a restore", seconds, Seconds(full[0]), most: i);
+            table.Compare($"{name}: seconds, beside a quarter of the changes", seconds, Seconds(quarter[i]), MaxGrowth);
+            table.Add($"{name}: peak memory, MB", full[i].PeakMegabytes, MaxMegabytes);
         }
+
+        double Seconds(Cost cost) => cost.Elapsed.TotalSeconds / options.Rounds;
     }
 
     /// <summary>Returns the costs of a restore, a history and a diff.</summary>
@@ -35,23 +38,14 @@ internal static class BackupHistory
         string backup = files["backup"];
         await RecordAsync(options, backup, changes);
         string programs = Path.GetDirectoryName(options.Netcd)!;
-        List<Cost[]> rounds = [];
-        for (int round = 0; round < options.Rounds; round++)
-        {
-            using var restored = new TempFolder();
-            rounds.Add(
-            [
-                await TimeAsync(0, $"{programs}/etcdutl", "restore", backup, "--data-dir", restored["data"]),
-                await TimeAsync(0, $"{programs}/etcdctl", "history", Filler.Key(0).ToStringUtf8(), "--backup", backup),
-                await TimeAsync(1, $"{programs}/etcdctl", "diff", $"--from={1 + (changes / 2)}", "--backup", backup),
-            ]);
-        }
-
+        string[] history = [$"{programs}/etcdctl", "history", Filler.Key(0).ToStringUtf8(), "--backup", backup];
+        string[] diff = [$"{programs}/etcdctl", "diff", $"--from={1 + (changes / 2)}", "--backup", backup];
         return
         [
-            .. Enumerable.Range(0, 3).Select(i => new Cost(
-                rounds.Select(round => round[i].Seconds).Order().ElementAt(rounds.Count / 2),
-                rounds.Max(round => round[i].Megabytes))),
+            await ToolMeter.RunAsync(
+                options.Rounds, run => [$"{programs}/etcdutl", "restore", backup, "--data-dir", files[$"data{run}"]]),
+            await ToolMeter.RunAsync(options.Rounds, _ => history),
+            await ToolMeter.RunAsync(options.Rounds, _ => diff),
         ];
     }
 
@@ -78,31 +72,4 @@ internal static class BackupHistory
             await Task.Delay(100, timeout.Token);
         }
     }
-
-    private static async Task<Cost> TimeAsync(int status, params string[] command)
-    {
-        long started = Stopwatch.GetTimestamp();
-        string[] silenced = ["-c", "exec \"$@\" > /dev/null", "sh", .. command];
-        using Process process = Process.Start(new ProcessStartInfo("sh", silenced) { RedirectStandardError = true })!;
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        long peak = 0;
-        for (; await Task.WhenAny(errors, Task.Delay(20)) != errors; process.Refresh())
-        {
-            try
-            {
-                peak = Math.Max(peak, process.PeakWorkingSet64);
-            }
-            catch (InvalidOperationException)
-            {
-                // The process has just ended.
-            }
-        }
-
-        await process.WaitForExitAsync();
-        return process.ExitCode == status
-            ? new(Stopwatch.GetElapsedTime(started).TotalSeconds, peak / 1e6)
-            : throw new InvalidOperationException($"{string.Join(' ', command)} failed: {await errors}");
-    }
-
-    private sealed record Cost(double Seconds, double Megabytes);
 }

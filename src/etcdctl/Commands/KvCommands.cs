@@ -67,7 +67,7 @@ internal static class KvCommands
     {
         RangeRequest request = KvArguments.ToRange(invocation);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        Func<RangeResponse, RangeResponse> decode = ObjectText.DecoderOf(invocation.Flags, session.Printer.Format);
+        ObjectText? decoder = ObjectText.ForGet(invocation.Flags, session.Printer.Format);
         bool isStreamed = invocation.Flags.Bool("stream") && session.Printer.Format == OutputFormat.Simple && !invocation.Flags.Bool("count-only");
         if (invocation.Flags.Bool("stream") && session.Printer.Format != OutputFormat.Simple)
         {
@@ -89,14 +89,16 @@ internal static class KvCommands
         session.Printer = valuesOnly ? session.Printer.WithValuesOnly() : session.Printer;
         if (!isStreamed)
         {
-            await session.PrintAsync(new RangeAnswer(decode(response)));
+            await session.PrintAsync(decoder is null
+                ? new RangeAnswer(response)
+                : new RangeAnswer(decoder.Decoded(RangeResponse.Parser.ParseFrom(response))));
             return ExitCode.Success;
         }
 
         await using IAsyncEnumerator<RangeResponse> parts = session.Client.Kv.StreamAsync(request).GetAsyncEnumerator();
         while (await session.TryAsync(parts.MoveNextAsync().AsTask()))
         {
-            session.Print(new RangeAnswer(decode(parts.Current)));
+            session.Print(new RangeAnswer(decoder?.Decoded(parts.Current) ?? parts.Current));
         }
 
         return ExitCode.Success;

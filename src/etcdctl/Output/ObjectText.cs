@@ -16,14 +16,14 @@ internal sealed class ObjectText(bool reveals)
 
     public static ObjectText Of(FlagValues flags) => new(flags.Bool(Reveal.Name));
 
-    /// <summary>Returns the function that applies <c>--decode</c>, if it is given, to a response of get.</summary>
+    /// <summary>Returns the decoder of get, or null without <c>--decode</c>.</summary>
     /// <exception cref="CommandException">The flags do not fit each other.</exception>
-    public static Func<RangeResponse, RangeResponse> DecoderOf(FlagValues flags, OutputFormat format) =>
+    public static ObjectText? ForGet(FlagValues flags, OutputFormat format) =>
         (flags.Bool(Decode.Name), flags.Bool(Reveal.Name), format) switch
         {
-            (false, false, _) => static response => response,
+            (false, false, _) => null,
             (false, true, _) => throw CommandException.BadArguments("--reveal needs --decode"),
-            (true, _, OutputFormat.Simple) => Of(flags).Decoded,
+            (true, _, OutputFormat.Simple) => Of(flags),
             _ => throw CommandException.BadArguments("--decode is only for `--write-out=simple`"),
         };
 
@@ -51,7 +51,8 @@ internal sealed class ObjectText(bool reveals)
         return before == after ? [] : LineDiff.Of(old, now).DefaultIfEmpty(note);
     }
 
-    private RangeResponse Decoded(RangeResponse response)
+    /// <summary>Replaces the objects in a response with their YAML.</summary>
+    public RangeResponse Decoded(RangeResponse response)
     {
         foreach (Protocol.Mvcc.KeyValue pair in response.Kvs)
         {

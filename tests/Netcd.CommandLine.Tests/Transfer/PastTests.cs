@@ -26,9 +26,9 @@ public sealed class PastTests
         await server.PutAsync("app/later", "new");
 
         using var json = JsonDocument.Parse((await server.RunAsync("history", "app/limit", "-w=json")).Output);
-        long at = json.RootElement.GetProperty("changes")[0].GetProperty("at").GetInt64();
-        Assert.InRange(
-            DateTimeOffset.FromUnixTimeMilliseconds(at), DateTimeOffset.Parse(first).AddSeconds(-1), DateTimeOffset.Now);
+        var at = DateTimeOffset.FromUnixTimeMilliseconds(
+            json.RootElement.GetProperty("changes")[0].GetProperty("at").GetInt64());
+        Assert.InRange(at, DateTimeOffset.Parse(first).AddSeconds(-1), DateTimeOffset.Now);
         Assert.Contains("+ twenty", (await server.RunAsync("diff", "app/", "--from=1 day ago")).Output);
 
         await server.CompactAsync();
