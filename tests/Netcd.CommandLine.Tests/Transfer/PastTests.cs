@@ -86,6 +86,7 @@ public sealed class PastTests
         await server.Process.RestartAsync();
         await Soon.TrueAsync(() => server.Chains.Length == 2);
         await server.PutAsync("key", "d");
+        await server.RecordedAsync();
         await server.CompactAsync();
         string[] history = ["history", "key", .. server.Backup];
         Assert.Equal(
