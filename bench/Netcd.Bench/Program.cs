@@ -22,7 +22,8 @@ try
             await LatencyRun.RunAsync(options);
             return 0;
         case BenchMode.List:
-            options.Scenarios.SelectMany(static s => s.Rows).ToList().ForEach(static row => Console.WriteLine(row.Name));
+            options.Scenarios.SelectMany(static s => s.Rows).ToList()
+                .ForEach(static row => Console.WriteLine(row.Name));
             return 0;
         default:
             return await new Comparison(options).RunAsync() ? 0 : 1;

@@ -21,7 +21,9 @@ if (args is ["repeat", var work, var count, var key, var endpoint, var library])
     string value = new('v', 256);
     for (int left = int.Parse(count, CultureInfo.InvariantCulture); left > 0; left--)
     {
-        await (work == "get" ? client.GetAsync(key) : work == "put" ? client.PutAsync(key, value) : client.ListAsync(key));
+        await (work == "get" ? client.GetAsync(key)
+            : work == "put" ? client.PutAsync(key, value)
+            : client.ListAsync(key));
     }
 
     return 0;

@@ -48,8 +48,8 @@ public sealed class LargeMessageTests
     [Fact]
     public async Task A_large_response_that_ends_early_fails_the_call()
     {
-        await using TestServer server = await TestServer.StartAsync(t => t.Unary(
-            Path, (call, _) => call.WriteInPiecesAsync(400_000, new TestPieces(new byte[150_000], new byte[150_000], []))));
+        await using TestServer server = await TestServer.StartAsync(t => t.Unary(Path, (call, _) =>
+            call.WriteInPiecesAsync(400_000, new TestPieces(new byte[150_000], new byte[150_000], []))));
 
         await Assert.ThrowsAsync<RpcException>(() => Soon.In(server.Channel.UnaryAsync(Path, default)));
     }

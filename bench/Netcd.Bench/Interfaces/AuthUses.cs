@@ -17,7 +17,8 @@ internal static class AuthUses
     ])
     { KeyDivisor = 50, PrepareAsync = EnableAsync };
 
-    public static Setup Jwt { get; } = new(WithToken("JWT")) { KeyDivisor = 50, UsesJwt = true, PrepareAsync = EnableAsync };
+    public static Setup Jwt { get; } =
+        new(WithToken("JWT")) { KeyDivisor = 50, UsesJwt = true, PrepareAsync = EnableAsync };
 
     /// <summary>etcd's time for this grows with the square of the number of users.</summary>
     public static Setup ManyUsers { get; } = new(
@@ -47,7 +48,8 @@ internal static class AuthUses
     private static Task<Cost> AddUsersAsync(Stage stage, int count) => stage.RepeatAsync(count, async number =>
     {
         string name = $"tenant-{number}";
-        await stage.Grpc.CallAsync("Auth/UserAdd", new AuthUserAddRequest { Name = name, Options = new() { NoPassword = true } });
+        await stage.Grpc.CallAsync(
+            "Auth/UserAdd", new AuthUserAddRequest { Name = name, Options = new() { NoPassword = true } });
         await stage.Grpc.CallAsync("Auth/RoleAdd", new AuthRoleAddRequest { Name = name });
         await stage.Grpc.CallAsync("Auth/RoleGrantPermission", new AuthRoleGrantPermissionRequest
         {

@@ -45,7 +45,8 @@ internal sealed class GrpcCaller(IPEndPoint server, Func<SslClientAuthentication
     public async Task<long> GrantAsync() =>
         (await CallAsync("Lease/LeaseGrant", new LeaseGrantRequest { TTL = 3600 }, LeaseGrantResponse.Parser)).ID;
 
-    public RpcClientStream<TRequest, TResponse> Open<TRequest, TResponse>(string method, MessageParser<TResponse> parser)
+    public RpcClientStream<TRequest, TResponse> Open<TRequest, TResponse>(
+        string method, MessageParser<TResponse> parser)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
         _channel.OpenStream<TRequest, TResponse>(PathOf(method), parser, Options with { Timeout = null });

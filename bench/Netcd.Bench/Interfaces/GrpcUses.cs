@@ -36,7 +36,8 @@ internal static class GrpcUses
         Use.OfAllKeys("gRPC: snapshot of N keys", SnapshotAsync),
         new("gRPC: N watches created and canceled", 10, CreateWatchesAsync),
         new("gRPC: N old revisions of one key", 10, ReadOldRevisionsAsync),
-        Use.OfCalls("gRPC: N puts by 100 clients", 2, static (stage, n) => stage.Grpc.PutAsync($"/many/{n}", Small), 100),
+        Use.OfCalls(
+            "gRPC: N puts by 100 clients", 2, static (stage, n) => stage.Grpc.PutAsync($"/many/{n}", Small), 100),
         Use.OfCalls("gRPC: N puts of 100 KB", 100, static (stage, n) => stage.Grpc.PutAsync($"/large/{n}", Large)),
         Use.OfCalls("gRPC: N transactions", 25, static (stage, n) => stage.Grpc.CallAsync("KV/Txn", new TxnRequest
         {
@@ -61,7 +62,7 @@ internal static class GrpcUses
     /// <summary>etcd's gRPC proxy cannot take part, because it responds only once in a third of the TTL.</summary>
     public static Use Renewals(string way) => new($"{way}: N lease renewals", 10, RenewAsync);
 
-    /// <summary>Returns a use that starts puts at a fixed rate, whether or not the earlier ones have finished.</summary>
+    /// <summary>Returns a use that starts puts at a fixed rate, without waiting for earlier ones.</summary>
     public static Use PacedPuts(string way, int perSecond, int divisor) =>
         new($"{way}: N puts at {perSecond:N0} per second", divisor, (stage, count) => stage.MeasureAsync(async () =>
         {

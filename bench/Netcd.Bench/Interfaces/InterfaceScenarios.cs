@@ -20,7 +20,7 @@ internal static class InterfaceScenarios
         AuthUses.ManyUsers,
         new(
         [
-            new($"{Quiet}: N ms without calls", 10, static (stage, count) => stage.MeasureAsync(() => Task.Delay(count))),
+            new($"{Quiet}: N ms without calls", 10, static (stage, n) => stage.MeasureAsync(() => Task.Delay(n))),
             .. GrpcUses.Common(Quiet, keyDivisor: 5),
             GrpcUses.Renewals(Quiet),
             GrpcUses.PacedPuts(Quiet, perSecond: 100, divisor: 100),

@@ -12,7 +12,7 @@ internal static class SampleKeys
     /// <summary>The key that is written last. It marks the end of the history in the output of a watch.</summary>
     public const string Last = Prefix + "the-last-key";
 
-    /// <summary>etcd sends at most 1,000 revisions of a history every 100 ms, so fewer revisions save minutes.</summary>
+    /// <summary>etcd sends a history at 1,000 revisions per 100 ms, so fewer revisions save minutes.</summary>
     public const int PerRevision = 10;
 
     public static string Key(int number) => $"{Prefix}tenant-{number % 70:d2}/item-{number:d7}";
@@ -25,9 +25,10 @@ internal static class SampleKeys
     {
         int size = 100 + (number % 301);
         byte[] noise = Filler.Value(size).ToByteArray();
+        string data = Convert.ToHexString(noise, 0, (size / 2) - 20);
         return number % 4 == 0
             ? ByteString.CopyFrom(noise)
-            : Bytes($$"""{"id":{{number}},"city":"Zürich","data":"{{Convert.ToHexString(noise, 0, size / 2 - 20)}}"}""");
+            : Bytes($$"""{"id":{{number}},"city":"Zürich","data":"{{data}}"}""");
     }
 
     /// <summary>Returns the transaction that writes the keys of one revision.</summary>

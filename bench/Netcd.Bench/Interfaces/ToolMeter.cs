@@ -55,8 +55,11 @@ internal static class ToolMeter
             : throw new InvalidOperationException($"{string.Join(' ', command)} failed: {await errors}");
     }
 
-    private static Process Start(string[] command) => Process.Start(
-        new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+    private static Process Start(string[] command) => Process.Start(new ProcessStartInfo(command[0], command[1..])
+    {
+        RedirectStandardOutput = true,
+        RedirectStandardError = true,
+    })!;
 
     private static async Task<Cost> MeasureAsync(int runs, Func<int, Task<double>> runAndGetPeak)
     {

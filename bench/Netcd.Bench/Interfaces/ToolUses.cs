@@ -23,7 +23,8 @@ internal static class ToolUses
         Commands("etcdctl", "member", "list", "-w", "table"),
         Commands("etcdctl", "endpoint", "status", "-w", "json"),
         Commands("etcdctl", "lease", "grant", "3600"),
-        OfAllKeys("etcdctl snapshot save", static (stage, run) => Ctl(stage, "snapshot", "save", stage.Files[$"{run}.db"])),
+        OfAllKeys("etcdctl snapshot save", static (stage, run) =>
+            Ctl(stage, "snapshot", "save", stage.Files[$"{run}.db"])),
         OfAllKeys("etcdutl snapshot status", static (stage, _) => Utl(stage, "snapshot", "status", Snapshot(stage))),
         OfAllKeys("etcdutl snapshot restore", static (stage, run) => Restore(stage, $"restored-{run}")),
         new("etcdutl defrag of N keys", 1, static async (stage, _) =>
@@ -52,13 +53,14 @@ internal static class ToolUses
 
     private static Use GetAll(string format, params string[] flags) => OfAllKeys(
         string.Join(' ', ["etcdctl get -w", format, .. flags]),
-        (stage, _) => Ctl(stage, ["get", "--prefix", Prefix, "-w", format, .. flags]))
-        with { LimitsMemory = true };
+        (stage, _) => Ctl(stage, ["get", "--prefix", Prefix, "-w", format, .. flags])) with
+    { LimitsMemory = true };
 
     private static Use WatchAll(string format, string marker) => new(
         $"etcdctl watch -w {format} of N changes",
         1,
-        (stage, _) => ToolMeter.RunUntilAsync(Runs, marker, Ctl(stage, "watch", "--prefix", Prefix, "--rev=1", "-w", format)))
+        (stage, _) => ToolMeter.RunUntilAsync(
+            Runs, marker, Ctl(stage, "watch", "--prefix", Prefix, "--rev=1", "-w", format)))
     { LimitsMemory = true };
 
     private static Use OfAllKeys(string name, Func<Stage, int, string[]> command) =>

@@ -48,7 +48,8 @@ internal sealed class Report(BenchOptions options, Machine machine, IReadOnlyLis
 
     private void WriteSection(StringBuilder text, Section section)
     {
-        Row[] measured = [.. rows.Where(r => r.Section == section && section.Columns.Any(m => Values(r, m) is not null))];
+        Row[] measured =
+            [.. rows.Where(r => r.Section == section && section.Columns.Any(m => Values(r, m) is not null))];
         if (measured.Length == 0)
         {
             return;

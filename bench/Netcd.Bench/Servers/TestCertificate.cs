@@ -16,12 +16,12 @@ internal sealed class TestCertificate : IDisposable
     private readonly X509Certificate2 _ca;
     private readonly X509Certificate2 _certificate;
 
-    /// <param name="likeKubeadm">Whether a CA issues it, both with RSA-2048. Otherwise it is self-signed with P-256.</param>
+    /// <param name="likeKubeadm">Whether a CA issues it with RSA-2048, instead of itself with P-256.</param>
     public TestCertificate(bool likeKubeadm = false)
     {
         using var ecKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using RSA key = RSA.Create(2048), caKey = RSA.Create(2048);
-        (DateTimeOffset from, DateTimeOffset to) = (DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        DateTimeOffset from = DateTimeOffset.UtcNow.AddDays(-1), to = from.AddDays(2);
         CertificateRequest ca = ForHost(likeKubeadm
             ? new("CN=ca", caKey, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
             : new("CN=bench", ecKey, HashAlgorithmName.SHA256));

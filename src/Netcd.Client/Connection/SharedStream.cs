@@ -24,7 +24,7 @@ internal abstract class SharedStream<TRequest, TResponse>(CallRunner calls, stri
     /// <summary>Guards the state of derived classes; the members below that say so are called inside it.</summary>
     protected Lock Gate { get; } = new();
 
-    /// <summary>Set while a response is received, to delay the next read until the task ends. Inside the gate.</summary>
+    /// <summary>A task that the next read waits for. It is set inside the gate, while a response is received.</summary>
     protected Task ReadyForNext { get; set; } = Task.CompletedTask;
 
     /// <summary>The client's clock.</summary>

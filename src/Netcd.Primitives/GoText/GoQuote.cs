@@ -157,7 +157,7 @@ internal static class GoQuote
         return true;
     }
 
-    /// <summary>Writes the first character, which is not plain ASCII, and returns the number of bytes written.</summary>
+    /// <summary>Writes the first character, which is not plain ASCII, and returns the length of the output.</summary>
     private static int WriteSpecial(ReadOnlySpan<byte> utf8, Span<byte> target, out int read)
     {
         byte first = utf8[0];

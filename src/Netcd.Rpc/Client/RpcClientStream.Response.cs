@@ -86,7 +86,8 @@ internal sealed partial class RpcClientStream
 
     /// <summary>Returns the length of a large uncompressed message of which only the start has arrived.</summary>
     private int? LengthIfLarge(ReadOnlySequence<byte> buffer) =>
-        MessageFrame.TryRead(buffer, _channel.Options.MaxReceiveMessageSize, out _, out uint length) == FrameResult.Incomplete
+        MessageFrame.TryRead(buffer, _channel.Options.MaxReceiveMessageSize, out _, out uint length)
+            == FrameResult.Incomplete
         && length > BytePool.MaxSharedSize && length <= Array.MaxLength && new SequenceReader<byte>(buffer).IsNext(0)
             ? (int)length
             : null;

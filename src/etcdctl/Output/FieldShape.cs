@@ -8,7 +8,8 @@ namespace Netcd.Etcdctl.Output;
 /// <param name="Kind">How it becomes JSON.</param>
 /// <param name="Message">Shape of a message.</param>
 /// <param name="IsRepeated">Whether it is a list.</param>
-internal sealed record FieldShape(int Number, string Name, FieldKind Kind, MessageShape? Message = null, bool IsRepeated = false)
+internal sealed record FieldShape(
+    int Number, string Name, FieldKind Kind, MessageShape? Message = null, bool IsRepeated = false)
 {
     /// <summary>The JSON before its value: a comma, the name, and the bracket of a list.</summary>
     public byte[] Opening => field ??= Encoding.UTF8.GetBytes($",\"{Name}\":{(IsRepeated ? "[" : "")}");

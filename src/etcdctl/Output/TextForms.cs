@@ -26,10 +26,12 @@ internal static class TextForms
     }
 
     /// <inheritdoc cref="Pair(TextOutput, in KeyValueView, PrintStyle)"/>
-    public static void Pair(this TextOutput output, KeyValue pair, PrintStyle style) => output.Pair(ViewOf(pair), style);
+    public static void Pair(this TextOutput output, KeyValue pair, PrintStyle style) =>
+        output.Pair(ViewOf(pair), style);
 
     /// <summary>A pair as fields. Those of a previous pair have names that start with <c>Prev</c>.</summary>
-    public static void PairFields(this TextOutput output, in KeyValueView pair, PrintStyle style, bool isPrevious = false)
+    public static void PairFields(
+        this TextOutput output, in KeyValueView pair, PrintStyle style, bool isPrevious = false)
     {
         string[] names = isPrevious ? PreviousNames : Names;
         output.Field(names[0], pair.Key);
