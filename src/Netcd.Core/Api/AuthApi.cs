@@ -298,6 +298,11 @@ internal sealed class AuthApi
     /// <returns><see cref="EtcdError.AuthFailed"/> for a mismatch. Any other error means it was not compared.</returns>
     internal async Task<EtcdError> VerifyAsync(string password, ReadOnlyMemory<byte> hash, RequestOrigin origin)
     {
+        if (_hashing.MaySkipQueue(password, hash.Span))
+        {
+            return EtcdError.None;
+        }
+
         using ResourcePool.Reservation thread = await Logins.ReserveAsync(origin, origin.FlowOf(), 1);
         return thread is { Error: not EtcdError.None } ? thread.Error
             : await _hashing.VerifyAsync(password, hash) switch

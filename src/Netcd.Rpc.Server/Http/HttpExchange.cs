@@ -49,6 +49,9 @@ internal sealed class HttpExchange
     /// <summary>The client's verified certificate; null without TLS or without a certificate.</summary>
     public X509Certificate2? ClientCertificate => _context.ClientCertificate;
 
+    /// <summary>The stored hash with which a handler has compared this request's password, and the result.</summary>
+    public (string? Hash, bool Matches) CheckedPassword { get; set; }
+
     /// <summary>The client's address; null for a unix socket.</summary>
     public IPAddress? RemoteAddress => _context.Connection.RemoteIpAddress;
 
@@ -138,6 +141,7 @@ internal sealed class HttpExchange
     internal HttpExchange Begin()
     {
         MaxRequestBodySize = DefaultMaxBodySize;
+        CheckedPassword = default;
         return this;
     }
 }

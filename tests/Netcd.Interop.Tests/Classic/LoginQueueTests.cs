@@ -21,6 +21,11 @@ public sealed class LoginQueueTests
             """netcd_queue_wait_seconds_count\{queue="logins"\} [1-9]""",
             (await SendAsync("GET", "/metrics", "root:new"u8)).Body);
 
+        // The member remembers the old password at this point.
+        await SendAsync("PUT", "/v2/auth/users/root", "root:new"u8, """{"user":"root","password":"newer"}""");
+        Assert.Equal(401, (await SendAsync("GET", "/v2/keys", "root:new"u8)).Status);
+        Assert.Equal(200, (await SendAsync("GET", "/v2/keys", "root:newer"u8)).Status);
+
         Task<RawAnswer> SendAsync(string method, string path, ReadOnlySpan<byte> login, string body = "") =>
             RawHttp.AskAsync(
                 server.Endpoint, method, path,

@@ -29,10 +29,9 @@ internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log, A
     /// <returns>False if too many checks are waiting.</returns>
     public async ValueTask<bool> PrepareAsync(HttpExchange exchange)
     {
-        // A wrong password is checked again, so that the response time does not reveal who else has tried it.
         if (!Records.IsEnabled
             || !TryReadBasic(exchange.RequestHeaders.Authorization.ToString(), out string name, out string password)
-            || Records.FindUser(name) is not { Password: var hash } || _passwords.Recall(password, hash) == true)
+            || Records.FindUser(name) is not { Password: var hash })
         {
             return true;
         }
@@ -44,7 +43,7 @@ internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log, A
             return false;
         }
 
-        _passwords.Remember(password, hash, error == EtcdError.None);
+        exchange.CheckedPassword = (hash, error == EtcdError.None);
         return true;
     }
 
@@ -110,7 +109,8 @@ internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log, A
         }
 
         V2User? user = Records.FindUser(name);
-        if (user is null || !_passwords.Matches(password, user.Password))
+        (string? hash, bool matches) = exchange.CheckedPassword;
+        if (user is null || !(user.Password == hash ? matches : _passwords.Matches(password, user.Password)))
         {
             log.Warn("invalid user or password", [("user", name), ("remote", exchange.Peer)]);
             return null;

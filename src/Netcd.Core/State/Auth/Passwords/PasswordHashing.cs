@@ -16,11 +16,14 @@ internal sealed class PasswordHashing : IDisposable
     /// <summary>A hash of no known password, so that an unknown user takes as long as a wrong password.</summary>
     private static readonly byte[] Decoy = "$2a$10$wjyYg0Bt3W3zv2bNQ0D0KODBoZOgqV4A9p1gR4rj1Zf1mK3Xw2d2W"u8.ToArray();
 
+    private static readonly Task<bool?> Accepted = Task.FromResult<bool?>(true);
+
     private readonly IWorld _world;
     private readonly int _cost;
     private readonly int _parallelism;
     private readonly Lock _lock = new();
     private readonly Queue<Action> _waiting = new();
+    private readonly VerifiedPasswords _verified;
     private int _threads;
 
     /// <summary>Creates it.</summary>
@@ -30,6 +33,7 @@ internal sealed class PasswordHashing : IDisposable
     public PasswordHashing(IWorld world, int cost, int parallelism)
     {
         _world = world;
+        _verified = new(world);
         _cost = cost;
         _parallelism = parallelism;
     }
@@ -58,22 +62,44 @@ internal sealed class PasswordHashing : IDisposable
     /// <returns>Null when too many wait; an empty hash when the password is too long.</returns>
     public Task<byte[]?> HashAsync(string password) => RunAsync(() => TryHash(password, out byte[] hash) ? hash : [], null);
 
-    /// <summary>Checks a password in the background.</summary>
+    /// <summary>Checks a password in the background, unless it was verified recently.</summary>
     /// <param name="password">What the client gave.</param>
     /// <param name="hash">The stored hash; empty for a user that does not exist, which takes as long and never matches.</param>
     /// <returns>Null when too many wait.</returns>
     public Task<bool?> VerifyAsync(string password, ReadOnlyMemory<byte> hash)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(password);
-        return RunAsync<bool?>(() => Bcrypt.Verify(bytes, hash.IsEmpty ? Decoy : hash.Span) && !hash.IsEmpty, null);
+        VerifiedPasswords.Attempt attempt = _verified.AttemptOf(bytes, hash.Span);
+        return RunAsync<bool?>(Verify, null, () => _verified.Contains(attempt) ? Accepted : null);
+
+        bool? Verify()
+        {
+            // The same password may have been verified while this one waited.
+            if (_verified.Contains(attempt))
+            {
+                return true;
+            }
+
+            bool matches = Bcrypt.Verify(bytes, hash.IsEmpty ? Decoy : hash.Span) && !hash.IsEmpty;
+            if (matches)
+            {
+                _verified.Add(attempt);
+            }
+
+            return matches;
+        }
     }
+
+    /// <summary>Returns whether a password is known to be right, so that it need not wait for its turn.</summary>
+    public bool MaySkipQueue(string password, ReadOnlySpan<byte> hash) =>
+        _verified.ContainsUnchallenged(_verified.AttemptOf(Encoding.UTF8.GetBytes(password), hash));
 
     /// <summary>Does nothing, because the threads end when no password waits.</summary>
     public void Dispose()
     {
     }
 
-    private Task<T> RunAsync<T>(Func<T> work, T refused)
+    private Task<T> RunAsync<T>(Func<T> work, T refused, Func<Task<T>?>? recall = null)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
@@ -81,6 +107,12 @@ internal sealed class PasswordHashing : IDisposable
             if (_waiting.Count >= MaxWaiting)
             {
                 return Task.FromResult(refused);
+            }
+
+            // A full queue refuses the right password too, because wrong ones could otherwise be ruled out for free.
+            if (recall?.Invoke() is { } known)
+            {
+                return known;
             }
 
             _waiting.Enqueue(Run);

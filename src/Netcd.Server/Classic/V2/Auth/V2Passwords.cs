@@ -6,8 +6,8 @@ using Netcd.Primitives.GoText;
 namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>
-/// Hashes and checks passwords. Clients send theirs with every request, so recent results are remembered, under keyed
-/// hashes. Thread-safe.
+/// Hashes passwords, and checks those of requests whose user has changed since they began. Many watches may share such
+/// a password, so recent results are remembered, under keyed hashes. Thread-safe.
 /// </summary>
 internal sealed class V2Passwords
 {
@@ -31,7 +31,7 @@ internal sealed class V2Passwords
         ?? Remember(password, hash, Bcrypt.Verify(Encoding.UTF8.GetBytes(password), Encoding.ASCII.GetBytes(hash)));
 
     /// <summary>Returns the result of a recent check, or null if there is none.</summary>
-    public bool? Recall(string password, string hash)
+    private bool? Recall(string password, string hash)
     {
         string digest = DigestOf(password);
         lock (_lock)
@@ -41,7 +41,7 @@ internal sealed class V2Passwords
     }
 
     /// <summary>Stores the result of a check, and returns it.</summary>
-    public bool Remember(string password, string hash, bool matches)
+    private bool Remember(string password, string hash, bool matches)
     {
         string digest = DigestOf(password);
         lock (_lock)
