@@ -131,5 +131,5 @@ public sealed class SimpleTokensTests
         Assert.Equal([false, false, true], tokens.Select(token => lagging.Tokens.TryFind(token, lagging.View, out _)));
     }
 
-    private static AuthView At(ulong revision) => new(true, revision, new Dictionary<string, AuthUser>());
+    private static AuthView At(ulong revision) => new(true, revision, UserTable.Empty);
 }

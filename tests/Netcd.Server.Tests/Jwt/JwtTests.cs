@@ -179,7 +179,8 @@ public sealed class JwtTests : IDisposable
     {
         var alice = new Protocol.Auth.User { Password = Google.Protobuf.ByteString.CopyFromUtf8(hash ?? "") };
         var user = new AuthUser(alice, new Dictionary<string, Protocol.Auth.Role>()) { PasswordRevision = since };
-        return new(true, revision, hash is null ? [] : new Dictionary<string, AuthUser> { ["alice"] = user });
+        Dictionary<string, AuthUser> users = hash is null ? [] : new() { ["alice"] = user };
+        return new(true, revision, UserTable.Empty.With(users.Keys, users));
     }
 
     private static string Encoded(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));

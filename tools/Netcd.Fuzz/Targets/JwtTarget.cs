@@ -38,7 +38,7 @@ internal sealed class JwtTarget : FuzzTarget
             && IsValid($"{encoded}.{Base64Url.EncodeToString(key.Sign(Encoding.ASCII.GetBytes(encoded)))}");
 
         bool IsValid(string token) =>
-            tokens.TryFind(token, new AuthView(true, 9, new Dictionary<string, AuthUser>()), out _);
+            tokens.TryFind(token, new AuthView(true, 9, UserTable.Empty), out _);
     }
 
     private static JwtKey[] CreateKeys()

@@ -11,31 +11,31 @@ namespace Netcd.Core.State.Auth;
 /// </remarks>
 internal static class AccessDigest
 {
-    /// <summary>Returns the digest, which is never 0.</summary>
-    public static long Of(bool isEnabled, IEnumerable<AuthUser> users, IEnumerable<Role> roles)
+    /// <summary>Returns the digest, which is never 0, from the sum of the parts of all users and roles.</summary>
+    public static long Of(bool isEnabled, ulong parts) => (long)(parts + (isEnabled ? 2UL : 0)) | 1;
+
+    public static ulong PartOf(AuthUser user)
     {
-        ulong sum = isEnabled ? 2UL : 0;
-        foreach (AuthUser user in users)
+        ulong name = Hash(user.Stored.Name.Span, user.HasNoPassword ? 1UL : 2UL);
+        ulong sum = name;
+        foreach (string role in user.Stored.Roles)
         {
-            ulong name = Hash(user.Stored.Name.Span, user.HasNoPassword ? 1UL : 2UL);
-            sum += name;
-            foreach (string role in user.Stored.Roles)
-            {
-                sum += Hash(Encoding.UTF8.GetBytes(role), name);
-            }
+            sum += Hash(Encoding.UTF8.GetBytes(role), name);
         }
 
-        foreach (Role role in roles)
+        return sum;
+    }
+
+    public static ulong PartOf(Role role)
+    {
+        ulong name = Hash(role.Name.Span, 3);
+        ulong sum = name;
+        foreach (Permission permission in role.KeyPermission)
         {
-            ulong name = Hash(role.Name.Span, 3);
-            sum += name;
-            foreach (Permission permission in role.KeyPermission)
-            {
-                sum += Hash(permission.RangeEnd.Span, Hash(permission.Key.Span, name + (ulong)permission.PermType));
-            }
+            sum += Hash(permission.RangeEnd.Span, Hash(permission.Key.Span, name + (ulong)permission.PermType));
         }
 
-        return (long)sum | 1;
+        return sum;
     }
 
     private static ulong Hash(ReadOnlySpan<byte> bytes, ulong seed) => XxHash3.HashToUInt64(bytes, (long)seed);

@@ -19,7 +19,7 @@ internal sealed partial class AuthStore
             return EtcdError.RoleEmpty;
         }
 
-        if (_roles.ContainsKey(name))
+        if (_rules.Roles.ContainsKey(name))
         {
             return EtcdError.RoleExists;
         }
@@ -39,13 +39,13 @@ internal sealed partial class AuthStore
             return EtcdError.InvalidAuthManagement;
         }
 
-        if (!_roles.Remove(name, out Role? role))
+        if (_rules.RemoveRole(name) is not { } role)
         {
             return EtcdError.RoleNotFound;
         }
 
         backend.Delete(BucketId.AuthRoles, role.Name.Span);
-        foreach (AuthUser user in HoldersOf(name))
+        foreach (AuthUser user in _rules.HoldersOf(name))
         {
             Put(WithRoles(user.Stored, user.Stored.Roles.Where(r => r != name)), backend);
         }
@@ -68,7 +68,7 @@ internal sealed partial class AuthStore
             return EtcdError.InvalidAuthManagement;
         }
 
-        if (!_roles.TryGetValue(request.Name, out Role? role))
+        if (!_rules.Roles.TryGetValue(request.Name, out Role? role))
         {
             return EtcdError.RoleNotFound;
         }
@@ -85,7 +85,7 @@ internal sealed partial class AuthStore
     /// <summary>Takes a permission from a role; the range must be the granted one.</summary>
     public EtcdError RevokePermission(AuthRoleRevokePermissionRequest request, IBackendWriter backend)
     {
-        if (!_roles.TryGetValue(request.Role, out Role? role))
+        if (!_rules.Roles.TryGetValue(request.Role, out Role? role))
         {
             return EtcdError.RoleNotFound;
         }
@@ -131,11 +131,9 @@ internal sealed partial class AuthStore
         sorted.Insert(at, added);
     }
 
-    private AuthUser[] HoldersOf(string role) => [.. _users.Values.Where(user => user.HasRole(role))];
-
     private void AddUpHolders(string role)
     {
-        foreach (AuthUser user in HoldersOf(role))
+        foreach (AuthUser user in _rules.HoldersOf(role))
         {
             AddUp(user.Stored);
         }
@@ -144,6 +142,6 @@ internal sealed partial class AuthStore
     private void Put(string name, Role role, IBackendWriter backend)
     {
         backend.Put(BucketId.AuthRoles, role.Name.Span, role.ToByteArray());
-        _roles[name] = role;
+        _rules.Put(name, role);
     }
 }

@@ -19,7 +19,7 @@ internal sealed partial class AuthStore
             return EtcdError.UserEmpty;
         }
 
-        if (_users.ContainsKey(request.Name))
+        if (_rules.Users.ContainsKey(request.Name))
         {
             return EtcdError.UserExists;
         }
@@ -50,7 +50,7 @@ internal sealed partial class AuthStore
             return EtcdError.InvalidAuthManagement;
         }
 
-        if (!_users.Remove(name, out AuthUser? user))
+        if (_rules.RemoveUser(name) is not { } user)
         {
             return EtcdError.UserNotFound;
         }
@@ -65,7 +65,7 @@ internal sealed partial class AuthStore
     /// <summary>Changes a password; the user's simple tokens end.</summary>
     public EtcdError ChangePassword(AuthUserChangePasswordRequest request, IBackendWriter backend)
     {
-        if (!_users.TryGetValue(request.Name, out AuthUser? user))
+        if (!_rules.Users.TryGetValue(request.Name, out AuthUser? user))
         {
             return EtcdError.UserNotFound;
         }
@@ -90,12 +90,12 @@ internal sealed partial class AuthStore
     /// <summary>Gives a role to a user. A role the user has already changes nothing and is no error.</summary>
     public EtcdError GrantRole(string name, string role, IBackendWriter backend)
     {
-        if (!_users.TryGetValue(name, out AuthUser? user))
+        if (!_rules.Users.TryGetValue(name, out AuthUser? user))
         {
             return EtcdError.UserNotFound;
         }
 
-        if (role != AuthCaller.Root && !_roles.ContainsKey(role))
+        if (role != AuthCaller.Root && !_rules.Roles.ContainsKey(role))
         {
             return EtcdError.RoleNotFound;
         }
@@ -108,7 +108,7 @@ internal sealed partial class AuthStore
 
         Put(WithRoles(user.Stored, user.Stored.Roles.Append(role).Order(Utf8Order.Instance)), backend);
         CountChange(backend);
-        _log.Info("granted a role to a user", [("user-name", name), ("user-roles", _users[name].Stored.Roles.ToArray()), ("added-role-name", role)]);
+        _log.Info("granted a role to a user", [("user-name", name), ("user-roles", _rules.Users[name].Stored.Roles.ToArray()), ("added-role-name", role)]);
         return EtcdError.None;
     }
 
@@ -121,7 +121,7 @@ internal sealed partial class AuthStore
             return EtcdError.InvalidAuthManagement;
         }
 
-        if (!_users.TryGetValue(name, out AuthUser? user))
+        if (!_rules.Users.TryGetValue(name, out AuthUser? user))
         {
             return EtcdError.UserNotFound;
         }
@@ -133,7 +133,7 @@ internal sealed partial class AuthStore
 
         Put(WithRoles(user.Stored, user.Stored.Roles.Where(r => r != role)), backend);
         CountChange(backend);
-        _log.Info("revoked a role from a user", [("user-name", name), ("old-user-roles", user.Stored.Roles.ToArray()), ("new-user-roles", _users[name].Stored.Roles.ToArray()), ("revoked-role-name", role)]);
+        _log.Info("revoked a role from a user", [("user-name", name), ("old-user-roles", user.Stored.Roles.ToArray()), ("new-user-roles", _rules.Users[name].Stored.Roles.ToArray()), ("revoked-role-name", role)]);
         return EtcdError.None;
     }
 

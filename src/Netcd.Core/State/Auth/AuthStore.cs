@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Core.State.Auth.Passwords;
 using Netcd.Core.State.Backend;
-using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Protocol.Auth;
 using Netcd.Protocol.Errors;
@@ -21,9 +20,8 @@ internal sealed partial class AuthStore
     private readonly PasswordHashing _hashing;
     private readonly Gauge _revisionMetric;
     private readonly ILog _log;
-    private readonly SortedDictionary<string, AuthUser> _users = new(Utf8Order.Instance);
-    private readonly SortedDictionary<string, Role> _roles = new(Utf8Order.Instance);
-    private AuthView _view = new(false, 1, new Dictionary<string, AuthUser>());
+    private AccessRules _rules = new();
+    private AuthView _view = new(false, 1, UserTable.Empty);
 
     /// <summary>Creates an empty store.</summary>
     /// <param name="tokens">Notified of logins and of users whose tokens end.</param>
@@ -49,22 +47,21 @@ internal sealed partial class AuthStore
     public long Digest { get; private set; }
 
     /// <summary>User names in order. Apply loop only.</summary>
-    public IEnumerable<string> Users => _users.Keys;
+    public IEnumerable<string> Users => _rules.Users.Keys;
 
     /// <summary>Role names in order. Apply loop only.</summary>
-    public IEnumerable<string> Roles => _roles.Keys;
+    public IEnumerable<string> Roles => _rules.Roles.Keys;
 
     /// <summary>Takes the state of a database: at start, and when a snapshot has replaced the database.</summary>
     public void Restore(IBackendReader backend)
     {
         ulong revision = backend.Get(BucketId.Auth, "authRevision"u8) is { Length: sizeof(ulong) } stored ? BinaryPrimitives.ReadUInt64BigEndian(stored) : 1;
-        AuthUser[] before = [.. _users.Values];
-        _users.Clear();
-        _roles.Clear();
+        AuthUser[] before = [.. _rules.Users.Values];
+        _rules = new();
         backend.ForEach(BucketId.AuthRoles, (name, value) =>
         {
             Role role = Role.Parser.ParseFrom(value);
-            _roles[role.Name.ToStringUtf8()] = role;
+            _rules.Put(role.Name.ToStringUtf8(), role);
             return true;
         });
         backend.ForEach(BucketId.AuthUsers, (name, value) =>
@@ -74,7 +71,8 @@ internal sealed partial class AuthStore
         });
 
         // A snapshot replaces the entries that would have ended these tokens.
-        foreach (AuthUser user in before.Where(user => !HasPassword(_users.GetValueOrDefault(user.Name), user.Stored)))
+        IReadOnlyDictionary<string, AuthUser> after = _rules.Users;
+        foreach (AuthUser user in before.Where(user => !HasPassword(after.GetValueOrDefault(user.Name), user.Stored)))
         {
             _tokens.DropUser(user.Name);
         }
@@ -83,7 +81,7 @@ internal sealed partial class AuthStore
     }
 
     /// <summary>Finds a role. Apply loop only.</summary>
-    public Role? FindRole(string name) => _roles.GetValueOrDefault(name);
+    public Role? FindRole(string name) => _rules.Roles.GetValueOrDefault(name);
 
     /// <summary>Turns authentication on. Nothing happens when it is on.</summary>
     public EtcdError Enable(IBackendWriter backend)
@@ -94,7 +92,7 @@ internal sealed partial class AuthStore
             return EtcdError.None;
         }
 
-        if (!_users.TryGetValue(AuthCaller.Root, out AuthUser? root))
+        if (!_rules.Users.TryGetValue(AuthCaller.Root, out AuthUser? root))
         {
             return EtcdError.RootUserMissing;
         }
@@ -137,7 +135,7 @@ internal sealed partial class AuthStore
             return EtcdError.AuthNotEnabled;
         }
 
-        if (!_users.TryGetValue(name, out AuthUser? user) || user.HasNoPassword)
+        if (!_rules.Users.TryGetValue(name, out AuthUser? user) || user.HasNoPassword)
         {
             return EtcdError.AuthFailed;
         }
@@ -154,11 +152,11 @@ internal sealed partial class AuthStore
     private void AddUp(User stored, ulong revision)
     {
         AuthUser? known = View.Find(stored.Name.ToStringUtf8());
-        var user = new AuthUser(stored, _roles)
+        var user = new AuthUser(stored, _rules.Roles)
         {
             PasswordRevision = HasPassword(known, stored) ? known.PasswordRevision : revision,
         };
-        _users[user.Name] = user;
+        _rules.Put(user);
     }
 
     private void CountChange(IBackendWriter backend, bool enabled)
@@ -175,8 +173,8 @@ internal sealed partial class AuthStore
 
     private void Publish(bool enabled, ulong revision)
     {
-        Volatile.Write(ref _view, new AuthView(enabled, revision, _users));
-        Digest = AccessDigest.Of(enabled, _users.Values, _roles.Values);
+        Volatile.Write(ref _view, new AuthView(enabled, revision, _rules.FreezeUsers()));
+        Digest = _rules.DigestOf(enabled);
         _revisionMetric.Set(revision);
         Changed?.Invoke();
     }

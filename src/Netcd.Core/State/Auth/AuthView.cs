@@ -7,15 +7,13 @@ internal sealed class AuthView
 {
     private const int ShortName = 128;
 
-    private readonly Dictionary<string, AuthUser> _users;
-    private readonly Dictionary<string, AuthUser>.AlternateLookup<ReadOnlySpan<char>> _usersBySpan;
+    private readonly UserTable _users;
 
-    internal AuthView(bool isEnabled, ulong revision, IReadOnlyDictionary<string, AuthUser> users)
+    internal AuthView(bool isEnabled, ulong revision, UserTable users)
     {
         IsEnabled = isEnabled;
         Revision = revision;
-        _users = new(users, StringComparer.Ordinal);
-        _usersBySpan = _users.GetAlternateLookup<ReadOnlySpan<char>>();
+        _users = users;
     }
 
     /// <summary>Whether requests need a user at all.</summary>
@@ -25,7 +23,7 @@ internal sealed class AuthView
     public ulong Revision { get; }
 
     /// <summary>Finds a user; null when there is none.</summary>
-    public AuthUser? Find(string name) => _users.GetValueOrDefault(name);
+    public AuthUser? Find(string name) => _users.Find(name);
 
     /// <summary>What a caller may do.</summary>
     public Permit PermitOf(in AuthCaller caller) =>
@@ -46,6 +44,6 @@ internal sealed class AuthView
 
         Span<char> text = stackalloc char[ShortName];
         int length = Encoding.UTF8.GetChars(name, text);
-        return _usersBySpan.TryGetValue(text[..length], out AuthUser? user) ? user : null;
+        return _users.Find(text[..length]);
     }
 }
