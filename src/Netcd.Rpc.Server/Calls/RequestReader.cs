@@ -40,7 +40,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
     /// <summary>The next message of a stream, or its end.</summary>
     /// <exception cref="RpcException">The client broke the protocol or a limit.</exception>
     /// <exception cref="OperationCanceledException">The call is over.</exception>
-    public ValueTask<RpcMessage> ReadAsync()
+    public ValueTask<RpcMessage> ReadAsync(bool endsQuietly = false)
     {
         try
         {
@@ -58,7 +58,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
             return ValueTask.FromException<RpcMessage>(lifetime.OverException());
         }
 
-        return AwaitMessage();
+        return AwaitMessage(endsQuietly);
     }
 
     /// <summary>Waits until the client has begun to send or the call is over, and takes nothing.</summary>
@@ -206,7 +206,7 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
         return !_state.InflatesLarge;
     }
 
-    private async ValueTask<RpcMessage> AwaitMessage()
+    private async ValueTask<RpcMessage> AwaitMessage(bool endsQuietly)
     {
         try
         {
@@ -218,6 +218,11 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
                     return message;
                 }
             }
+        }
+        catch (Exception e) when (IsGone(e) && endsQuietly && call.IsOver)
+        {
+            call.Fail(RpcCall.ClientGone);
+            return RpcMessage.End;
         }
         catch (Exception e) when (IsGone(e))
         {

@@ -51,6 +51,12 @@ internal sealed partial class RpcCall
     /// <exception cref="OperationCanceledException">The call is over: see <see cref="Cancellation"/>.</exception>
     public ValueTask<RpcMessage> ReadAsync() => _request.ReadAsync();
 
+    /// <summary>
+    /// Does the same as <see cref="ReadAsync"/>, but if the call ends during the wait, it sets the outcome and returns
+    /// the end. Clients end some streams only in that way, and an exception costs more than the rest of such a call.
+    /// </summary>
+    public ValueTask<RpcMessage> ReadUntilOverAsync() => _request.ReadAsync(endsQuietly: true);
+
     /// <summary>Adds a response header. Only before the first message; later calls have no effect.</summary>
     /// <param name="name">Lower-case name; ending in <c>-bin</c> the value must be base64.</param>
     /// <param name="value">Printable ASCII.</param>

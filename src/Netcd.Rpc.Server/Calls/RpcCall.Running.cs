@@ -9,7 +9,7 @@ namespace Netcd.Rpc.Calls;
 // The way of a call through the server. Run is the hot path: it ends synchronously when the request is there and the handler does.
 internal sealed partial class RpcCall
 {
-    private static readonly RpcStatus ClientGone = new(RpcStatusCode.Canceled, "context canceled");
+    internal static readonly RpcStatus ClientGone = new(RpcStatusCode.Canceled, "context canceled");
 
     private ValueTask _handling;
     private Action? _onHandled;

@@ -1,5 +1,6 @@
 using Netcd.Core.Api;
 using Netcd.Core.State.Watch;
+using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -38,7 +39,7 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
             await ReadAsync(call, stream);
 
             // After a half-close, no read notices that the client leaves, and an idle writer does not either.
-            await writing.WaitAsync(call.Cancellation);
+            await (call.IsOver ? Task.CompletedTask : writing.WaitAsync(call.Cancellation));
         }
         finally
         {
@@ -47,39 +48,44 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
         }
     }
 
-    /// <summary>Until the client ends its side; its watches go on after that.</summary>
+    /// <summary>Until the call is over or the client ends its side; its watches go on after the latter.</summary>
     private async Task ReadAsync(RpcCall call, WatchStream stream)
     {
         while (true)
         {
             await stream.WaitForRoomAsync();
-            RpcMessage message = await call.ReadAsync();
+            RpcMessage message = await call.ReadUntilOverAsync();
             if (message.IsEnd)
             {
                 return;
             }
 
             WatchRequest request = WatchRequest.Parser.ParseFrom(message.Payload);
-            switch (request.RequestUnionCase)
+            if (await HandleAsync(call, stream, request) is var error and not EtcdError.None)
             {
-                case WatchRequest.RequestUnionOneofCase.CreateRequest:
-                    WatchCreateRequest create = request.CreateRequest;
-                    EtcdError error = await watches.CreateAsync(callers.CredentialsOf(call), stream, create);
-                    if (error != EtcdError.None)
-                    {
-                        Refusals?.Write(call, create.Key.Span, error.Message());
-                        Audit?.Invoke(call, create, error);
-                    }
-
-                    break;
-                case WatchRequest.RequestUnionOneofCase.CancelRequest:
-                    stream.Cancel(request.CancelRequest.WatchId);
-                    break;
-                case WatchRequest.RequestUnionOneofCase.ProgressRequest:
-                    stream.RequestProgress();
-                    break;
+                Refusals?.Write(call, request.CreateRequest.Key.Span, error.Message());
+                Audit?.Invoke(call, request.CreateRequest, error);
             }
         }
+    }
+
+    /// <returns>The reason why a new watch is refused, if it is.</returns>
+    private ValueTask<EtcdError> HandleAsync(RpcCall call, WatchStream stream, WatchRequest request)
+    {
+        using StreamSignal.Hold writer = stream.AnswerHere();
+        switch (request.RequestUnionCase)
+        {
+            case WatchRequest.RequestUnionOneofCase.CreateRequest:
+                return watches.CreateAsync(callers.CredentialsOf(call), stream, request.CreateRequest);
+            case WatchRequest.RequestUnionOneofCase.CancelRequest:
+                stream.Cancel(request.CancelRequest.WatchId);
+                break;
+            case WatchRequest.RequestUnionOneofCase.ProgressRequest:
+                stream.RequestProgress();
+                break;
+        }
+
+        return new(EtcdError.None);
     }
 
     private async Task WriteAndCloseAsync(RpcCall call, WatchStream stream)
@@ -96,6 +102,12 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
         {
             while (await stream.WaitToReadAsync())
             {
+                // The reading task resumes this one on a socket thread, and an event may need the disk.
+                if (DiskWait.MustLeaveThread && !stream.HasAnswerNext)
+                {
+                    await DiskWait.LeaveServingThread();
+                }
+
                 WatchSendTurn turn = durations?.Begin() ?? default;
                 WatchMessage message = default;
                 bool isEmpty;
@@ -137,12 +149,13 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
     {
         int written = 0;
         int room = call.SendRoom;
+        bool takesOnlyAnswers = DiskWait.MustLeaveThread;
         isEmpty = false;
         while (true)
         {
             if (message.Responses == 0)
             {
-                isEmpty = !stream.TryReadAlike(out message);
+                isEmpty = (takesOnlyAnswers && !stream.HasAnswerNext) || !stream.TryReadAlike(out message);
                 turn.Add(message);
             }
 

@@ -13,6 +13,8 @@ internal sealed class StreamSignal(IWorld world) : IValueTaskSource<bool>, IComp
     private ManualResetValueTaskSourceCore<bool> _core;
     private bool _isAwaited;
     private bool _result;
+    private bool _isHeld;
+    private bool _isDue;
 
     /// <summary>Starts a wait.</summary>
     /// <exception cref="InvalidOperationException">Another task is already waiting.</exception>
@@ -34,7 +36,11 @@ internal sealed class StreamSignal(IWorld world) : IValueTaskSource<bool>, IComp
         if (_isAwaited)
         {
             (_isAwaited, _result) = (false, result);
-            world.Deliver(this);
+            _isDue = _isHeld;
+            if (!_isHeld)
+            {
+                world.Deliver(this);
+            }
         }
     }
 
@@ -50,4 +56,34 @@ internal sealed class StreamSignal(IWorld world) : IValueTaskSource<bool>, IComp
 
     void IValueTaskSource<bool>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _core.OnCompleted(continuation, state, token, flags);
+
+    /// <summary>Holds the waiting task back, and continues it on the disposing thread if its wait has ended.</summary>
+    internal readonly ref struct Hold
+    {
+        private readonly StreamSignal _signal;
+        private readonly Lock _owner;
+
+        public Hold(StreamSignal signal, Lock owner)
+        {
+            (_signal, _owner) = (signal, owner);
+            lock (owner)
+            {
+                signal._isHeld = true;
+            }
+        }
+
+        public void Dispose()
+        {
+            bool isDue;
+            lock (_owner)
+            {
+                (isDue, _signal._isDue, _signal._isHeld) = (_signal._isDue, false, false);
+            }
+
+            if (isDue)
+            {
+                ((ICompletion)_signal).Deliver(onThisThread: true);
+            }
+        }
+    }
 }

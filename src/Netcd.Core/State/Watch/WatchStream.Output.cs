@@ -66,6 +66,24 @@ internal sealed partial class WatchStream
         }
     }
 
+    /// <summary>Whether the next response answers a request, so that taking it reads nothing from the store.</summary>
+    public bool HasAnswerNext
+    {
+        get
+        {
+            lock (Lock)
+            {
+                return !_hasRest && _alike.Responses == 0 && _queue.TryPeek(out WatchMessage next) && next.IsAnswer;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Makes an idle writing task that gets work continue on this thread, when the result is disposed. Waking another
+    /// thread for an answer would cost more than the request. The reading task must not wait in between.
+    /// </summary>
+    public StreamSignal.Hold AnswerHere() => new(_readable, Lock);
+
     /// <summary>Takes the next response, if one is queued. This may read the store to look up previous pairs.</summary>
     public bool TryRead(out WatchMessage message)
     {
