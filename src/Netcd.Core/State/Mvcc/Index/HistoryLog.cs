@@ -17,6 +17,8 @@ internal sealed class HistoryLog(long firstPlace = 1)
     /// <summary>No place.</summary>
     public const long None = 0;
 
+    private const int ShortcutSteps = 128;
+
     private HistoryChunk?[] _table = new HistoryChunk?[4];
     private long _front = firstPlace;
     private long _next = firstPlace;
@@ -57,6 +59,45 @@ internal sealed class HistoryLog(long firstPlace = 1)
         return false;
     }
 
+    /// <summary>Follows a key's changes from a place to the newest one that is not after a revision.</summary>
+    /// <remarks>
+    /// A long walk leaves shortcuts for the next ones, which costs the writer nothing. Readers need no lock for that,
+    /// because every shortcut leads to an earlier change of the same key, whichever reader has written it.
+    /// </remarks>
+    /// <returns>False if there is no such change, or if it was trimmed.</returns>
+    public bool TryFindAt(long place, long revision, out HistoryNode node)
+    {
+        (long start, long anchor, int steps) = (place, place, 0);
+        while (TryGet(place, out node))
+        {
+            if (node.Main <= revision)
+            {
+                return true;
+            }
+
+            if (steps == ShortcutSteps || node.Shortcut != 0)
+            {
+                // A short link from the start would add one to the chain for each change of the key.
+                if (steps == ShortcutSteps || (steps > 0 && anchor != start))
+                {
+                    AddShortcut(anchor, place);
+                }
+
+                (anchor, steps) = (place, 0);
+                if (node.Shortcut != 0 && TryGet(place - node.Shortcut, out HistoryNode far) && far.Main > revision)
+                {
+                    anchor = place -= node.Shortcut;
+                    continue;
+                }
+            }
+
+            place = node.Previous < place ? node.Previous : None;
+            steps++;
+        }
+
+        return false;
+    }
+
     /// <summary>Trims the changes that were superseded at or before a revision.</summary>
     /// <param name="revision">Compaction revision.</param>
     /// <param name="limit">The maximum number of changes to trim.</param>
@@ -80,6 +121,14 @@ internal sealed class HistoryLog(long firstPlace = 1)
 
         Volatile.Write(ref _front, front);
         return limit == 0;
+    }
+
+    private void AddShortcut(long from, long to)
+    {
+        if (from - to <= uint.MaxValue && Find(from >> HistoryChunk.SizeBits) is { } chunk && chunk[from].Shortcut == 0)
+        {
+            chunk[from].Shortcut = (uint)(from - to);
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -14,7 +14,21 @@ internal struct HistoryNode
     /// <summary>The place of the previous change of the same key.</summary>
     public long Previous;
 
-    public int Sub;
+    /// <summary>The distance to the place of an earlier change of the same key, or 0. Readers set it.</summary>
+    public uint Shortcut;
 
-    public bool IsTombstone;
+    // The sign says whether it is a tombstone, which keeps a node at 32 bytes.
+    private int _sub;
+
+    public int Sub
+    {
+        readonly get => _sub & int.MaxValue;
+        set => _sub = value | (_sub & int.MinValue);
+    }
+
+    public bool IsTombstone
+    {
+        readonly get => _sub < 0;
+        set => _sub = Sub | (value ? int.MinValue : 0);
+    }
 }

@@ -154,25 +154,9 @@ internal sealed partial class KeyIndex(long firstPlace = 1)
             return state.IsLive;
         }
 
-        long place = state.History;
-        while (_history.TryGet(place, out var node))
-        {
-            if (node.Main <= revision)
-            {
-                at = new Revision(node.Main, node.Sub);
-                return !node.IsTombstone;
-            }
-
-            if (node.Previous >= place)
-            {
-                break;
-            }
-
-            place = node.Previous;
-        }
-
-        at = default;
-        return false;
+        bool isFound = _history.TryFindAt(state.History, revision, out HistoryNode node);
+        at = isFound ? new Revision(node.Main, node.Sub) : default;
+        return isFound && !node.IsTombstone;
     }
 
     private IndexLeaf Descend(ReadOnlySpan<byte> key, out int version, out byte[]? upper) =>
