@@ -26,9 +26,13 @@ internal static class TcpConnector
             return await AttemptAsync(endPoint, configure, cancellation).ConfigureAwait(false);
         }
 
-        IPAddress[] addresses = IPAddress.TryParse(name.Host, out IPAddress? literal)
-            ? [literal]
-            : await SharedLookups.Addresses.GetAsync(name.Host, cancellation).ConfigureAwait(false);
+        if (IPAddress.TryParse(name.Host, out IPAddress? literal))
+        {
+            return await AttemptAsync(new IPEndPoint(literal, name.Port), configure, cancellation)
+                .ConfigureAwait(false);
+        }
+
+        IPAddress[] addresses = await SharedLookups.Addresses.GetAsync(name.Host, cancellation).ConfigureAwait(false);
         IPEndPoint[] targets = [.. Interleave(addresses).Select(address => new IPEndPoint(address, name.Port))];
         return await RaceAsync(targets, configure, cancellation).ConfigureAwait(false);
     }

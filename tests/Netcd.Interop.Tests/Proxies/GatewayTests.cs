@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Netcd.TestSupport;
 
@@ -43,6 +44,63 @@ public sealed class GatewayTests
         await server.RestartAsync();
         await gateway.Log.LineAsync("\"activated\"").WaitAsync(TimeSpan.FromSeconds(30));
         Assert.Equal("OK\n", gateway.Ctl(tools, "put", "k", "v").StdoutText);
+    }
+
+    [LinuxTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_large_transfer_to_a_slow_reader_arrives_intact_and_so_does_its_end(bool isReset)
+    {
+        using var member = new TcpListener(IPAddress.Loopback, 0);
+        member.Start();
+        await using ProxyProcess gateway =
+            await ProxyProcess.StartAsync(NetcdServer.Path, ProxyProcess.Gateway, $"{member.LocalEndpoint}");
+        using var client = new TcpClient { ReceiveBufferSize = 8 << 10 };
+        await client.ConnectAsync("127.0.0.1", gateway.Port);
+        NetworkStream stream = client.GetStream();
+        await stream.WriteAsync(new byte[1]);
+        using Socket accepted = await Soon.Async(AcceptAsync());
+        byte[] sent = new byte[16 << 20], received = new byte[sent.Length];
+        new Random(1).NextBytes(sent);
+
+        await Soon.Async(Task.WhenAll(accepted.SendAsync(sent), stream.ReadExactlyAsync(received).AsTask()));
+
+        Assert.True(sent.AsSpan().SequenceEqual(received));
+        if (isReset)
+        {
+            // The gateway must close both directions, so that writing fails sooner or later.
+            accepted.Close(timeout: 0);
+            await Assert.ThrowsAsync<IOException>(() => Soon.Async(WriteForeverAsync()));
+            return;
+        }
+
+        accepted.Shutdown(SocketShutdown.Send);
+        Assert.Equal(0, await Soon.Async(stream.ReadAsync(received).AsTask()));
+        await stream.WriteAsync(new byte[1]);
+        Assert.Equal(1, await Soon.Async(accepted.ReceiveAsync(received)));
+
+        // Waiting for the gateway may have made a connection too, which sends nothing.
+        async Task<Socket> AcceptAsync()
+        {
+            while (true)
+            {
+                Socket next = await member.AcceptSocketAsync();
+                if (await next.ReceiveAsync(new byte[1]) == 1)
+                {
+                    return next;
+                }
+
+                next.Dispose();
+            }
+        }
+
+        async Task WriteForeverAsync()
+        {
+            while (true)
+            {
+                await stream.WriteAsync(sent);
+            }
+        }
     }
 
     [ExtendedTheory]

@@ -99,6 +99,7 @@ internal sealed class TcpProxy : IAsyncDisposable
             }
 
             client.NoDelay = true;
+            client.Blocking = endpoint.Blocking = false;
             TcpKeepAlive.ForClient(client);
             TcpKeepAlive.ForMember(endpoint);
             using CancellationTokenRegistration cut = _stop.Token.Register(() => Cut(client, endpoint));
@@ -120,7 +121,9 @@ internal sealed class TcpProxy : IAsyncDisposable
                 dials.Add(TryConnectAsync(next, decided.Token));
             }
 
-            if (await Task.WhenAny([.. dials, Task.Delay(HeadStart, _clock, decided.Token)]) is Task<Socket?> ended)
+            bool mayAddDial = untried.Count > 0 && !dials.Exists(static dial => dial.IsCompleted);
+            Task[] events = mayAddDial ? [.. dials, Task.Delay(HeadStart, _clock, decided.Token)] : [.. dials];
+            if (await Task.WhenAny(events) is Task<Socket?> ended)
             {
                 dials.Remove(ended);
                 winner = await ended;
@@ -187,9 +190,7 @@ internal sealed class TcpProxy : IAsyncDisposable
     {
         try
         {
-            await using var source = new NetworkStream(from);
-            await using var target = new NetworkStream(to);
-            await PollingThread.CopyAsync(source, target, BytePool.MaxSharedSize, CancellationToken.None);
+            await SocketRelay.RunAsync(from, to);
             to.Shutdown(SocketShutdown.Send);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or SocketException)
