@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 
 namespace Netcd.Client.Connection;
@@ -38,4 +40,8 @@ public sealed class RawCalls
     /// <param name="cancellation">Cancels the stream.</param>
     public Task<RawStream> OpenAsync(string path, bool needsLeader, CancellationToken cancellation = default) =>
         _calls.OpenAsync(path, needsLeader, cancellation);
+
+    /// <summary>Reads keys with the retries of any other read, and returns the encoded response.</summary>
+    internal Task<byte[]> RangeAsync(RangeRequest request, CancellationToken cancellation) =>
+        _calls.CallAsync("/etcdserverpb.KV/Range", request.ToByteArray(), Repeat.IfUnavailable, cancellation);
 }

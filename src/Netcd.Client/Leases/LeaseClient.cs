@@ -167,4 +167,7 @@ public sealed class LeaseClient
             await _calls.Lifetime.DelayAsync(pause, cancellation).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Keeps the stream of renewals open between single renewals, until the result is disposed.</summary>
+    internal IDisposable HoldRenewalStream() => _renewals.Use();
 }

@@ -39,7 +39,9 @@ internal static class TypedHandlers
         where TResponse : class, IMessage<TResponse> =>
         Respond(call, await handled);
 
-    private static TRequest? Parse<TRequest>(RpcCall call, ReadOnlySequence<byte> request, MessageParser<TRequest> parser)
+    /// <summary>Returns the request, or fails the call and returns null.</summary>
+    public static TRequest? Parse<TRequest>(
+        RpcCall call, ReadOnlySequence<byte> request, MessageParser<TRequest> parser)
         where TRequest : class, IMessage<TRequest>
     {
         try

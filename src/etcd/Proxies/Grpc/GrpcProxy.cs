@@ -177,7 +177,8 @@ internal sealed class GrpcProxy : IAsyncDisposable
         var forwarder = new CallForwarder(views, _leader);
         RevisionOrder? order = _options.OrdersSerializableReads ? new RevisionOrder(_options.Cluster.Endpoints.Count) : null;
         var written = new WrittenRevision();
-        new KvProxy(views, order, metrics, written).Register(table);
+        new KvProxy(views, order, metrics, written) { HasNamespace = _options.Cluster.Namespace.Length > 0 }
+            .Register(table);
         new WatchProxy(views, new SharedWatches(views, metrics, _stop.Token), _leader, written).Register(table);
         new LeaseProxy(views, _leader, _stop.Token).Register(table);
         new ClusterProxy(forwarder, _options.AdvertiseUrl, _roster).Register(table);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Netcd.Client;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -15,9 +16,12 @@ namespace Netcd.Etcd.Proxies.Grpc;
 /// <param name="written">Receives the revisions of writes.</param>
 internal sealed class KvProxy(CallerViews views, RevisionOrder? order, ProxyMetrics metrics, WrittenRevision written)
 {
+    /// <summary>Whether the keys of requests and responses must be rewritten.</summary>
+    public required bool HasNamespace { get; init; }
+
     public void Register(RpcServiceTable table)
     {
-        table.Unary("/etcdserverpb.KV/Range", RangeRequest.Parser, RangeAsync);
+        table.Unary("/etcdserverpb.KV/Range", RangeAsync);
         table.Unary("/etcdserverpb.KV/Put", PutRequest.Parser, PutAsync);
         table.Unary("/etcdserverpb.KV/DeleteRange", DeleteRangeRequest.Parser, DeleteRangeAsync);
         table.Unary("/etcdserverpb.KV/Txn", TxnRequest.Parser, TxnAsync);
@@ -29,13 +33,24 @@ internal sealed class KvProxy(CallerViews views, RevisionOrder? order, ProxyMetr
         });
     }
 
-    private async ValueTask<RangeResponse?> RangeAsync(RpcCall call, RangeRequest request)
+    private async ValueTask RangeAsync(RpcCall call, ReadOnlySequence<byte> encoded)
     {
+        if (TypedHandlers.Parse(call, encoded, RangeRequest.Parser) is not { } request)
+        {
+            return;
+        }
+
         metrics.CacheMisses.Add(request.Serializable ? 1 : 0);
         EtcdClient cluster = views.For(call);
-        return await (order is null
+        if (order is null && !HasNamespace)
+        {
+            await EncodedResponse.SendAsync(call, await cluster.Raw.RangeAsync(request, call.Cancellation));
+            return;
+        }
+
+        call.Write(await (order is null
             ? cluster.Kv.GetAsync(request, call.Cancellation)
-            : order.ReadAsync(() => cluster.Kv.GetAsync(request.Clone(), call.Cancellation), static r => r.Header));
+            : order.ReadAsync(() => cluster.Kv.GetAsync(request.Clone(), call.Cancellation), static r => r.Header)));
     }
 
     private ValueTask<PutResponse?> PutAsync(RpcCall call, PutRequest request) =>

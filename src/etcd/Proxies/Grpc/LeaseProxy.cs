@@ -33,6 +33,7 @@ internal sealed class LeaseProxy(CallerViews views, LeaderMonitor leader, Cancel
         using IDisposable? guard = leader.Guard(call);
         string token = CallerViews.TokenOf(call);
         EtcdClient cluster = views.For(token);
+        using IDisposable upstream = cluster.Leases.HoldRenewalStream();
         await _streams.ServeAsync(call, async id =>
         {
             LeaseKeepAliveResponse response = await RenewAsync(cluster, token, id).WaitAsync(call.Cancellation);
