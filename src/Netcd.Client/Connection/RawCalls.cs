@@ -30,8 +30,8 @@ public sealed class RawCalls
             cancellation);
 
     /// <summary>Reads keys with the retries of any other read, and returns the encoded response.</summary>
-    internal Task<byte[]> RangeAsync(RangeRequest request) =>
-        _calls.CallAsync("/etcdserverpb.KV/Range", request.ToByteArray(), Repeat.IfUnavailable, CancellationToken.None);
+    internal Task<byte[]> RangeAsync(RangeRequest request, CancellationToken cancellation = default) =>
+        _calls.CallAsync("/etcdserverpb.KV/Range", request.ToByteArray(), Repeat.IfUnavailable, cancellation);
 
     /// <inheritdoc cref="CallRunner.RequiringLeader"/>
     internal RawCalls RequiringLeader() => new(_calls.RequiringLeader());
@@ -44,8 +44,4 @@ public sealed class RawCalls
     /// <param name="cancellation">Cancels the stream.</param>
     public Task<RawStream> OpenAsync(string path, bool needsLeader, CancellationToken cancellation = default) =>
         _calls.OpenAsync(path, needsLeader, cancellation);
-
-    /// <summary>Reads keys with the retries of any other read, and returns the encoded response.</summary>
-    internal Task<byte[]> RangeAsync(RangeRequest request, CancellationToken cancellation) =>
-        _calls.CallAsync("/etcdserverpb.KV/Range", request.ToByteArray(), Repeat.IfUnavailable, cancellation);
 }

@@ -11,7 +11,7 @@ using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Tls;
 
-/// <summary>Connections share an OpenSSL context, and a client that tries to resume is still verified in full.</summary>
+/// <summary>Connections share an OpenSSL context, but a client that tries to resume is verified in full.</summary>
 public sealed class SharedContextTests : IDisposable
 {
     private readonly TestAuthority _root = new("root");
