@@ -161,7 +161,8 @@ internal sealed class TlsEndpoint
         AllowRenegotiation = false,
 
         // Each client must present its whole chain on each connection, so no session is ever resumed.
-        AllowTlsResume = !RequiresClientCertificate || _sessionless.TryPrepare(own),
+        AllowTlsResume = !RequiresClientCertificate
+            || ((_suites ?? DefaultCipherSuites.Policy) is null && _sessionless.TryPrepare(own)),
     };
 
     /// <exception cref="AuthenticationException">The server is refused; says why.</exception>

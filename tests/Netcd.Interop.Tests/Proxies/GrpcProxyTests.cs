@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Protocol.Rpc;
 using Netcd.Server.Tests.Tls;
@@ -67,6 +68,23 @@ public sealed class GrpcProxyTests
         Assert.Equal("PUT\na\n1\n", new Ctl(Tools.Etcdctl, proxy.Endpoint).RunUntilLines(["watch", "a", "--rev=1"], 3, null).StdoutText);
         Assert.Equal("1\n", proxy.Ctl(Tools, "del", "", "--prefix").StdoutText);
         Assert.Equal("other\n1\n", server.Ctl(Tools, "get", "", "--prefix").StdoutText);
+    }
+
+    [ExtendedFact]
+    public async Task A_large_range_passes_unchanged()
+    {
+        await using EtcdProcess server = await EtcdProcess.StartAsync(Tools.Etcd);
+        await using ProxyProcess proxy =
+            await ProxyProcess.StartAsync(NetcdServer.Path, ProxyProcess.GrpcProxy, server.Endpoint);
+        await using EtcdClient direct = new(server.Endpoint), client = new(proxy.Endpoint);
+        await Task.WhenAll(
+            Enumerable.Range(0, 26).Select(i => direct.Kv.PutAsync($"k{i}", new string((char)('a' + i), 100_001))));
+        var all = new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l") };
+
+        RangeResponse passed = await client.Kv.GetAsync(all);
+
+        Assert.Equal(26, passed.Kvs.Count);
+        Assert.Equal(await direct.Kv.GetAsync(all), passed);
     }
 
     [ExtendedFact]

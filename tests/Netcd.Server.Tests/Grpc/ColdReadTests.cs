@@ -97,6 +97,24 @@ public sealed class ColdReadTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_watch_that_is_answered_on_the_socket_thread_reads_previous_values_elsewhere()
+    {
+        // The event must come between the answers to many requests, which the socket thread writes itself.
+        await using RpcClientStream watch = _server.Channel.OpenStream("/etcdserverpb.Watch/Watch");
+        await watch.WriteAsync(new WatchRequest { CreateRequest = new() { Key = Small, PrevKv = true } });
+        await watch.ReadAsync();
+        Task<byte[]> cold = ReadMarkedAsync(watch);
+        ReadOnlyMemory<byte> progress = new WatchRequest { ProgressRequest = new() }.ToByteArray();
+
+        Task asking = watch.WriteAsync([.. Enumerable.Repeat(progress, 5000)]).AsTask();
+        await Soon.Async(PutAsync(Small, "new"));
+        await AssertOthersAreServedAsync(cold);
+
+        Assert.Equal(ColdDisk.Marker, WatchResponse.Parser.ParseFrom(await cold).Events[0].PrevKv.Value.ToStringUtf8());
+        await Soon.Async(asking);
+    }
+
+    [Fact]
     public async Task A_quota_reads_the_old_value_on_another_thread()
     {
         _server.Member.Kv.Quotas.SetRules([new QuotaRule(IsUser: false, "cold/", null, null, WriteRate: 1 << 20)]);

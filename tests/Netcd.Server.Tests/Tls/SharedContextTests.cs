@@ -50,7 +50,10 @@ public sealed class SharedContextTests : IDisposable
     {
         var options = new EtcdOptions { Tls = new TlsOptions { Client = Mutual } };
 
-        Assert.True(TlsEndpoint.OfClients(options, NullLog.Instance)!.ForServer().AllowTlsResume);
+        SslServerAuthenticationOptions settings = TlsEndpoint.OfClients(options, NullLog.Instance)!.ForServer();
+
+        // .NET never caches a context with a list of suites, which a weak openssl.cnf makes necessary.
+        Assert.Equal(settings.CipherSuitesPolicy is null, settings.AllowTlsResume);
     }
 
     [LinuxTheory]

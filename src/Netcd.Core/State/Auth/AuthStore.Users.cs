@@ -108,7 +108,8 @@ internal sealed partial class AuthStore
 
         Put(WithRoles(user.Stored, user.Stored.Roles.Append(role).Order(Utf8Order.Instance)), backend);
         CountChange(backend);
-        _log.Info("granted a role to a user", [("user-name", name), ("user-roles", _rules.Users[name].Stored.Roles.ToArray()), ("added-role-name", role)]);
+        string[] roles = [.. _rules.Users[name].Stored.Roles];
+        _log.Info("granted a role to a user", [("user-name", name), ("user-roles", roles), ("added-role-name", role)]);
         return EtcdError.None;
     }
 
@@ -133,7 +134,10 @@ internal sealed partial class AuthStore
 
         Put(WithRoles(user.Stored, user.Stored.Roles.Where(r => r != role)), backend);
         CountChange(backend);
-        _log.Info("revoked a role from a user", [("user-name", name), ("old-user-roles", user.Stored.Roles.ToArray()), ("new-user-roles", _rules.Users[name].Stored.Roles.ToArray()), ("revoked-role-name", role)]);
+        string[] before = [.. user.Stored.Roles], after = [.. _rules.Users[name].Stored.Roles];
+        _log.Info(
+            "revoked a role from a user",
+            [("user-name", name), ("old-user-roles", before), ("new-user-roles", after), ("revoked-role-name", role)]);
         return EtcdError.None;
     }
 

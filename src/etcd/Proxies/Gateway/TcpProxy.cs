@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Primitives;
 using Netcd.Rpc;
 using Netcd.Rpc.Connections;
 using Netcd.Telemetry.Logging;
