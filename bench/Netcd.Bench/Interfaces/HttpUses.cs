@@ -14,7 +14,7 @@ internal static class HttpUses
             stage.Http.PostAsync("/v3/kv/range", $"{{\"key\":\"{Base64(Scattered(n, stage.Keys))}\"}}")),
         Use.OfAllKeys("JSON: list of N keys", static stage => stage.Http.PostAsync("/v3/kv/range", $"{{{AllKeys}}}")),
         Use.OfAllKeys("JSON: watch of a history of N changes", static stage => stage.Http.PostAsync(
-            "/v3/watch", $"{{\"create_request\":{{{AllKeys},\"start_revision\":1}}}}", until: Base64(Last))),
+            "/v3/watch", $"{{\"create_request\":{{{AllKeys},\"start_revision\":1}}}}", until: Base64(Last)), calls: 3),
         new("JSON: N lease renewals", 25, static async (stage, count) =>
         {
             string lease = $"{{\"ID\":{await stage.Grpc.GrantAsync()}}}";

@@ -77,7 +77,7 @@ internal sealed class Stage : IAsyncDisposable
     public static Task RunAsync(int count, Func<int, Task> call, int clients) => Parallel.ForAsync(
         0, count, new ParallelOptions { MaxDegreeOfParallelism = clients }, (number, _) => new ValueTask(call(number)));
 
-    /// <summary>Measures calls, after one that warms up. That call gets the count as its number.</summary>
+    /// <summary>Measures calls, after one that warms up and gets the count as its number.</summary>
     public async Task<Cost> RepeatAsync(int count, Func<int, Task> call, int clients = 1)
     {
         await call(count);

@@ -20,6 +20,6 @@ internal sealed record Use(string Name, int Divisor, Func<Stage, int, Task<Cost>
         new(name, divisor, (stage, count) => stage.RepeatAsync(count, number => call(stage, number), clients));
 
     /// <summary>Returns a use with a fixed number of calls that each cover all keys.</summary>
-    public static Use OfAllKeys(string name, Func<Stage, Task> call, int calls = 3) =>
+    public static Use OfAllKeys(string name, Func<Stage, Task> call, int calls = 10) =>
         new(name, 1, (stage, _) => stage.RepeatAsync(calls, _ => call(stage)));
 }

@@ -40,7 +40,7 @@ internal sealed class GrpcProxy : IAsyncDisposable
         _options = options;
         _clock = clock;
         _log = log;
-        _cluster = new EtcdClient(options.Cluster);
+        _cluster = new EtcdClient(options.Cluster with { PacesWatches = true });
         _tls = TlsEndpoint.OfProxy(new EtcdOptions { DataDir = options.DataDir, Tls = options.Tls, Urls = new UrlOptions { ListenClient = [ListenUrl()] } }, log);
         _self = options.AdvertiseUrl.Length > 0 ? new EtcdClient(SelfOptions()) : null;
         _leader = new LeaderMonitor(_cluster, clock);
