@@ -20,7 +20,8 @@ internal static class GrpcUses
         Use.OfCalls($"{way}: N gets", 10, static (stage, n) => stage.Grpc.GetAsync(Scattered(n, stage.Keys))),
         Use.OfAllKeys($"{way}: list of N keys", static stage => stage.Grpc.CallAsync("KV/Range", All()))
             with { Divisor = keyDivisor },
-        Use.OfAllKeys($"{way}: watch of a history of N changes", WatchHistoryAsync, calls: 5) with { Divisor = keyDivisor },
+        Use.OfAllKeys($"{way}: watch of a history of N changes", WatchHistoryAsync, calls: 5)
+            with { Divisor = keyDivisor },
         Use.OfCalls($"{way}: N puts", 25, static (stage, n) => stage.Grpc.PutAsync($"/put/{n}", Small)),
     ];
 
