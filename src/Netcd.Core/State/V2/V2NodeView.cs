@@ -62,31 +62,33 @@ internal sealed class V2NodeView
     internal IEnumerable<bool> WriteInSteps(GoJsonWriter json, string prefix)
     {
         // Directories may be nested more deeply than recursion would allow.
-        var open = new Stack<(V2NodeView Directory, IEnumerator<V2NodeView> Children)>();
-        for (V2NodeView? node = this; node is not null;)
+        var open = new Stack<(V2NodeView Directory, IEnumerator<V2NodeView?> Children)>();
+        for (V2NodeView? node = this; node is not null || open.Count > 0; node = NextIn(open, json))
         {
-            WriteKey(json, prefix, node.Key);
-            if (node.Value is { } value)
+            if (node is not null)
             {
-                json.Name("value"u8);
-                for (int at = 0; json.TryContinueString(value, ref at, StepLength);)
+                WriteKey(json, prefix, node.Key);
+                if (node.Value is { } value)
                 {
-                    yield return true;
+                    json.Name("value"u8);
+                    for (int at = 0; json.TryContinueString(value, ref at, StepLength);)
+                    {
+                        yield return true;
+                    }
                 }
-            }
 
-            WriteFields(json, value: null, node.IsDirectory, node.ExpireAt, node.Ttl);
-            if (node.Children?.GetEnumerator() is { } children && children.MoveNext())
-            {
-                json.Name("nodes"u8);
-                json.BeginArray();
-                open.Push((node, children));
-                node = children.Current;
-            }
-            else
-            {
-                WriteTail(json, node.ModifiedIndex, node.CreatedIndex);
-                node = NextIn(open, json);
+                WriteFields(json, value: null, node.IsDirectory, node.ExpireAt, node.Ttl);
+                if (node.Children is { } children && children.Any())
+                {
+                    json.Name("nodes"u8);
+                    json.BeginArray();
+                    IEnumerable<V2NodeView?> steps = (children as V2Listing)?.WriteSmallFiles(json, prefix) ?? children;
+                    open.Push((node, steps.GetEnumerator()));
+                }
+                else
+                {
+                    WriteTail(json, node.ModifiedIndex, node.CreatedIndex);
+                }
             }
 
             yield return true;
@@ -106,16 +108,16 @@ internal sealed class V2NodeView
     };
 
     /// <summary>Writes a file that stays as it is, without a view of it.</summary>
-    internal static void WriteFile(GoJsonWriter json, string prefix, string key, V2Node file, long now)
+    internal static void WriteFile(GoJsonWriter json, string prefix, ReadOnlySpan<char> key, V2Node file, long now)
     {
         WriteKey(json, prefix, key);
         WriteFields(json, file.Value, isDirectory: false, file.ExpireAt, file.RemainingSeconds(now));
         WriteTail(json, file.ModifiedIndex, file.CreatedIndex);
     }
 
-    /// <summary>Closes the directories that have no more children, and returns the next node, if any.</summary>
+    /// <summary>Closes the directories that have no more children, and returns the next node to write, if any.</summary>
     private static V2NodeView? NextIn(
-        Stack<(V2NodeView Directory, IEnumerator<V2NodeView> Children)> open, GoJsonWriter json)
+        Stack<(V2NodeView Directory, IEnumerator<V2NodeView?> Children)> open, GoJsonWriter json)
     {
         for (; open.TryPeek(out var top); open.Pop())
         {
@@ -131,10 +133,10 @@ internal sealed class V2NodeView
         return null;
     }
 
-    private static void WriteKey(GoJsonWriter json, string prefix, string path)
+    private static void WriteKey(GoJsonWriter json, string prefix, ReadOnlySpan<char> path)
     {
         json.BeginObject();
-        ReadOnlySpan<char> key = path.StartsWith(prefix, StringComparison.Ordinal) ? path.AsSpan(prefix.Length) : path;
+        ReadOnlySpan<char> key = path.StartsWith(prefix, StringComparison.Ordinal) ? path[prefix.Length..] : path;
         if (!key.IsEmpty)
         {
             json.Name("key"u8);

@@ -33,7 +33,7 @@ internal sealed class V2View
         return V2Result.Of(new V2Event
         {
             Action = V2Action.Get,
-            Node = List(node, path, V2Path.Clean(path), recursive, now),
+            Node = V2Listing.List(node, path, V2Path.Clean(path), recursive, now),
             EtcdIndex = Index,
         });
     }
@@ -74,21 +74,5 @@ internal sealed class V2View
         }
 
         return names;
-    }
-
-    // The tree is immutable, so a listing refers to it instead of copying it.
-    private static V2NodeView List(V2Node node, string key, string path, bool recursive, long now) =>
-        node.Represent(key, now, node.IsDirectory ? ChildrenOf(node, path, recursive, now) : null);
-
-    private static IEnumerable<V2NodeView> ChildrenOf(V2Node directory, string path, bool recursive, long now)
-    {
-        foreach ((string name, V2Node child) in directory.Children!)
-        {
-            if (!name.StartsWith('_'))
-            {
-                string key = V2Path.Child(path, name);
-                yield return recursive ? List(child, key, key, recursive, now) : child.Represent(key, now);
-            }
-        }
     }
 }
