@@ -52,10 +52,11 @@ alone() {
 # also leave files in their working directory, which must be beside the fixtures. The servers that a failed test leaves
 # running end with its PID namespace.
 run_test() {
-  local name=$1 subtests=$2 log=$work/logs/$1 directory
+  local name=$1 subtests=$2 hanging=$3 log=$work/logs/$1 directory
   directory=$(mktemp -d -p "$tests")
   (cd "$directory" && TMPDIR=$work/tmp alone unshare --pid --fork --mount-proc "$work/e2e.test" -test.v \
-    -test.timeout 5m -bin-dir="$bin" -cert-dir="$tests/fixtures" -test.run "^$name\$$subtests") >"$log" 2>&1 ||
+    -test.timeout 5m -bin-dir="$bin" -cert-dir="$tests/fixtures" -test.run "^$name\$$subtests" -test.skip "$hanging") \
+    >"$log" 2>&1 ||
     echo "--- FAIL: $name (exit status $?)" >>"$log"
   rm -rf "$directory"
   echo "$name $(sed -nE "s/^--- (PASS|FAIL|SKIP): $name .*/\1/p" "$log" | tail -1)" | tee -a "$work/results" >&2
@@ -69,7 +70,7 @@ ignore_finalizer_goroutines() {
 }
 
 e2e() {
-  local regex=${1:-.} expected=$here/etcd-tests-expected.txt name
+  local regex=${1:-.} expected=$here/etcd-tests-expected.txt hanging='' name
   # The tests expect the output of 3.5, and a new cluster would emulate the newest release.
   export ETCD_EMULATED_VERSION=${ETCD_EMULATED_VERSION:-3.5}
   echo "building the tests" >&2
@@ -77,12 +78,13 @@ e2e() {
   (cd "$tests/e2e" && "$GOROOT/bin/go" test -c -o "$work/e2e.test" .)
   mkdir "$work/tmp" "$work/logs"
   : >"$work/results"
+  (($# > 0)) || hanging=$(awk '/^Test.*\/.* HANG$/ { print $1 }' "$expected" | paste -sd '|')
   for name in $("$work/e2e.test" -test.list "${regex%%/*}" | grep ^Test); do
     if [[ $# == 0 ]] && grep -qx "$name HANG" "$expected"; then
       continue
     fi
     while (($(jobs -pr | wc -l) >= ${JOBS:-1})); do wait -n; done
-    run_test "$name" "${regex#"${regex%%/*}"}" &
+    run_test "$name" "${regex#"${regex%%/*}"}" "$hanging" &
   done
   wait
   find "$work/logs" -type f -exec cat {} + >"$cache/e2e.log"
