@@ -83,7 +83,10 @@ internal static class QuorumDrills
             await cluster.RunAsync(
                 $"etcdctl put /only-on-c saved && etcdctl --endpoints={cluster.ClientUrl('c')} put /synced x");
             long lostTerm = await TermAsync('c');
-            await cluster.KillAsync("abc");
+
+            // If c outlived the leader, it could enter another term.
+            await cluster.KillAsync("c");
+            await cluster.KillAsync("ab");
             await cluster.RunAsync("for m in a b; do rm -r out/$m/data && mv $m.image out/$m/data; done");
             await StartAsync("ab");
 
