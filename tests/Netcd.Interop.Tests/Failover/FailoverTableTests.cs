@@ -6,7 +6,7 @@ namespace Netcd.Interop.Tests.Failover;
 
 /// <summary>
 /// Takes real clients through each outage, on netcd and on upstream etcd at the same time, and compares what they see.
-/// CI runs three rows, and <c>scripts/soak.sh failover</c> runs them all.
+/// CI runs three rows, and <c>scripts/soak.sh failover</c> runs them all. The control is the newest installed etcd.
 /// </summary>
 public sealed class FailoverTableTests(ITestOutputHelper output)
 {
@@ -77,7 +77,7 @@ public sealed class FailoverTableTests(ITestOutputHelper output)
 
     private static async Task<Dictionary<string, Damage>> RunAsync(Outage outage, bool isControl)
     {
-        Toolset kind = isControl ? RealEtcd.V35 : NetcdServer.Tools;
+        Toolset kind = isControl ? RealEtcd.All[RealEtcd.All.Keys.Max()!] : NetcdServer.Tools;
         await using SickCluster cluster = await SickCluster.StartAsync(kind, outage.Members, outage.VictimLeads);
         await using var clients = new RealClients(cluster);
         Dictionary<string, Damage> cells = [];
