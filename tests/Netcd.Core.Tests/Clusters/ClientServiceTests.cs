@@ -85,4 +85,10 @@ public sealed class ClientServiceTests
         static rules => Assert.Equal(
             rules.IsReady || rules.Keys == KeyService.OnceReady,
             ClientService.Of(rules, isStalled: false) is { Calls: ClientCalls.All, Refusal: null }));
+
+    [Fact]
+    public void Only_a_member_that_is_about_to_stop_leaves_its_connections_to_the_stop() => Assert.Equal(
+        [MemberStatus.DataLost, MemberStatus.Removed, MemberStatus.Stopping],
+        Enum.GetValues<MemberStatus>().Where(
+            static status => ClientService.Of(StatusRules.Of(status), isStalled: false).IsEnding));
 }

@@ -17,6 +17,12 @@ internal readonly record struct ClientService(ClientCalls Calls, string? Refusal
     /// </summary>
     public bool ClosesConnections { get; private init; }
 
+    /// <summary>
+    /// Whether the member is about to stop. Its connections then stay open until its ports are closed, because
+    /// .NET's gRPC client never gives up a member whose port has closed just after it reconnected.
+    /// </summary>
+    public bool IsEnding { get; private init; }
+
     /// <summary>Whether a login skips the Raft log, so that only this member may know its token.</summary>
     public bool LogsInLocally { get; private init; }
 
@@ -37,7 +43,8 @@ internal readonly record struct ClientService(ClientCalls Calls, string? Refusal
         // If no majority agrees, all members may refuse keys, and one of them must still be replaced.
         { KeepsOwnData: true } => ForRescue(ClientCalls.LocalMaintenance | ClientCalls.Management, rules),
         { Keys: KeyService.SerializableReads } => ForRescue(ClientCalls.LocalReads, rules),
-        _ => new(ClientCalls.Rescue, rules.Refusal ?? EtcdError.Stopped.Message()),
+        { Refusal: null } => new(ClientCalls.Rescue, EtcdError.Stopped.Message()) { IsEnding = true },
+        _ => new(ClientCalls.Rescue, rules.Refusal),
     };
 
     /// <summary>Saving a snapshot needs a login, but the log of such a member may take no more entries.</summary>

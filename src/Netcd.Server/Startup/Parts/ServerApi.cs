@@ -163,7 +163,7 @@ internal sealed class ServerApi : IAsyncDisposable
             GrpcAccess access = service.Refusal is null ? GrpcAccess.All
                 : service.ClosesConnections ? GrpcAccess.None
                 : GrpcAccess.NetcdOnly;
-            if (access != listeners.Clients.Access)
+            if (access != listeners.Clients.Access && !service.IsEnding)
             {
                 listeners.Clients.LimitGrpc(access);
             }
