@@ -113,7 +113,13 @@ internal sealed class SickCluster : IAsyncDisposable
         },
         flags);
 
-    public void DeleteDirectory() => Directory.Delete(Victim.Process.DataDirectory, recursive: true);
+    /// <summary>Moves the directory first, because a running member can create files during the deletion.</summary>
+    public void DeleteDirectory()
+    {
+        string moved = Victim.Process.DataDirectory + ".deleted";
+        Directory.Move(Victim.Process.DataDirectory, moved);
+        Directory.Delete(moved, recursive: true);
+    }
 
     public void DestroyDatabase() => File.WriteAllBytes(Database, [.. Enumerable.Repeat((byte)'x', 1 << 16)]);
 
