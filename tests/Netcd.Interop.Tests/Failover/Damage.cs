@@ -2,7 +2,7 @@ namespace Netcd.Interop.Tests.Failover;
 
 /// <summary>One cell of the failover table: what an outage did to one kind of operation of one client.</summary>
 /// <param name="Failures">The operations that failed.</param>
-/// <param name="Recovered">Whether the last operation succeeded.</param>
+/// <param name="Recovered">Whether the last operation succeeded, and did so after the outage.</param>
 /// <param name="Began">When the outage began.</param>
 internal sealed record Damage(OperationLog.Operation[] Failures, bool Recovered, DateTimeOffset Began)
 {
@@ -18,10 +18,15 @@ internal sealed record Damage(OperationLog.Operation[] Failures, bool Recovered,
     public TimeSpan? HeardNoLeader =>
         Failures.FirstOrDefault(static o => o.Detail.Contains("etcdserver: no leader"))?.Ended - Began;
 
-    public static Damage Of(IEnumerable<OperationLog.Operation> operations, DateTimeOffset began)
+    /// <summary>
+    /// A success before <paramref name="ended"/> is no recovery, because it may have come from a member that was slow
+    /// to stop, while the next call has been waiting ever since.
+    /// </summary>
+    public static Damage Of(IEnumerable<OperationLog.Operation> operations, DateTimeOffset began, DateTimeOffset ended)
     {
-        OperationLog.Operation[] all = [.. operations];
-        return new([.. all.Where(static o => !o.Succeeded)], all.LastOrDefault() is { Succeeded: true }, began);
+        OperationLog.Operation[] all = [.. operations.Where(o => o.Ended >= began)];
+        bool recovered = all is [.., { Succeeded: true } last] && last.Ended >= ended;
+        return new([.. all.Where(static o => !o.Succeeded)], recovered, began);
     }
 
     public bool IsWorseThan(Damage control) => control.IsNone ? !IsNone

@@ -63,12 +63,6 @@ public sealed class FailoverTableTests(ITestOutputHelper output)
             return false;
         }
 
-        if (outage.Readiness is null && cell.StartsWith("one "))
-        {
-            // The client's only member has exited, so a call that succeeded shows only how long the exit took.
-            return false;
-        }
-
         if (cell.EndsWith("leader-watch") && etcd.HeardNoLeader is not null && netcd.Recovered)
         {
             // This error is the purpose of such a watch, but it must come neither too early nor too late.

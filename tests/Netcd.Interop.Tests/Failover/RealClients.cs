@@ -32,6 +32,7 @@ internal sealed class RealClients : IAsyncDisposable
     private readonly SickCluster _cluster;
     private readonly EtcdClient _operator;
     private DateTimeOffset _began;
+    private DateTimeOffset _released;
 
     public RealClients(SickCluster cluster) =>
         (_cluster, _operator) = (cluster, SickCluster.ClientOf(cluster.Processes.Members[^1], password: ""));
@@ -63,6 +64,7 @@ internal sealed class RealClients : IAsyncDisposable
     /// <summary>Makes the changes that the quiet clients wait for.</summary>
     public async Task ReleaseWaitersAsync()
     {
+        _released = DateTimeOffset.UtcNow;
         await _operator.Kv.PutAsync("quiet", "");
         foreach (string name in Locks)
         {
@@ -73,7 +75,7 @@ internal sealed class RealClients : IAsyncDisposable
     /// <summary>Returns what each kind of operation has suffered since the start, by variant and name.</summary>
     public Dictionary<string, Damage> Judge() => _logs.SelectMany(pair =>
         RepeatedBy(pair.Key).Concat(Waiting).Concat(pair.Key == One ? ["python-etcd3/quiet-watch"] : []).Select(name =>
-            ($"{pair.Key} {name}", Damage.Of(pair.Value.All.Where(o => o.Name == name && o.Ended >= _began), _began))))
+            ($"{pair.Key} {name}", Damage.Of(pair.Value.All.Where(o => o.Name == name), _began, _released))))
         .ToDictionary();
 
     public async ValueTask DisposeAsync()
