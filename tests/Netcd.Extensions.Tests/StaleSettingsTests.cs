@@ -78,6 +78,7 @@ public sealed class StaleSettingsTests : IAsyncLifetime
     public async Task A_real_deletion_arrives(bool isRunning, bool isCompacted)
     {
         using IHost first = await StartAsync(Copied("shop/"));
+        long length = new FileInfo(Copy).Length;
         if (!isRunning)
         {
             first.Dispose();
@@ -90,8 +91,11 @@ public sealed class StaleSettingsTests : IAsyncLifetime
         }
 
         using IHost host = isRunning ? first : await StartAsync(Copied("shop/"));
-        await Soon.TrueAsync(() => Setting(host, "Currency") is null && !File.ReadAllText(Copy).Contains("EUR"));
+
+        // Windows cannot open and replace a file at the same time, so the test waits without opening it.
+        await Soon.TrueAsync(() => Setting(host, "Currency") is null && new FileInfo(Copy).Length < length);
         await UntilAsync(host, HealthStatus.Healthy);
+        Assert.DoesNotContain("EUR", File.ReadAllText(Copy));
     }
 
     [Theory]
