@@ -90,6 +90,46 @@ public sealed class SimpleTokensTests
     }
 
     [Fact]
+    public void A_flood_of_logins_does_not_end_the_idle_token_of_another_user()
+    {
+        string idle = _tokens.Assign("bob", "idle", 0);
+
+        Flood("alice", static _ => { });
+
+        Assert.True(_tokens.TryFind(idle, At(1), out _));
+    }
+
+    [Fact]
+    public void A_flood_of_logins_ends_the_tokens_that_its_user_has_not_used_for_the_longest_time()
+    {
+        string idle = _tokens.Assign("alice", "idle", 0);
+        string busy = _tokens.Assign("alice", "busy", 0);
+        string held = _tokens.Assign("alice", "held", 0);
+        using IDisposable? stream = _tokens.Hold(held);
+
+        Flood("alice", number => Assert.True(number % 10_000 != 0 || _tokens.TryFind(busy, At(1), out _)));
+
+        Assert.True(_tokens.TryFind(held, At(1), out _));
+        Assert.False(_tokens.TryFind(idle, At(1), out _));
+    }
+
+    [Fact]
+    public void Tokens_that_a_new_password_has_ended_leave_their_room_to_others()
+    {
+        string oldest = _tokens.Assign("bob", "oldest", 0);
+        for (ulong index = 1; index < SimpleTokens.MaxTokens; index++)
+        {
+            _tokens.Assign("alice", "seed", index);
+        }
+
+        _tokens.DropUser("alice");
+        _tokens.Assign("bob", "newest", 0);
+
+        Assert.True(_tokens.TryFind(oldest, At(1), out _));
+        Assert.Equal(2, _tokens.Count);
+    }
+
+    [Fact]
     public void A_new_password_a_deletion_and_disabling_end_tokens()
     {
         AuthFixture auth = AuthFixture.Enabled();
@@ -129,6 +169,20 @@ public sealed class SimpleTokensTests
         lagging.Store.Restore(leader.Backend);
 
         Assert.Equal([false, false, true], tokens.Select(token => lagging.Tokens.TryFind(token, lagging.View, out _)));
+    }
+
+    // Each token is used once, like that of an etcdctl command.
+    private void Flood(string user, Action<int> afterLogin)
+    {
+        for (int number = 1; number <= 2 * SimpleTokens.MaxTokens; number++)
+        {
+            string token = _tokens.Assign(user, "seed", (ulong)number);
+            _world.ManualClock.Advance(TimeSpan.FromMicroseconds(100));
+            Assert.True(_tokens.TryFind(token, At(1), out _));
+            afterLogin(number);
+        }
+
+        Assert.InRange(_tokens.Count, SimpleTokens.MaxTokens / 2, SimpleTokens.MaxTokens);
     }
 
     private static AuthView At(ulong revision) => new(true, revision, UserTable.Empty);

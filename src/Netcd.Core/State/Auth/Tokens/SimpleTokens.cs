@@ -7,13 +7,16 @@ namespace Netcd.Core.State.Auth.Tokens;
 
 /// <summary>
 /// Random tokens that every member keeps in memory: 16 letters, a dot, and the index of the entry before the login. A token lives
-/// until it was not used for the TTL. Holds at most <see cref="MaxTokens"/>: when there are more, the oldest login ends.
+/// until it was not used for the TTL. When there are <see cref="MaxTokens"/>, the users with the most tokens lose those
+/// that they have not used for the longest time, so a flood of logins does not log out other clients.
 /// </summary>
 internal sealed class SimpleTokens : IAuthTokens
 {
     /// <summary>Most tokens that are known at once.</summary>
     public const int MaxTokens = 1 << 17;
 
+    // Making room sorts the whole table, so it frees many places at once.
+    private const int KeptTokens = MaxTokens / 4 * 3;
     private const int SeedLength = 16;
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
@@ -64,14 +67,14 @@ internal sealed class SimpleTokens : IAuthTokens
         string token = string.Create(CultureInfo.InvariantCulture, $"{seed}.{index}");
         long now = _world.ExpiryClock.GetTimestamp();
         RemoveDead(now);
+        if (_order.Count >= MaxTokens)
+        {
+            MakeRoom();
+        }
+
         var login = new Login(token, user, now + _ttl);
         _logins[token] = login;
         _order.Enqueue(login);
-        if (_order.Count > MaxTokens)
-        {
-            Remove(_order.Dequeue());
-        }
-
         return token;
     }
 
@@ -145,6 +148,35 @@ internal sealed class SimpleTokens : IAuthTokens
         }
     }
 
+    private void MakeRoom()
+    {
+        Login[] logins = [.. _order.Where(static login => !login.IsDropped)];
+        long[] keys = Array.ConvertAll(logins, static login => login.IsHeld ? long.MinValue : -login.Expires);
+        Array.Sort(keys, logins);
+
+        // Each user's most recently used token comes first, then each user's second one, and so on.
+        Dictionary<string, long> ranks = [];
+        for (int i = 0; i < logins.Length; i++)
+        {
+            long rank = ranks[logins[i].User] = ranks.GetValueOrDefault(logins[i].User) + 1;
+            keys[i] = (rank * MaxTokens) + i;
+        }
+
+        Array.Sort(keys, logins);
+        foreach (Login login in logins.Skip(KeptTokens))
+        {
+            Remove(login);
+        }
+
+        for (int left = _order.Count; left > 0; left--)
+        {
+            if (_order.Dequeue() is { IsDropped: false } login)
+            {
+                _order.Enqueue(login);
+            }
+        }
+    }
+
     private void Remove(Login login)
     {
         login.IsDropped = true;
@@ -193,7 +225,9 @@ internal sealed class SimpleTokens : IAuthTokens
 
         public bool IsDropped { get; set; }
 
-        public bool IsExpired(long now) => Volatile.Read(ref _holders) == 0 && Expires < now;
+        public bool IsHeld => Volatile.Read(ref _holders) != 0;
+
+        public bool IsExpired(long now) => !IsHeld && Expires < now;
 
         public void AddHolders(int count) => Interlocked.Add(ref _holders, count);
     }
