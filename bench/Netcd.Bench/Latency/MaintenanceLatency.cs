@@ -33,8 +33,14 @@ internal sealed class MaintenanceLatency
             "Index checkpoint of a follower", () => CheckpointSavedAsync(follower), CheckpointStartedAsync(follower));
         await data.Cluster.RestartAsync(follower, "--scrub-interval=1s");
         await MeasureAsync("Part of a follower's scrub", () => Task.Delay(data.Sizes.Settling));
-        await data.Cluster.RestartAsync(follower, $"--backup-to={folder["backup"]}");
-        await MeasureAsync("Full backup of a follower", () => follower.Process.Log.LineAsync("saved a full backup"));
+
+        // On a fast disk, the first full copy ends before the load has warmed up, so the second one is measured.
+        await data.Cluster.RestartAsync(
+            follower, $"--backup-to={folder["backup"]}", "--backup-full-interval=10s", "--backup-proof-interval=0");
+        await MeasureAsync(
+            "Full backup of a follower",
+            () => UntilAsync(() => SavedCopies(follower) > 1),
+            UntilAsync(() => SavedCopies(follower) > 0 && StartedCopies(folder["backup"]) > 1));
         await data.Cluster.RestartAsync(follower);
         await MeasureAsync("Adding a learner", () => cluster.AddAsync(leader.Kind, isLearner: true));
 
@@ -83,11 +89,22 @@ internal sealed class MaintenanceLatency
     private static Task<string> CheckpointSavedAsync(ClusterMember member) =>
         member.Process.Log.LineAsync("\"saved key index\"");
 
-    private static async Task CheckpointStartedAsync(ClusterMember member)
+    private static Task CheckpointStartedAsync(ClusterMember member)
     {
         Task saved = CheckpointSavedAsync(member);
         string unfinished = Path.Combine(member.Process.DataDirectory, "member", "key-index.tmp");
-        while (!saved.IsCompleted && !File.Exists(unfinished))
+        return UntilAsync(() => saved.IsCompleted || File.Exists(unfinished));
+    }
+
+    private static int StartedCopies(string backup) =>
+        Directory.GetFiles(backup, "full-*", SearchOption.AllDirectories).Length;
+
+    private static int SavedCopies(ClusterMember member) =>
+        member.Process.Log.Lines.Count(static line => line.Contains("saved a full backup", StringComparison.Ordinal));
+
+    private static async Task UntilAsync(Func<bool> condition)
+    {
+        while (!condition())
         {
             await Task.Delay(5);
         }
