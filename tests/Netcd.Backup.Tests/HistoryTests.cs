@@ -70,6 +70,23 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public void A_reader_finds_the_proofs_that_were_stored_anew_since_it_listed_them()
+    {
+        BackupSchedule schedule = Hasty with { Keep = TimeSpan.FromMinutes(1) };
+        _member.Record(schedule);
+        _member.Save("first");
+        _member.StopRecording();
+        _member.Record(schedule);
+        _member.Save("second");
+        var listed = BackupCatalog.Read(_archive.Store);
+        (Timeline first, Timeline second) = (listed.Timelines[0], listed.Timelines[1]);
+
+        _member.Until(() => !_archive.Store.List(second.Id.Folder).Intersect(second.Lineages).Any());
+
+        Assert.Equal(2, new Comparison(listed, _archive).Of(second.Id).Of(first.Id).Through);
+    }
+
+    [Fact]
     public void A_compacted_gap_is_a_warning_and_keeps_the_earlier_timeline()
     {
         _member.Record(Hasty);

@@ -24,11 +24,20 @@ internal sealed class Lineage
     /// <exception cref="IOException">The store failed.</exception>
     public static Lineage Read(BackupArchive? archive, Timeline timeline)
     {
+        if (archive is null || timeline.Lineages.Max(StringComparer.Ordinal) is not { } name)
+        {
+            return new();
+        }
+
         try
         {
-            return timeline.Lineages.Max(StringComparer.Ordinal) is { } name && archive is not null
-                ? Parse(archive.Read(timeline.Id.PathOf(name)).SelectMany(static block => block.ToArray()))
-                : new();
+            return Parse(archive.Read(timeline.Id.PathOf(name)).SelectMany(static block => block.ToArray()));
+        }
+        catch (FileNotFoundException)
+        {
+            // A running recorder replaces the file at each full copy, which may have happened since it was listed.
+            Timeline current = Timeline.Read(archive.Store, timeline.Id);
+            return current.Lineages.Contains(name) ? new() : Read(archive, current);
         }
         catch (Exception e) when (e is FormatException or OverflowException || BackupArchive.IsLost(e))
         {
