@@ -39,7 +39,7 @@ internal sealed partial class ScenarioRun : IDisposable
     /// </summary>
     public static Task<List<string>> ReferenceAsync(Scenario scenario, Toolset upstream, bool isProxied = false) =>
         References.GetOrAdd((scenario.Name, upstream, isProxied), _ => new(() => Task.Run(
-            () => isProxied ? RunThroughProxyAsync(scenario, upstream, upstream.Etcd) : RunAsync(scenario, upstream)))).Value;
+            () => isProxied ? RunThroughUpstreamProxyAsync(scenario, upstream) : RunAsync(scenario, upstream)))).Value;
 
     /// <summary>Starts a server, runs the steps, returns one text per step.</summary>
     public static async Task<List<string>> RunAsync(Scenario scenario, Toolset tools)
@@ -65,6 +65,22 @@ internal sealed partial class ScenarioRun : IDisposable
     {
         _folder.Dispose();
         _dead.Dispose();
+    }
+
+    /// <summary>
+    /// On a busy machine, etcd's proxy can miss the first response to a lease renewal. It then answers only after a
+    /// third of the lease's time to live, so the scenario gets a second try. netcd's proxy gets none.
+    /// </summary>
+    private static async Task<List<string>> RunThroughUpstreamProxyAsync(Scenario scenario, Toolset upstream)
+    {
+        try
+        {
+            return await RunThroughProxyAsync(scenario, upstream, upstream.Etcd);
+        }
+        catch (TimeoutException e) when (e.Message.Contains("lease keep-alive", StringComparison.Ordinal))
+        {
+            return await RunThroughProxyAsync(scenario, upstream, upstream.Etcd);
+        }
     }
 
     private void Learn()
