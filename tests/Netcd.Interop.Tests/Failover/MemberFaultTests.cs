@@ -25,6 +25,7 @@ public sealed class MemberFaultTests : IAsyncLifetime
     private ProcessCluster _cluster = null!;
     private EtcdClientOptions _options = null!;
     private Application? _application;
+    private string? _dropTable;
     private int _writes;
 
     public static IEnumerable<object[]> Rows =>
@@ -63,6 +64,11 @@ public sealed class MemberFaultTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
+        if (_dropTable is not null)
+        {
+            Nft($"delete table {_dropTable}");
+        }
+
         await (_application?.DisposeAsync() ?? default);
         await _cluster.DisposeAsync();
         _authority.Dispose();
@@ -170,16 +176,22 @@ public sealed class MemberFaultTests : IAsyncLifetime
         }
     }
 
-    /// <summary>The rules end with the network namespace, and no later test gets this port.</summary>
-    private static void DropPackets(int port)
+    /// <summary>The rules name the address too, because other tests can have this port on other addresses.</summary>
+    private void DropPackets(int port)
     {
         Assert.True(
             NetworkInterface.GetAllNetworkInterfaces().All(static network =>
                 network.GetIPProperties().UnicastAddresses.All(static own => IPAddress.IsLoopback(own.Address))),
             "Dropping packets needs a network namespace. Run scripts/soak.sh failover.");
-        string rules = $"table inet fault{port} {{ chain input {{ type filter hook input priority 0; "
-            + $"tcp dport {port} drop; tcp sport {port} drop; }}; }}";
-        CommandResult added = ProcessRunner.Run("nft", [rules], Ctl.Timeout);
-        Assert.True(added.ExitCode == 0, added.StderrText);
+        string table = $"inet fault{port}";
+        Nft($"table {table} {{ chain input {{ type filter hook input priority 0; "
+            + $"ip daddr {Host} tcp dport {port} drop; ip saddr {Host} tcp sport {port} drop; }}; }}");
+        _dropTable = table;
+    }
+
+    private static void Nft(string command)
+    {
+        CommandResult result = ProcessRunner.Run("nft", [command], Ctl.Timeout);
+        Assert.True(result.ExitCode == 0, result.StderrText);
     }
 }
