@@ -195,7 +195,7 @@ spec:
               app: "etcd"
       containers:
         - name: etcd
-          image: netcd:0.9.0
+          image: netcd:0.10.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
