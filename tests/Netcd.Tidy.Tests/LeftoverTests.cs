@@ -16,7 +16,7 @@ public sealed partial class LeftoverTests
         var read = Product.Types.SelectMany(static type => Product.Code(type, static method => !Product.IsGenerated(method))).Select(static i => i.Operand).OfType<MethodReference>()
             .Select(static method => $"{method.DeclaringType.FullName}.{method.Name}").ToHashSet();
         IEnumerable<string> unread = Product.Types.Where(static type => type.Name.EndsWith("Options", StringComparison.Ordinal))
-            .SelectMany(static type => type.Properties).Where(static property => property.GetMethod is { IsPrivate: false } && property.SetMethod is not null && !IsObsolete(property))
+            .SelectMany(static type => type.Properties).Where(static property => property.GetMethod is { IsPrivate: false } && property.SetMethod is not null)
             .Where(property => !read.Contains($"{property.DeclaringType.FullName}.{property.GetMethod.Name}"))
             .Select(static property => $"{property.DeclaringType.Name}.{property.Name}");
         Assert.True(!unread.Any(), "settings that nobody reads: " + string.Join(", ", unread));
@@ -30,13 +30,10 @@ public sealed partial class LeftoverTests
         IEnumerable<string> unused = Product.Types
             .Where(static type => !Libraries.Contains(type.Module.Assembly.Name.Name) && type.Module.EntryPoint?.DeclaringType != type && !IsFromContract(type))
             .Where(static type => !type.Methods.Any(static m => m.CustomAttributes.Any(static a => a.AttributeType.Name == "ExtensionAttribute")))
-            .Where(static type => !IsObsolete(type))
             .Where(type => !files.Any(file => IsElsewhere(file.Path, PlainName(type)) && file.Words.Contains(PlainName(type))))
             .Select(static type => type.FullName);
         Assert.True(!unused.Any(), "types that only their own file or tests use: " + string.Join(", ", unused));
     }
-
-    private static bool IsObsolete(IMemberDefinition member) => member.CustomAttributes.Any(static a => a.AttributeType.Name == nameof(ObsoleteAttribute));
 
     private static string PlainName(TypeDefinition type) => type.Name.Split('`')[0];
 

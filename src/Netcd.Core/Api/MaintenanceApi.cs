@@ -183,9 +183,6 @@ internal sealed class MaintenanceApi(
         return new(error, store.CurrentRevision, null, new HashResponse { Hash = hash });
     }
 
-    /// <summary>Returns whether the cluster can have members of netcd 0.4.</summary>
-    public required Func<bool> HasLegacyRules { get; init; }
-
     /// <summary>Computes the hash of the key-value history up to a revision.</summary>
     /// <returns>A result whose response is a <see cref="HashKVResponse"/>.</returns>
     public ApplyResult HashKv(in Credentials credentials, HashKVRequest request)
@@ -196,16 +193,13 @@ internal sealed class MaintenanceApi(
             return ApplyResult.Failed(error);
         }
 
-        // Clients compare the hashes of all members, and those of netcd 0.4 leave out the record of a bumped revision.
-        bool omitsEmptyRecord = HasLegacyRules() || store.IsRemovingEmptyRecord;
         HashKvResult result = store.HashKv(request.Revision);
         if (result.Error != EtcdError.None)
         {
             return ApplyResult.Failed(result.Error);
         }
 
-        uint hash = omitsEmptyRecord ? result.WithoutEmptyRecord ?? result.Hash : result.Hash;
-        var response = new HashKVResponse { Hash = hash, CompactRevision = result.CompactRevision };
+        var response = new HashKVResponse { Hash = result.Hash, CompactRevision = result.CompactRevision };
         if (membership.Release.IsSince(EtcdRelease.V36.Line))
         {
             response.HashRevision = result.HashRevision;

@@ -131,7 +131,6 @@ internal sealed partial class EtcdMember
             Faulted, log)
         {
             Fitness = Fitness,
-            HasLegacyRules = () => _rules.IsLegacy,
         };
         V2 = new V2Api(Proposer, Raft, files.V2, Membership, Releases, world.ExpiryClock) { Writes = Kv.Writes };
     }
@@ -200,7 +199,7 @@ internal sealed partial class EtcdMember
         };
         versions.Start();
         AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, Tasks, world, log);
-        new RuleMonitor(_environment, _rules, Releases, Connections, Raft, Proposer).Start();
+        new RuleMonitor(_environment, _rules, Releases, Raft, Proposer).Start();
         Tasks.Own(new LeaseClock(Lessor, Leases, Tasks, world.ForPolling(world.ExpiryClock), metrics, log));
         new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store).Start();
         V2ExpiryTimer.Start(V2, Raft, Proposer, Tasks, world.ForPolling(world.ExpiryClock));

@@ -117,7 +117,6 @@ internal sealed partial class EtcdMember
         try
         {
             MemberEnvironment environment = new(options, world, files, peers, calls, metrics, log) { Tasks = tasks };
-            await RuleMonitor.PrepareJoinAsync(environment);
             return new EtcdMember(environment, keyIndex, faults);
         }
         catch (Netcd.Storage.InvalidDatabaseException e)

@@ -208,10 +208,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
         }
 
         return hash.Error == EtcdError.None
-            ? PeerResult<PeerHash>.Of(new PeerHash(hash.Hash, hash.CompactRevision, hash.CurrentRevision, membership.Release.IsSince(EtcdRelease.V36.Line) ? hash.HashRevision : 0)
-            {
-                WithoutEmptyRecord = hash.WithoutEmptyRecord,
-            })
+            ? PeerResult<PeerHash>.Of(new PeerHash(hash.Hash, hash.CompactRevision, hash.CurrentRevision, membership.Release.IsSince(EtcdRelease.V36.Line) ? hash.HashRevision : 0))
             : PeerResult<PeerHash>.Failed(hash.Error);
     }
 

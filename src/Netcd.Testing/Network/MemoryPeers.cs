@@ -154,9 +154,6 @@ internal sealed class MemoryPeers(string url, MemoryNetwork network) : IInProces
     public Task<PeerResult<EncodedLease>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, member => member.GetLeaseAsync(request), timeout, cancellation);
 
-    public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
-        Task.FromResult(PeerResult<bool>.Of(false));
-
     public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));

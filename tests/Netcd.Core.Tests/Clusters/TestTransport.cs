@@ -123,9 +123,6 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public Task<PeerResult<EncodedLease>> GetLeaseAsync(string to, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => handler.GetLeaseAsync(request));
 
-    public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
-        Task.FromResult(PeerResult<bool>.Of(false));
-
     private async Task<PeerResult<T>> AskAsync<T>(string to, Func<IPeerHandler, ValueTask<PeerResult<T>>> ask)
     {
         network.CallsOnTheWay++;

@@ -12,7 +12,7 @@ using static Netcd.Protocol.Codec.InternalRequestKind;
 
 namespace Netcd.Core.Tests.Releases;
 
-/// <summary>Entries follow the rules of the cluster version, unless netcd 0.4 applies or has applied them.</summary>
+/// <summary>Entries follow the rules of the cluster version, unless netcd 0.4 has applied them.</summary>
 public sealed class ApplyRulesTests
 {
     [Theory]
@@ -70,8 +70,8 @@ public sealed class ApplyRulesTests
     {
         TestCluster cluster = StartInAlarm(3);
         (TestMember first, TestMember second) = (cluster.Members[0], cluster.Members[1]);
-        Connect(second, PeerProgram.LegacyNetcd);
-        Assert.Equal(EtcdError.None, PutNested(cluster, "beside"));
+        cluster.RestartAsLegacy();
+        Assert.Equal(EtcdError.None, PutNested(cluster, "old"));
 
         first.Crash();
         cluster.Restart(first);

@@ -62,19 +62,26 @@ public sealed class BumpedRevisionTests
     }
 
     [Fact]
-    public void Member_that_lost_the_record_raises_no_alarm_and_has_the_same_hash_through_an_upgrade()
+    public void Data_from_which_netcd_0_4_removed_the_record_on_one_member_raises_no_alarm()
     {
+        _cluster.Restart(First, First.Options with { CorruptCheckInterval = TimeSpan.Zero });
+        _cluster.Restart(Second, Second.Options with { CorruptCheckInterval = TimeSpan.Zero });
+        _cluster.Settle();
         Second.Member!.Store.RemoveEmptyRecord();
         _cluster.Do(() => First.PutAsync("x", "y"));
         _cluster.RunFor(Pause);
         Assert.NotEqual(HashOf(First), HashOf(Second));
 
-        foreach (PeerProgram program in (PeerProgram[])[PeerProgram.LegacyNetcd, PeerProgram.Netcd])
-        {
-            _cluster.Schedule.Add(TimeSpan.Zero, () => First.Member!.Releases.LearnProgram(Second.Id, program));
-            _cluster.RunFor(Pause);
-            Assert.Equal(HashOf(First), HashOf(Second));
-        }
+        _cluster.RestartAsLegacy();
+        _cluster.Restart(First, First.Options with { CorruptCheckInterval = TimeSpan.FromSeconds(1) });
+        _cluster.Restart(Second, Second.Options with { CorruptCheckInterval = TimeSpan.FromSeconds(1) });
+        _cluster.Settle().RunFor(Pause);
+        Assert.Equal(HashOf(First), HashOf(Second));
+
+        _cluster.Schedule.Add(TimeSpan.Zero, () => First.Member!.Releases.LearnProgram(Second.Id, PeerProgram.Netcd));
+        _cluster.RunFor(Pause);
+        Assert.Equal(HashOf(First), HashOf(Second));
+        Assert.False(First.Member!.Store.OmitsEmptyRecord);
 
         _cluster.Agree();
         Assert.False(First.Member!.Alarms.AnyActive);

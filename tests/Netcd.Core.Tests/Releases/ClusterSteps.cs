@@ -88,6 +88,23 @@ internal static class ClusterSteps
         }
     }
 
+    /// <summary>Stops all members, and starts them on databases that look as if netcd 0.4 had written them.</summary>
+    public static void RestartAsLegacy(this TestCluster cluster)
+    {
+        foreach (TestMember member in cluster.Members)
+        {
+            member.Stop();
+            member.MarkAsLegacy();
+        }
+
+        foreach (TestMember member in cluster.Members)
+        {
+            member.Start();
+        }
+
+        cluster.Settle();
+    }
+
     /// <summary>Makes the database of a stopped member look as if netcd 0.4 had written it.</summary>
     public static void MarkAsLegacy(this TestMember member)
     {

@@ -206,9 +206,6 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
         }
     });
 
-    public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
-        Task.FromResult(PeerResult<bool>.Of(false));
-
     /// <summary>Asks for a stream until the other end takes it or says that this member was removed.</summary>
     private void Dial(ulong id)
     {

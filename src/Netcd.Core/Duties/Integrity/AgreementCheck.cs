@@ -79,8 +79,7 @@ internal sealed class AgreementCheck(
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private bool RunsOtherProgram(Member member) =>
-        Releases.ProgramOf(member.Id) is PeerProgram.Etcd or PeerProgram.LegacyNetcd;
+    private bool RunsOtherProgram(Member member) => Releases.ProgramOf(member.Id) == PeerProgram.Etcd;
 
     private async Task CompareAsync(CancellationToken cancellation)
     {

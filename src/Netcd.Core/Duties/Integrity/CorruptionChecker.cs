@@ -93,7 +93,7 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
         }
 
         HashKvResult after = await HashAsync(0);
-        bool hasChanged = (after.WithoutEmptyRecord ?? after.Hash) != (before.WithoutEmptyRecord ?? before.Hash);
+        bool hasChanged = after.Hash != before.Hash;
         ulong? suspect = hasChanged && after.HashRevision == before.HashRevision && after.CompactRevision == before.CompactRevision ? membership.LocalId : null;
         int compared = 0;
         foreach ((Member peer, PeerResult<PeerHash> answer) in answers)
@@ -216,9 +216,7 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
         ImmutableArray<Member> peers = view.Members.RemoveAll(member => member.Id == membership.LocalId);
         PeerResult<PeerHash>[] answers = await Task.WhenAll(peers.Select(peer =>
             PeerSurvey.AskAsync(peer, url => calls.GetHashKvAsync(url, membership.ClusterId, own.HashRevision, timeLimit, cancellation))));
-        return [.. peers.Zip(answers.Select(answer => answer.Select(Comparable)))];
-
-        PeerHash Comparable(PeerHash peer) => peer with { Hash = peer.ComparedWith(own.Hash, own.WithoutEmptyRecord) };
+        return [.. peers.Zip(answers)];
     }
 
     /// <summary>Raises the alarm for a member; 0 when it cannot be told whose data is wrong.</summary>

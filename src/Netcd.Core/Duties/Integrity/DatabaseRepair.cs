@@ -225,7 +225,7 @@ internal sealed class DatabaseRepair(
             [
                 .. witnesses.Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
                     .Where(peer => !asksForNewest || peer.Answer.Value!.CurrentRevision == own.HashRevision)
-                    .Select(peer => peer.Answer.Value!.ComparedWith(own.Hash, own.WithoutEmptyRecord)),
+                    .Select(static peer => peer.Answer.Value!.Hash),
             ];
             if (hashes.Contains(own.Hash))
             {

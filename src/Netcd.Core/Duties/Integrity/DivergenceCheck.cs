@@ -95,7 +95,7 @@ internal sealed class DivergenceCheck(
             (membership.LocalId, own.Hash),
             .. answers
                 .Where(peer => peer.Answer.Succeeded && peer.Answer.Value!.CompactRevision == own.CompactRevision)
-                .Select(peer => (peer.Id, peer.Answer.Value!.ComparedWith(own.Hash, own.WithoutEmptyRecord))),
+                .Select(static peer => (peer.Id, peer.Answer.Value!.Hash)),
         ];
         bool isComplete = hashes.Length > answers.Length;
         var largest = hashes.GroupBy(static member => member.Hash).MaxBy(static group => group.Count())!;

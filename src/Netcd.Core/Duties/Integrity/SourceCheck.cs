@@ -33,7 +33,7 @@ internal sealed class SourceCheck(PeerHashes peers, DivergentMembers divergent, 
                 .Where(hash => hash.CompactRevision == own.CompactRevision)
                 .Where(hash => revision != 0 || hash.CurrentRevision == own.CurrentRevision),
         ];
-        int agreeing = hashes.Count(hash => hash.ComparedWith(own.Hash, own.WithoutEmptyRecord) == own.Hash);
+        int agreeing = hashes.Count(hash => hash.Hash == own.Hash);
         if (hashes.Length > 0)
         {
             return 1 + agreeing > hashes.Length - agreeing ? SourceVerdict.Trusted : SourceVerdict.Contradicted;

@@ -79,9 +79,6 @@ internal class AbsentPeers : IPeerTransport, IPeerCalls
     /// <inheritdoc/>
     public Task<PeerResult<EncodedLease>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<EncodedLease>();
 
-    public Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
-        Task.FromResult(PeerResult<bool>.Of(false));
-
     public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));

@@ -6,7 +6,7 @@ internal enum RuleChange
     /// <summary>The entry is no switch.</summary>
     None = 0,
 
-    /// <summary>Later entries are applied as in netcd 0.4.</summary>
+    /// <summary>Later entries are applied as in netcd 0.4. Only netcd 0.5 to 0.9 proposed this.</summary>
     ToLegacy = 1,
 
     /// <summary>Later entries follow the cluster version.</summary>

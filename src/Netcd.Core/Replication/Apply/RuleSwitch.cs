@@ -14,7 +14,7 @@ internal sealed class RuleSwitch(BackendStore backend, MvccStore store, ILog log
 {
     private const int ChangeField = 1000;
 
-    private volatile bool _isLegacy = LegacyRulesRecord.Exists(backend);
+    private volatile bool _isLegacy = store.OmitsEmptyRecord = LegacyRulesRecord.Exists(backend);
 
     /// <summary>Raised after <see cref="IsLegacy"/> may have changed.</summary>
     public event Action? Changed;
@@ -47,11 +47,11 @@ internal sealed class RuleSwitch(BackendStore backend, MvccStore store, ILog log
             return;
         }
 
-        _isLegacy = change == RuleChange.ToLegacy;
+        _isLegacy = store.OmitsEmptyRecord = change == RuleChange.ToLegacy;
         LegacyRulesRecord.Write(backend, _isLegacy);
         if (_isLegacy)
         {
-            log.Info("applying entries by the rules of netcd 0.4, because a member runs that release");
+            log.Info("applying entries by the rules of netcd 0.4, because a member ran that release");
         }
         else
         {
@@ -65,7 +65,7 @@ internal sealed class RuleSwitch(BackendStore backend, MvccStore store, ILog log
     /// <summary>Reads the state again after the database was replaced.</summary>
     public void Restore()
     {
-        _isLegacy = LegacyRulesRecord.Exists(backend);
+        _isLegacy = store.OmitsEmptyRecord = LegacyRulesRecord.Exists(backend);
         Changed?.Invoke();
     }
 }

@@ -15,9 +15,6 @@ internal interface IPeerCalls
     /// <summary>GET /version.</summary>
     Task<PeerResult<PeerVersions>> GetVersionsAsync(string url, TimeSpan timeout, CancellationToken cancellation);
 
-    /// <summary>Asks whether a member runs a netcd release before 0.5.</summary>
-    Task<PeerResult<bool>> IsLegacyNetcdAsync(string url, TimeSpan timeout);
-
     /// <summary>Asks for a member's fingerprint, in a probe that etcd and older releases also accept.</summary>
     Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation);

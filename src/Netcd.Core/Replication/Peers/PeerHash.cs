@@ -5,15 +5,4 @@ namespace Netcd.Core.Replication.Peers;
 /// <param name="CompactRevision">Its last compaction, -1 when there was none.</param>
 /// <param name="CurrentRevision">Its store revision when it answered.</param>
 /// <param name="HashRevision">The asked revision, or the current one; 0 from members up to 3.5, which do not say it.</param>
-internal sealed record PeerHash(uint Hash, long CompactRevision, long CurrentRevision, long HashRevision = 0)
-{
-    /// <summary>The hash without the empty record of a bumped revision, or null. Only netcd reports it.</summary>
-    internal uint? WithoutEmptyRecord { get; init; }
-
-    /// <summary>
-    /// Returns the value to compare with another member's hash. It is that hash if the members differ at most in the
-    /// empty record, which netcd 0.4 removed.
-    /// </summary>
-    internal uint ComparedWith(uint hash, uint? withoutEmptyRecord) =>
-        (WithoutEmptyRecord ?? Hash) == (withoutEmptyRecord ?? hash) ? hash : Hash;
-}
+internal sealed record PeerHash(uint Hash, long CompactRevision, long CurrentRevision, long HashRevision = 0);

@@ -9,9 +9,6 @@ internal enum PeerProgram
     /// <summary>Upstream etcd.</summary>
     Etcd,
 
-    /// <summary>A netcd release before 0.5, which applies every entry as etcd 3.5 does.</summary>
-    LegacyNetcd,
-
-    /// <summary>netcd 0.5 or later.</summary>
+    /// <summary>Any release of netcd that may be in the cluster.</summary>
     Netcd,
 }

@@ -16,9 +16,6 @@ internal sealed class PeerReleases(ClusterMembership membership, IPeerCalls call
     private readonly ConcurrentDictionary<ulong, bool> _updatesV2Directories = new();
     private readonly ConcurrentDictionary<ulong, PeerProgram> _programs = new();
 
-    /// <summary>Raised when a member that runs a netcd release before 0.5 connects.</summary>
-    internal event Action? LegacyConnected;
-
     /// <summary>Returns the program that a member ran when it last connected.</summary>
     internal PeerProgram ProgramOf(ulong id) => _programs.GetValueOrDefault(id);
 
@@ -29,11 +26,6 @@ internal sealed class PeerReleases(ClusterMembership membership, IPeerCalls call
         if (_programs.Count < MaxSenders || membership.View.Find(id) is not null)
         {
             _programs[id] = program;
-        }
-
-        if (program == PeerProgram.LegacyNetcd)
-        {
-            LegacyConnected?.Invoke();
         }
     }
 

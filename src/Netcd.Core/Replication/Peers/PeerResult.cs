@@ -37,8 +37,4 @@ internal readonly record struct PeerResult<T>
 
     /// <summary>It could not be reached, or what it said makes no sense.</summary>
     public static PeerResult<T> NoAnswer(string reason) => new(false, EtcdError.None, default, reason);
-
-    /// <summary>Converts the value, if there is one.</summary>
-    internal PeerResult<TOther> Select<TOther>(Func<T, TOther> convert) =>
-        new(IsAnswered, Error, Succeeded ? convert(Value!) : default, Reason);
 }

@@ -192,7 +192,7 @@ internal sealed class CompactionJob : IBackendJob
         if (_hasher is not null)
         {
             _store.Log.Info("storing new hash", [("hash", _hasher.Value), ("revision", _revision), ("compact-revision", _previous)]);
-            _store.KeepHash(_hasher.Result(_store.CurrentRevision));
+            _store.KeepHash(_hasher.Result(_store.CurrentRevision, _store.OmitsEmptyRecord));
         }
 
         _store.Log.Info("finished scheduled compaction", [("compact-revision", _revision), ("took", took), ("hash", _hasher?.Value ?? 0)]);

@@ -53,10 +53,11 @@ internal sealed class HistoryHasher
     public uint Value => _withEmptyRecord ?? _hash;
 
     /// <summary>Returns the result for a store at the given revision.</summary>
-    public HashKvResult Result(long current) => new(EtcdError.None, Value, _compacted, _revision, current)
-    {
-        WithoutEmptyRecord = _withEmptyRecord is null ? null : _hash,
-    };
+    public HashKvResult Result(long current, bool omitsEmptyRecord = false) =>
+        new(EtcdError.None, omitsEmptyRecord ? _hash : Value, _compacted, _revision, current)
+        {
+            WithoutEmptyRecord = _withEmptyRecord is null ? null : _hash,
+        };
 
     /// <summary>Adds a record. A compaction, which knows whether it keeps the record, passes that on.</summary>
     public void Append(Revision revision, bool isTombstone, ReadOnlySpan<byte> pair, bool? isKept = null)

@@ -11,9 +11,17 @@ internal sealed partial class MvccStore
     private readonly Lock _hashGate = new();
     private readonly List<HashKvResult> _compactionHashes = [];
     private volatile Task _emptyRecordRemoval = Task.CompletedTask;
+    private volatile bool _omitsEmptyRecord;
 
-    /// <summary>Whether <see cref="RemoveEmptyRecord"/> has not finished yet. Thread-safe.</summary>
-    internal bool IsRemovingEmptyRecord => !_emptyRecordRemoval.IsCompleted;
+    /// <summary>
+    /// Whether hashes leave out the record of a bumped revision, which netcd 0.4 may have removed on only some members.
+    /// This stays true until <see cref="RemoveEmptyRecord"/> has finished. Thread-safe.
+    /// </summary>
+    internal bool OmitsEmptyRecord
+    {
+        get => _omitsEmptyRecord || !_emptyRecordRemoval.IsCompleted;
+        set => _omitsEmptyRecord = value;
+    }
 
     /// <summary>Up to 10 of the most recent hashes that compactions computed, oldest first. Thread-safe.</summary>
     public IReadOnlyList<HashKvResult> CompactionHashes
@@ -59,7 +67,7 @@ internal sealed partial class MvccStore
     /// <summary>Repeats the last compaction without keeping the record of a bumped revision. Apply loop only.</summary>
     internal void RemoveEmptyRecord()
     {
-        if (_compacted > 0 && !IsRemovingEmptyRecord)
+        if (_compacted > 0 && _emptyRecordRemoval.IsCompleted)
         {
             var job = new CompactionJob(this, _compacted, _compacted, isResumed: true) { KeepsEmptyRecord = false };
             _emptyRecordRemoval = job.Finished;

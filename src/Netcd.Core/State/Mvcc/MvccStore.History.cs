@@ -86,6 +86,8 @@ internal sealed partial class MvccStore
     /// </summary>
     public HashKvResult HashKv(long revision)
     {
+        // This is read before the view, which may still have the record when its removal ends.
+        bool omitsEmptyRecord = OmitsEmptyRecord;
         long start = _world.Clock.GetTimestamp();
         while (true)
         {
@@ -119,7 +121,7 @@ internal sealed partial class MvccStore
                 if (view.State.Index.IsReliable(hasher.OldestRead))
                 {
                     _metrics.HashRevision.Observe(_world.Clock.GetElapsedTime(start).TotalSeconds);
-                    return hasher.Result(view.Revision);
+                    return hasher.Result(view.Revision, omitsEmptyRecord);
                 }
             }
             finally

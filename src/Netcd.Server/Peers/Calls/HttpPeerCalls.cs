@@ -132,11 +132,6 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                 ? PeerResult<FingerprintAnswer>.Of(FingerprintText.ReadAnswer(answer.Text, answer.AccessDigest))
                 : answer.Unexpected<FingerprintAnswer>());
 
-    // Only netcd has this path, and it accepts no GET there. Since 0.5, the refusal names the cluster.
-    Task<PeerResult<bool>> IPeerCalls.IsLegacyNetcdAsync(string url, TimeSpan timeout) =>
-        AskAsync(url, RejoinPrefix + "0", HttpMethod.Get, null, timeout, default, static answer =>
-            PeerResult<bool>.Of(answer.Status == HttpStatusCode.MethodNotAllowed && answer.ClusterId.Length == 0));
-
     private static PeerResult<T> LeaseFailure<T>(PeerCallResponse answer) => answer.Status switch
     {
         HttpStatusCode.NotFound => PeerResult<T>.Failed(EtcdError.LeaseNotFound),

@@ -17,6 +17,10 @@ internal static class PeerResponse
     /// <summary>The response text for a sender that has the same cluster ID but is of another bootstrap.</summary>
     public const string BootstrapMismatch = "bootstrap ID mismatch";
 
+    /// <summary>The response text for a sender that would apply some entries with other results.</summary>
+    public const string OldRelease =
+        "netcd 0.4 cannot share a cluster with this release. Upgrade the member that runs it.";
+
     /// <summary>Error of a sender that was removed.</summary>
     public const string MemberRemoved = "the member has been permanently removed from the cluster";
 

@@ -46,11 +46,8 @@ internal sealed class HashKvEndpoint(HttpPeerTransport transport) : IHttpHandler
             return;
         }
 
-        // etcd sends a user agent, and no release of netcd does.
-        bool isEtcd = exchange.RequestHeaders.ContainsKey("User-Agent");
-        PeerHash hash = isEtcd ? result.Value! with { WithoutEmptyRecord = null } : result.Value!;
         exchange.ResponseHeaders[PeerHeaders.ClusterId] = MemberIds.ToText(handler.ClusterId);
-        await exchange.WriteAsync(200, "application/json", HashKvJson.Write(hash));
+        await exchange.WriteAsync(200, "application/json", HashKvJson.Write(result.Value!));
     }
 
     private static bool TryReadRevision(byte[] body, out long revision)

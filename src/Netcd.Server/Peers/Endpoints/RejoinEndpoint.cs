@@ -17,7 +17,7 @@ internal sealed class RejoinEndpoint(HttpPeerTransport transport) : IHttpHandler
     /// <inheritdoc/>
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
-        // A member that joins recognizes releases before 0.5 by the absence of this header.
+        // Without this header, a joining member of netcd 0.9 would apply entries by the rules of netcd 0.4.
         exchange.ResponseHeaders[PeerHeaders.ClusterId] = MemberIds.ToText(transport.Handler!.ClusterId);
         if (exchange.Method != "POST")
         {

@@ -15,8 +15,10 @@ internal static class SenderCheck
     private static readonly EtcdVersion Unnamed = new(2, 0, 0, "");
 
     /// <summary>The text of status 412, or null when the sender is right.</summary>
-    public static string? Refuse(HttpExchange exchange, IPeerHandler handler, ILog log)
+    public static string? Refuse(HttpExchange exchange, HttpPeerTransport transport)
     {
+        IPeerHandler handler = transport.Handler!;
+        ILog log = transport.Log;
         if (VersionError(exchange.RequestHeaders, handler) is { } error)
         {
             log.Warn("failed to check version compatibility", [.. Fields(exchange, handler), ("error", error)]);
@@ -35,6 +37,15 @@ internal static class SenderCheck
             return null;
         }
 
+        bool isNetcd = exchange.RequestHeaders.ContainsKey(PeerHeaders.V2DirectoryUpdates);
+        bool isOldRelease = isNetcd && !exchange.RequestHeaders.ContainsKey(PeerHeaders.ApplyRules);
+        transport.FindPeer(from)?.SetRunsOldRelease(isOldRelease);
+        if (isOldRelease)
+        {
+            log.Warn("refused a remote peer", [.. Fields(exchange, handler), ("error", PeerResponse.OldRelease)]);
+            return PeerResponse.OldRelease;
+        }
+
         _ = MemberIds.TryParse(exchange.RequestHeaders[PeerHeaders.BootstrapId].ToString(), out ulong bootstrap);
         if (!handler.Admits(from, bootstrap, exchange.RequestHeaders[PeerHeaders.PeerUrls].ToString().Split(',')))
         {
@@ -44,8 +55,8 @@ internal static class SenderCheck
         if (TryVersion(exchange.RequestHeaders[PeerHeaders.ServerVersion].ToString(), out EtcdVersion version))
         {
             handler.OnRelease(from, version);
-            handler.OnV2DirectoryUpdates(from, exchange.RequestHeaders.ContainsKey(PeerHeaders.V2DirectoryUpdates));
-            handler.OnProgram(from, ProgramOf(exchange.RequestHeaders));
+            handler.OnV2DirectoryUpdates(from, isNetcd);
+            handler.OnProgram(from, isNetcd ? PeerProgram.Netcd : PeerProgram.Etcd);
         }
 
         return null;
@@ -69,11 +80,6 @@ internal static class SenderCheck
             transport.AddRemote(from, urls.Split(','));
         }
     }
-
-    private static PeerProgram ProgramOf(IHeaderDictionary headers) =>
-        headers.ContainsKey(PeerHeaders.ApplyRules) ? PeerProgram.Netcd
-        : headers.ContainsKey(PeerHeaders.V2DirectoryUpdates) ? PeerProgram.LegacyNetcd
-        : PeerProgram.Etcd;
 
     private static string? VersionError(IHeaderDictionary headers, IPeerHandler handler)
     {

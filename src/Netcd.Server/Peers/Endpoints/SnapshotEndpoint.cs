@@ -34,7 +34,7 @@ internal sealed class SnapshotEndpoint(HttpPeerTransport transport) : IHttpHandl
         }
 
         exchange.ResponseHeaders[PeerHeaders.ClusterId] = MemberIds.ToText(handler.ClusterId);
-        if (SenderCheck.Refuse(exchange, handler, transport.Log) is { } refusal)
+        if (SenderCheck.Refuse(exchange, transport) is { } refusal)
         {
             transport.Metrics.SnapshotReceiveFailures.With(UnknownSender).Add();
             await PlainResponses.Error(exchange, 412, refusal);

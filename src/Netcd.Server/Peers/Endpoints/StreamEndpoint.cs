@@ -24,7 +24,7 @@ internal sealed class StreamEndpoint(HttpPeerTransport transport) : IHttpHandler
 
         exchange.ResponseHeaders[PeerHeaders.ServerVersion] = handler.Versions.Server;
         exchange.ResponseHeaders[PeerHeaders.ClusterId] = MemberIds.ToText(handler.ClusterId);
-        if (SenderCheck.Refuse(exchange, handler, transport.Log) is { } refusal)
+        if (SenderCheck.Refuse(exchange, transport) is { } refusal)
         {
             await PlainResponses.Error(exchange, 412, refusal);
             return;

@@ -7,9 +7,11 @@ using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Server.Peers.Links;
 
-/// <summary>What all links to one peer share. Immutable.</summary>
+/// <summary>What all links to one peer share. Thread-safe.</summary>
 internal sealed class LinkContext
 {
+    private volatile bool _runsOldRelease;
+
     public LinkContext(ulong peerId, IReadOnlyList<string> urls, IPeerHandler handler, PeerHttpClient http, PeerMetrics metrics, PeerStatistics statistics, ILog log)
     {
         PeerId = peerId;
@@ -52,6 +54,13 @@ internal sealed class LinkContext
     public UrlPicker Urls { get; }
 
     public PeerStatus Status { get; }
+
+    /// <summary>Whether the peer's last request came from netcd 0.4. No message passes in that case.</summary>
+    public bool RunsOldRelease
+    {
+        get => _runsOldRelease;
+        set => _runsOldRelease = value;
+    }
 
     public Counter SentBytes { get; }
 

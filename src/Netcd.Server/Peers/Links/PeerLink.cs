@@ -46,9 +46,17 @@ internal sealed class PeerLink : IPeerLink
     /// <summary>Why connections to the peer currently fail, or an empty string.</summary>
     public string Error => _context.Status.Failure is [_, ..] failure ? failure : _prober.Error;
 
+    /// <inheritdoc cref="LinkContext.RunsOldRelease"/>
+    public void SetRunsOldRelease(bool value) => _context.RunsOldRelease = value;
+
     /// <inheritdoc/>
     public void Send(in Message message)
     {
+        if (_context.RunsOldRelease)
+        {
+            return;
+        }
+
         SendResult result = SendResult.Detached;
         string channel = "streamMsgAppV2";
         if (message.Type == MessageType.MsgApp)

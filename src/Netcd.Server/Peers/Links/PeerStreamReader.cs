@@ -72,6 +72,7 @@ internal sealed class PeerStreamReader
         _wasConnected = false;
         try
         {
+            ThrowIfOldRelease();
             using HttpResponseMessage? response = await DialAsync();
             if (response is null)
             {
@@ -101,6 +102,14 @@ internal sealed class PeerStreamReader
             }
 
             _context.Status.Deactivate(action, _kind.Text(), reason);
+        }
+    }
+
+    private void ThrowIfOldRelease()
+    {
+        if (_context.RunsOldRelease)
+        {
+            throw new InvalidDataException(PeerResponse.OldRelease);
         }
     }
 
@@ -191,6 +200,7 @@ internal sealed class PeerStreamReader
         {
             limit.CancelAfter(_context.Options.ReadTimeout);
             ReadResult result = await pipe.ReadAsync(limit.Token);
+            ThrowIfOldRelease();
             ReadOnlySequence<byte> buffer = result.Buffer;
             DeliverAll(decoder, ref buffer);
             _context.ReceivedBytes.Add(result.Buffer.Slice(0, buffer.Start).Length);
