@@ -1,6 +1,5 @@
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Membership;
-using Netcd.Core.State.Mvcc;
 using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Raft;
@@ -80,13 +79,12 @@ internal sealed class Restart(
         await member.Backend.ForceCommitAsync();
     }
 
-    /// <summary>A store continues at the revision of its last compaction if it has no later record.</summary>
     private async Task<BootstrappedMember> SkipRevisionsAsync(BootstrappedMember member)
     {
         long revision = member.Takeover.Revision;
         using (BackendEntry local = member.Backend.BeginLocal())
         {
-            member.Backend.Put(BucketId.Meta, CompactionMeta.Scheduled, CompactionMeta.Encode(revision));
+            RestorePlan.Raise(member.Backend, revision);
             local.Complete();
         }
 

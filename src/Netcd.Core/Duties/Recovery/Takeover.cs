@@ -28,9 +28,6 @@ namespace Netcd.Core.Duties.Recovery;
 /// </remarks>
 internal sealed class Takeover
 {
-    // This is what etcd's manual recommends for a restore. A thousand writes per second take eleven days to use it up.
-    private const long SkippedRevisions = 1_000_000_000;
-
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(30);
@@ -129,7 +126,8 @@ internal sealed class Takeover
     private async Task PrepareSkipAsync(CancellationToken stopping)
     {
         await WaitAsync(() => _snapshots.Durable.Index >= Files.CommitIndex, stopping);
-        await Fence.RecordAsync(TakeoverStage.Skipping, _store.CurrentRevision + SkippedRevisions);
+        var facts = new RestoreFacts { Revision = _store.CurrentRevision };
+        await Fence.RecordAsync(TakeoverStage.Skipping, facts.Revision + (long)RestorePlan.For(facts).Bump);
         throw new MemberRestartException(RestartReason.Takeover, "the takeover continues by raising the revision");
     }
 

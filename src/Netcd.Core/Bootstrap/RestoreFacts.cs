@@ -1,0 +1,24 @@
+namespace Netcd.Core.Bootstrap;
+
+/// <summary>What is known about the old data from which a cluster continues.</summary>
+/// <param name="Origin">Names the data, so that only members with the same data get the same IDs.</param>
+internal sealed record RestoreFacts(string Origin = "")
+{
+    /// <summary>The revision of the data.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>Whether the data has every acknowledged write.</summary>
+    public bool IsComplete { get; init; }
+
+    /// <summary>The highest revision that the old cluster or an earlier restore is known to have used, or 0.</summary>
+    public long UsedRevision { get; init; }
+
+    /// <summary>Whether a database file belongs to Kubernetes. It is null for the other sources.</summary>
+    public bool? IsKubernetes { get; init; }
+
+    /// <summary>Whether the data has keys of the v2 API.</summary>
+    public bool HasV2Keys { get; init; }
+
+    /// <summary>Whether a file from a cluster of several members becomes a single member at the default URL.</summary>
+    public bool LosesPeers { get; init; }
+}
