@@ -2,6 +2,7 @@ using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Local;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.CommandLine.Offline;
 
@@ -43,7 +44,8 @@ internal static class SnapshotFileCommands
         return await new OfflineWork(context, lockTimeout).RunAsync("restore", isBytes: true, progress =>
         {
             var disk = new LocalDisk();
-            new SnapshotRestore(options, disk, context.Clock, context.Log).Run(progress.Invoke, new ToolWorld(disk));
+            var restore = new SnapshotRestore(options, disk, context.Clock, context.Log);
+            Array.ForEach(restore.Run(progress.Invoke, new ToolWorld(disk)).Warnings, text => context.Log.Warn(text));
             return ExitCode.Success;
         });
     }

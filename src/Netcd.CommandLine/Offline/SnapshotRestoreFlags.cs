@@ -51,19 +51,7 @@ internal static class SnapshotRestoreFlags
     /// <summary>The settings.</summary>
     /// <exception cref="CommandException">The flags make no sense together.</exception>
     public static SnapshotRestoreOptions ToOptions(FlagValues flags, string snapshot) =>
-        ToNewMember(flags, snapshot) with
-        {
-            SkipHashCheck = flags.Bool("skip-hash-check"),
-            BumpsKubernetes = !ChoosesBump(flags),
-        };
-
-    /// <summary>Whether a flag says what happens to the revisions, which is otherwise up to the command.</summary>
-    public static bool ChoosesBump(FlagValues flags) => flags.IsSet("bump-revision") || flags.IsSet("mark-compacted");
-
-    /// <summary>Describes a bump that the command has chosen.</summary>
-    public static string BumpNotice(SnapshotRestoreOptions options) =>
-        $"The revision was raised by {options.BumpRevision} and the history was marked as compacted, so that clients "
-        + "read their keys again. --bump-revision=0 keeps both.";
+        ToNewMember(flags, snapshot) with { SkipHashCheck = flags.Bool("skip-hash-check") };
 
     /// <summary>The settings of <see cref="NewMember"/>.</summary>
     /// <exception cref="CommandException">The flags make no sense together.</exception>
@@ -86,8 +74,7 @@ internal static class SnapshotRestoreFlags
             InitialCluster = flags.Text("initial-cluster"),
             InitialClusterToken = flags.Text("initial-cluster-token"),
             PeerUrls = flags.Text("initial-advertise-peer-urls"),
-            BumpRevision = bump,
-            MarkCompacted = isMarked,
+            BumpRevision = flags.IsSet("bump-revision") || flags.IsSet("mark-compacted") ? bump : null,
         };
     }
 }

@@ -4,7 +4,7 @@ using Netcd.Core.State.Mvcc;
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>How a cluster continues from old data. Every member computes the same plan from the same facts.</summary>
-/// <param name="Bump">The amount by which the revision is raised. With 0, the revisions and the history are kept.</param>
+/// <param name="Bump">The amount by which the revision is raised. With 0, revisions and history are kept.</param>
 /// <param name="TokenSuffix">Extends the cluster token, so that members with other data refuse this one.</param>
 /// <param name="Warnings">Sentences for the operator.</param>
 internal sealed record RestorePlan(ulong Bump, string TokenSuffix, string[] Warnings)

@@ -6,6 +6,7 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
 using Netcd.CommandLine.Output;
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Host.Offline;
 using Netcd.Etcdutl.Answers;
 using Netcd.Storage.Disk.Local;
@@ -180,17 +181,12 @@ internal static class BackupCommands
         }
 
         var disk = new LocalDisk();
-        string? warning = null;
+        string[] warnings = [];
         context.Out.Line(await GlobalFlags.Work(context, flags).RunAsync("restore", isBytes: true, progress =>
         {
             BackupCatalog catalog = CatalogOf(archive);
             Chain chain = Choose(catalog, archive, target, "etcdutl restore", invocation);
             WarnOfOtherHistories(catalog, archive, chain, context, flags);
-            if (!SnapshotRestoreFlags.ChoosesBump(flags))
-            {
-                options = options.WithBump(BumpFor(target.Revision ?? chain.LastRevision, catalog.NewestRevision));
-            }
-
             var restore = new SnapshotRestore(options, disk, context.Clock, NullLog.Instance);
             if (restore.MemberCount > 1)
             {
@@ -198,41 +194,19 @@ internal static class BackupCommands
             }
 
             (long Revision, DateTimeOffset Time) reached = default;
-            restore.RunFrom(path =>
+            warnings = restore.RunFrom(path =>
             {
                 reached = new ChainReplay(archive, disk, progress.Invoke).WriteTo(path, chain, target);
-                return $"/{chain.Timeline.Folder}/{reached.Revision}/{reached.Time.UtcTicks}/{options.BumpRevision}";
-            });
-            warning = BumpWarning(reached.Revision, options.BumpRevision, catalog.NewestRevision)
-                ?? (SnapshotRestoreFlags.ChoosesBump(flags) ? null : SnapshotRestoreFlags.BumpNotice(options) + "\n");
+                return new RestoreFacts($"{chain.Timeline.Folder}/{reached.Revision}/{reached.Time.UtcTicks}")
+                {
+                    UsedRevision = catalog.NewestRevision,
+                };
+            }).Warnings;
             return $"Restored revision {reached.Revision} of {BackupTime.Show(reached.Time)} from timeline {chain.Timeline.Name} into {restore.DataDirectory}";
         }));
-        if (warning is not null)
-        {
-            context.Complain(warning);
-        }
-
+        Array.ForEach(warnings, text => context.Complain(text + "\n"));
         return ExitCode.Success;
     }
-
-    /// <summary>
-    /// Also skips the revisions of earlier restores in the location. The result is rounded, so that it stays the same
-    /// for all members while the backup grows.
-    /// </summary>
-    private static ulong BumpFor(long restored, long newest)
-    {
-        const ulong Step = SnapshotRestoreOptions.DefaultBump;
-        return ((((ulong)Math.Max(0, newest - restored) + (Step / 2)) / Step) + 1) * Step;
-    }
-
-    /// <summary>Returns a warning if the restored cluster would use revisions again that clients have seen.</summary>
-    private static string? BumpWarning(long restored, ulong bump, long newest) =>
-        restored >= newest || bump > (ulong)(newest - restored) ? null : $"""
-        Warning: the cluster had already reached revision {newest}. Watchers and Kubernetes API servers that have seen
-        it will keep showing the undone state. If you have such clients, delete the new data directory and restore
-        every member again without --bump-revision.
-
-        """;
 
     /// <summary>Each member is restored by a command of its own, and members that begin with different data refuse each other.</summary>
     private static void RequireFixedMoment(FlagValues flags, RestoreTarget target, Chain chain)

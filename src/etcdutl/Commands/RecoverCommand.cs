@@ -1,6 +1,7 @@
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Offline;
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Host.Offline;
 using Netcd.Etcdutl.Answers;
 using Netcd.Storage.Disk.Local;
@@ -11,13 +12,6 @@ namespace Netcd.Etcdutl.Commands;
 /// <summary>recover.</summary>
 internal static class RecoverCommand
 {
-    private const string ReuseWarning =
-        """
-        Warning: clients may have seen later revisions, which the new cluster will use again. Their watches would miss
-        changes, and their comparisons could succeed against values that they never read. If you have such clients,
-        recover every member again into another directory, without --bump-revision.
-        """;
-
     /// <summary>The command.</summary>
     public static Command<ToolContext> Recover { get; } = new()
     {
@@ -67,28 +61,13 @@ internal static class RecoverCommand
         }
 
         SnapshotRestoreOptions options = SnapshotRestoreFlags.ToNewMember(invocation.Flags, recovery.Best.Directory);
-        bool bumps = !recovery.IsComplete && !SnapshotRestoreFlags.ChoosesBump(invocation.Flags);
-        options = bumps ? options.WithBump(SnapshotRestoreOptions.DefaultBump) : options;
-        context.Warn(await work.RunAsync("recover", isBytes: false, progress =>
-        {
-            long revision = 0;
-            var restore = new SnapshotRestore(options, disk, context.Clock, NullLog.Instance);
-            restore.RunFrom(path =>
-            {
-                revision = recovery.WriteDatabase(new ToolWorld(disk), path, progress.Invoke);
-                return $"/{recovery.Best.Identity.ClusterId:x}/{recovery.Best.Last}/{options.BumpRevision}";
-            });
-            return $"Recovered revision {revision} into {restore.DataDirectory}. Start member {options.Name} on it.";
-        }));
-        if (bumps)
-        {
-            context.Warn(SnapshotRestoreFlags.BumpNotice(options));
-        }
-        else if (!recovery.IsComplete && options.BumpRevision == 0)
-        {
-            context.Warn(ReuseWarning);
-        }
-
+        var restore = new SnapshotRestore(options, disk, context.Clock, NullLog.Instance);
+        RestoreFacts facts = new();
+        RestorePlan plan = await work.RunAsync("recover", isBytes: false, progress =>
+            restore.RunFrom(path => facts = recovery.WriteDatabase(new ToolWorld(disk), path, progress.Invoke)));
+        context.Warn(
+            $"Recovered revision {facts.Revision} into {restore.DataDirectory}. Start member {options.Name} on it.");
+        Array.ForEach(plan.Warnings, context.Warn);
         return ExitCode.Success;
     }
 }

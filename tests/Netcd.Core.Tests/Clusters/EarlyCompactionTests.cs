@@ -234,7 +234,6 @@ public sealed class EarlyCompactionTests
             DataDirectory = "/new",
             SkipHashCheck = true,
             BumpRevision = 100,
-            MarkCompacted = true,
         };
         new Netcd.Core.Host.Offline.SnapshotRestore(restore, member.Disk, member.Clock, member.Log).Run();
         member.Options = member.Options with { DataDirectory = "/new" };

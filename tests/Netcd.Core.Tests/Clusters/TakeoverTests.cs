@@ -262,7 +262,6 @@ public sealed class TakeoverTests
             DataDirectory = "/new",
             SkipHashCheck = true,
             BumpRevision = 100,
-            MarkCompacted = true,
         };
 
         new SnapshotRestore(restore, member.Disk, member.Clock, member.Log).Run();

@@ -65,7 +65,6 @@ internal static class ClusterSteps
                 InitialCluster = cluster.InitialCluster,
                 PeerUrls = member.Url,
                 BumpRevision = bump,
-                MarkCompacted = bump > 0,
             };
             member.Disk = new MemoryDisk();
             var restore = new SnapshotRestore(options, member.Disk, cluster.Clock, NullLog.Instance);
@@ -79,11 +78,11 @@ internal static class ClusterSteps
                 restore.RunFrom(Copy);
             }
 
-            string Copy(string path)
+            RestoreFacts Copy(string path)
             {
                 using IDiskFile copy = member.Disk.Open(path, OpenMode.CreateNew);
                 source.CopyTo(copy);
-                return "restored";
+                return new("restored");
             }
         }
     }

@@ -239,13 +239,12 @@ internal sealed class BackupHistories
             InitialCluster = alone,
             InitialClusterToken = machine.Options.InitialClusterToken,
             BumpRevision = bump,
-            MarkCompacted = bump > 0,
         };
         var disk = new MemoryDisk();
         new SnapshotRestore(options, disk, _members[0].Process!.Clock, NullLog.Instance).RunFrom(path =>
         {
             new ChainReplay(_archive, disk).WriteTo(path, chain, new RestoreTarget());
-            return state;
+            return new(state);
         });
         Stop([machine]);
         machine.Disk.ReplaceWith(disk);

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
 using Netcd.Core.State.Backend;
@@ -53,7 +54,7 @@ internal sealed class UnusualStart(SimCluster cluster, Random random, Func<Func<
         bool AreReady() => present.All(static m => m.IsServing && m.Member!.Membership.View.ClusterVersion is not null);
     }
 
-    private static string WriteSnapshot(IDisk disk, string path, EtcdRelease release)
+    private static RestoreFacts WriteSnapshot(IDisk disk, string path, EtcdRelease release)
     {
         using BoltDatabase database = BoltDatabase.Open(disk, path, new BoltOptions(), NullLog.Instance);
         using WriteTransaction write = database.BeginWrite();
@@ -65,7 +66,7 @@ internal sealed class UnusualStart(SimCluster cluster, Random random, Func<Func<
         }
 
         write.Commit();
-        return "";
+        return new();
     }
 
     /// <summary>Restores a snapshot without keys, because the checkers follow the history from revision 1.</summary>
@@ -84,6 +85,7 @@ internal sealed class UnusualStart(SimCluster cluster, Random random, Func<Func<
                 DataDirectory = machine.Options.DataDirectory,
                 InitialCluster = machine.Options.InitialCluster,
                 PeerUrls = machine.PeerUrl,
+                BumpRevision = 0,
             };
             var tool = new SimWorld(cluster.Schedule, machine.Disk);
             new SnapshotRestore(options, machine.Disk, tool.Clock, NullLog.Instance)

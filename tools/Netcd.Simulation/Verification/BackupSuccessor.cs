@@ -106,6 +106,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
             PeerUrls = machine.PeerUrl,
             InitialCluster = machine.Options.InitialCluster,
             InitialClusterToken = machine.Options.InitialClusterToken,
+            BumpRevision = 0,
         };
         var disk = new MemoryDisk();
         new SnapshotRestore(options, disk, old.Machines[0].Process!.Clock, NullLog.Instance).RunFrom(path =>
@@ -113,7 +114,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
             new ChainReplay(_archive, disk).WriteTo(path, chain, new RestoreTarget());
 
             // Without a name for the state, the IDs are those of the old cluster, as after `snapshot restore`.
-            return "";
+            return new();
         });
         machine.Disk.ReplaceWith(disk);
     }

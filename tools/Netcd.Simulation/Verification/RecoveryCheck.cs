@@ -111,7 +111,7 @@ internal sealed class RecoveryCheck(SimCluster cluster, Random random)
             SynchronizationContext.SetSynchronizationContext(_world.Context);
             try
             {
-                return recovery.WriteDatabase(this, Recovered);
+                return recovery.WriteDatabase(this, Recovered).Revision;
             }
             finally
             {

@@ -1,3 +1,4 @@
+using Netcd.Core.Bootstrap;
 using Netcd.Core.State.Membership;
 
 namespace Netcd.Core.Host.Offline;
@@ -63,10 +64,9 @@ internal sealed class ClusterRecovery
     /// <param name="world">Holds the files and runs the member.</param>
     /// <param name="path">The file to make. After a failure the caller deletes its folder.</param>
     /// <param name="progress">Told how many entries of how many are applied; may throw to give up.</param>
-    /// <returns>The revision of the database.</returns>
     /// <exception cref="OfflineException">The log cannot be applied, or holds keys of the v2 API.</exception>
     /// <exception cref="IOException">Reading or writing failed.</exception>
-    public long WriteDatabase(IToolWorld world, string path, Action<long, long>? progress = null)
+    public RestoreFacts WriteDatabase(IToolWorld world, string path, Action<long, long>? progress = null)
     {
         EtcdMember member = WalReplay.Run(world, Best.Directory + "/member", Best.Last.Index, path, progress);
         if (member.V2.Store.View.HoldsKeys)
@@ -76,7 +76,11 @@ internal sealed class ClusterRecovery
                 + "--force-new-cluster");
         }
 
-        return member.Store.CurrentRevision;
+        return new RestoreFacts($"{Best.Identity.ClusterId:x}/{Best.Last}")
+        {
+            Revision = member.Store.CurrentRevision,
+            IsComplete = IsComplete,
+        };
     }
 
     private static void RequireOneHistory(Survivor[] survivors)

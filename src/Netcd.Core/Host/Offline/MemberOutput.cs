@@ -27,6 +27,9 @@ internal sealed class MemberOutput : IDisposable
         _memberLock = OutputLock.Take(disk, UnfinishedMember);
     }
 
+    /// <summary>The temporary path of the <c>snap</c> directory.</summary>
+    public string Snap => UnfinishedMember + "/snap";
+
     private string UnfinishedMember => _member + _suffix;
 
     /// <summary>Lists a directory without the temporary entries for the named child.</summary>
@@ -62,8 +65,8 @@ internal sealed class MemberOutput : IDisposable
     public string BeginSnap()
     {
         _disk.DeleteDirectory(UnfinishedMember);
-        _disk.CreateDurableDirectory(UnfinishedMember + "/snap");
-        return UnfinishedMember + "/snap";
+        _disk.CreateDurableDirectory(Snap);
+        return Snap;
     }
 
     /// <summary>Returns the temporary path at which to create the WAL.</summary>

@@ -36,9 +36,8 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
     /// <summary>Restores.</summary>
     /// <param name="progress">Called with the bytes of the file that are done, and of all; null: not called.</param>
     /// <param name="world">Runs the replay of a WAL beside the file. With null, the file alone is restored.</param>
-    /// <exception cref="OfflineException">File or settings make no sense. Nothing was changed.</exception>
-    /// <exception cref="IOException">Reading or writing failed. Nothing was changed.</exception>
-    public void Run(Action<long, long>? progress = null, IToolWorld? world = null) => RunFrom(path =>
+    /// <inheritdoc cref="RunFrom" path="/exception"/>
+    public RestorePlan Run(Action<long, long>? progress = null, IToolWorld? world = null) => RunFrom(path =>
     {
         if (!disk.FileExists(options.SnapshotPath))
         {
@@ -58,27 +57,14 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
             WarnIfDamaged(path);
         }
 
-        if (options.BumpsKubernetes && KubernetesData.IsIn(disk, path))
-        {
-            options = options.WithBump(SnapshotRestoreOptions.DefaultBump);
-            log.Warn(
-                "the data belongs to Kubernetes, so the revision is raised and the history is marked as compacted, "
-                + "which makes the API servers read it again. Restore all members in the same way; --bump-revision=0 "
-                + "keeps the revisions");
-        }
-
-        // An unchanged snapshot gets the IDs of etcd's tool. Members with other changes must refuse this one.
-        return replayed is null && options.BumpRevision == 0 ? "" : $"/{replayed}/{options.BumpRevision}";
+        return new RestoreFacts($"{replayed}") { IsKubernetes = KubernetesData.IsIn(disk, path) };
     });
 
     /// <summary>Restores a database that comes from somewhere else; the path of the snapshot only names the origin in messages.</summary>
-    /// <param name="writeDatabase">
-    /// Creates the database at a path, and may use other names in that folder meanwhile. It returns a name for that state, from which the ids of the cluster
-    /// follow: members that got different data, and members of the old cluster, then refuse each other.
-    /// </param>
+    /// <param name="source">Creates the database at a path, and may use other names in that directory meanwhile.</param>
     /// <exception cref="OfflineException">Database or settings make no sense. Nothing was changed.</exception>
     /// <exception cref="IOException">Reading or writing failed. Nothing was changed.</exception>
-    public void RunFrom(Func<string, string> writeDatabase)
+    public RestorePlan RunFrom(Func<string, RestoreFacts> source)
     {
         // Mistakes in the settings show before the long work.
         _ = FormCluster();
@@ -92,7 +78,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
 
             // Another restore may have finished since the first check.
             CheckTargets();
-            Restore(output, writeDatabase);
+            return Restore(output, source);
         }
         catch
         {
@@ -105,7 +91,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         }
     }
 
-    private void Restore(MemberOutput output, Func<string, string> writeDatabase)
+    private RestorePlan Restore(MemberOutput output, Func<string, RestoreFacts> source)
     {
         LogField[] places =
         [
@@ -115,12 +101,13 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
             ("snap-dir", DataDirectory + "/member/snap"),
         ];
         log.Info("restoring snapshot", places);
-        Build(output, writeDatabase);
+        RestorePlan plan = Build(output, source);
         output.Publish();
         log.Info("restored snapshot", places);
+        return plan;
     }
 
-    private ImmutableArray<Member> FormCluster(string state = "")
+    private ImmutableArray<Member> FormCluster(string tokenSuffix = "")
     {
         if (!MemberUrls.TryParseAll(options.PeerUrls.Split(','), out string[] own, out string error)
             || !InitialCluster.TryParse(options.InitialCluster, out InitialCluster? cluster, out error))
@@ -146,7 +133,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
                 $"--initial-cluster has {shown} but missing from --initial-advertise-peer-urls={string.Join(',', own)} (resolved urls: \"{resolved}\" != \"{string.Join(',', listed.Order(StringComparer.Ordinal))}\")");
         }
 
-        return cluster.TryFormMembers(options.InitialClusterToken + state, out ImmutableArray<Member> members, out error)
+        return cluster.TryFormMembers(options.InitialClusterToken + tokenSuffix, out ImmutableArray<Member> members, out error)
             ? members
             : throw new OfflineException(error);
     }
@@ -165,23 +152,87 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         }
     }
 
-    private void Build(MemberOutput output, Func<string, string> writeDatabase)
+    private RestorePlan Build(MemberOutput output, Func<string, RestoreFacts> source)
     {
-        string snap = output.BeginSnap();
-        string state = writeDatabase(snap + "/db");
-        V2Store? kept = ReadV2Keys(snap + "/db");
+        string path = output.BeginSnap() + "/db";
+        RestoreFacts facts = source(path);
+        V2Store? kept = ReadV2Keys(path);
+        try
+        {
+            using BoltDatabase database = BoltDatabase.Open(disk, path, new BoltOptions(), log);
+            facts = Inspect(database, facts with { HasV2Keys = kept is not null });
+            RestorePlan plan = RestorePlan.For(facts, options.BumpRevision);
+            Write(output, database, kept ?? new(), plan, facts.Revision);
+            return plan;
+        }
+        catch (InvalidDatabaseException e)
+        {
+            throw new OfflineException(e.Message.Replace(path, options.SnapshotPath, StringComparison.Ordinal));
+        }
+    }
 
-        // etcd's tool drops the v2 keys, so the members that it restores must not join this one.
-        ImmutableArray<Member> members = FormCluster(kept is null ? state : state + "/v2");
+    /// <summary>Adds the facts that the database itself holds.</summary>
+    private RestoreFacts Inspect(BoltDatabase database, RestoreFacts facts)
+    {
+        if (options.SkipHashCheck && database.Check() is { Count: > 0 } problems)
+        {
+            throw new OfflineException($"the database of the snapshot is damaged: {problems[0]}");
+        }
+
+        using ReadTransaction transaction = database.BeginRead();
+        var reader = new BoltReader(transaction);
+        int members = 0;
+        reader.ForEach(BucketId.Members, (_, _) => ++members < 2);
+        return facts with
+        {
+            Revision = StoredRevisions.Newest(reader),
+            LosesPeers = members > 1 && facts.IsKubernetes is not null
+                && options.InitialCluster == $"{options.Name}=http://localhost:2380",
+        };
+    }
+
+    private void Write(MemberOutput output, BoltDatabase database, V2Store v2, RestorePlan plan, long revision)
+    {
+        ImmutableArray<Member> members = FormCluster(plan.TokenSuffix);
 
         // FirstStartRule takes any other ID for the sign of an earlier history, and would never let the members vote.
         ulong cluster = MemberIds.ComputeCluster([.. members.Select(static m => m.Id)]);
         Member self = members.First(m => m.Name == options.Name);
-        V2Store v2 = kept ?? new();
         var membership = new ClusterMembership(self.Id, cluster, EtcdRelease.Newest, v2, log);
         MembershipChange[] additions = [.. members.Select(MembershipChange.Add)];
-        WriteDatabase(snap + "/db", membership, additions);
-        FoundingLog.Write(disk, clock, output.BeginWal(options.WalDirectory), snap, membership, additions, v2, log);
+        using WriteTransaction transaction = database.BeginWrite();
+        var writer = new BoltWriter(transaction);
+        log.Info("Trimming membership information from the backend...");
+        foreach (BucketId bucket in (BucketId[])[BucketId.Members, BucketId.MembersRemoved])
+        {
+            transaction.DeleteBucket(BucketNames.Of(bucket));
+            transaction.CreateBucket(BucketNames.Of(bucket));
+        }
+
+        Array.ForEach(additions, addition => membership.Apply(addition, writer));
+        if (plan.Bump > 0)
+        {
+            Bump(writer, revision, plan.Bump);
+        }
+
+        writer.Put(BucketId.Meta, BucketNames.ConsistentIndex, BoltWriter.Number((ulong)additions.Length));
+        writer.Put(BucketId.Meta, BucketNames.Term, BoltWriter.Number(FoundingLog.Term));
+        transaction.Commit();
+        string wal = output.BeginWal(options.WalDirectory);
+        FoundingLog.Write(disk, clock, wal, output.Snap, membership, additions, v2, log);
+    }
+
+    private void Bump(BoltWriter writer, long newest, ulong amount)
+    {
+        long latest = amount <= (ulong)(long.MaxValue - newest)
+            ? newest + (long)amount
+            : throw new OfflineException($"revision {newest} cannot be bumped by {amount}");
+        log.Info("bumping latest revision", [("latest-revision", newest), ("bump-amount", amount), ("new-latest-revision", latest)]);
+        log.Info("marking revision compacted", [("revision", latest)]);
+        RestorePlan.Raise(writer, latest);
+
+        // etcd's tool adds this empty record too, and it is part of the hash.
+        writer.Put(BucketId.Key, CompactionMeta.Encode(latest), []);
     }
 
     private V2Store? ReadV2Keys(string path)
@@ -194,71 +245,6 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         {
             throw new OfflineException($"the v2 keys in {options.SnapshotPath} are damaged: {e.Message}");
         }
-    }
-
-    private void WriteDatabase(string path, ClusterMembership membership, MembershipChange[] additions)
-    {
-        try
-        {
-            using BoltDatabase database = BoltDatabase.Open(disk, path, new BoltOptions(), log);
-            if (options.SkipHashCheck && database.Check() is { Count: > 0 } problems)
-            {
-                throw new OfflineException($"the database of the snapshot is damaged: {problems[0]}");
-            }
-
-            using WriteTransaction transaction = database.BeginWrite();
-            bool hasDefaultPeerUrl = options.InitialCluster == $"{options.Name}=http://localhost:2380";
-            RestoreWarnings.Write(transaction, hasDefaultPeerUrl, log);
-            log.Info("Trimming membership information from the backend...");
-            transaction.DeleteBucket(BucketNames.Of(BucketId.Members));
-            transaction.DeleteBucket(BucketNames.Of(BucketId.MembersRemoved));
-            var writer = new BoltWriter(transaction);
-            transaction.CreateBucket(BucketNames.Of(BucketId.Members));
-            transaction.CreateBucket(BucketNames.Of(BucketId.MembersRemoved));
-            foreach (MembershipChange addition in additions)
-            {
-                membership.Apply(addition, writer);
-            }
-
-            if (options.MarkCompacted && options.BumpRevision > 0)
-            {
-                Bump(transaction, writer);
-            }
-
-            writer.Put(BucketId.Meta, BucketNames.ConsistentIndex, BoltWriter.Number((ulong)additions.Length));
-            writer.Put(BucketId.Meta, BucketNames.Term, BoltWriter.Number(FoundingLog.Term));
-            transaction.Commit();
-        }
-        catch (InvalidDatabaseException e)
-        {
-            throw new OfflineException(e.Message.Replace(path, options.SnapshotPath, StringComparison.Ordinal));
-        }
-    }
-
-    /// <summary>A record without content at the new revision makes it the newest; compaction up to it ends all older watches.</summary>
-    private void Bump(WriteTransaction transaction, BoltWriter writer)
-    {
-        BoltCursor cursor = transaction.GetOrCreateBucket(BucketNames.Of(BucketId.Key)).OpenCursor();
-        long newest = cursor.Last() && RevisionKey.TryRead(cursor.Key, out Revision last, out bool _) ? last.Main : 0;
-
-        // A store continues at its last compaction if it has no later record, as after a takeover with loss.
-        if (transaction.GetOrCreateBucket(BucketNames.Of(BucketId.Meta)).TryGet(CompactionMeta.Scheduled, out var mark)
-            && RevisionKey.TryRead(mark, out Revision compacted, out bool _))
-        {
-            newest = Math.Max(newest, compacted.Main);
-        }
-
-        if (options.BumpRevision > (ulong)(long.MaxValue - newest))
-        {
-            throw new OfflineException($"revision {newest} cannot be bumped by {options.BumpRevision}");
-        }
-
-        long latest = newest + (long)options.BumpRevision;
-        log.Info("bumping latest revision", [("latest-revision", newest), ("bump-amount", options.BumpRevision), ("new-latest-revision", latest)]);
-        log.Info("marking revision compacted", [("revision", latest)]);
-        byte[] bumped = CompactionMeta.Encode(latest);
-        writer.Put(BucketId.Key, bumped, []);
-        writer.Put(BucketId.Meta, CompactionMeta.Scheduled, bumped);
     }
 
     /// <summary>A database that was copied from a data directory still has the digest of its page checksums.</summary>

@@ -3,9 +3,6 @@ namespace Netcd.Core.Host.Offline;
 /// <summary>Settings of a restore.</summary>
 internal sealed record SnapshotRestoreOptions
 {
-    /// <summary>Exceeds the revisions that follow a backup. It is a constant, so that all members agree.</summary>
-    public const ulong DefaultBump = 1_000_000_000;
-
     /// <summary>The snapshot file.</summary>
     public required string SnapshotPath { get; init; }
 
@@ -30,15 +27,6 @@ internal sealed record SnapshotRestoreOptions
     /// <summary>Takes a file without checksum, or one whose checksum does not fit. Needed for files out of a data directory.</summary>
     public bool SkipHashCheck { get; init; }
 
-    /// <summary>Added to the newest revision, so that watchers cannot see one twice; 0: nothing.</summary>
-    public ulong BumpRevision { get; init; }
-
-    /// <summary>Whether the data of Kubernetes gets <see cref="DefaultBump"/>, because no flag has chosen.</summary>
-    public bool BumpsKubernetes { get; init; }
-
-    /// <summary>Marks everything up to the new newest revision as compacted; needed for <see cref="BumpRevision"/>.</summary>
-    public bool MarkCompacted { get; init; }
-
-    /// <summary>Returns these settings with a bump, and with the history marked as compacted.</summary>
-    public SnapshotRestoreOptions WithBump(ulong amount) => this with { BumpRevision = amount, MarkCompacted = true };
+    /// <summary>The amount by which to raise the revision. With null, the restore chooses it.</summary>
+    public ulong? BumpRevision { get; init; }
 }
