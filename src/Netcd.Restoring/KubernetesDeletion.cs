@@ -1,3 +1,4 @@
+using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Mvcc;
 
 namespace Netcd.Restoring;
@@ -9,7 +10,7 @@ namespace Netcd.Restoring;
 internal static class KubernetesDeletion
 {
     /// <summary>Returns whether a value is marked for deletion. An encrypted namespace is assumed to be.</summary>
-    public static bool IsPending(KeyValue pair) => pair.Value.Span.StartsWith("k8s:enc:"u8)
+    public static bool IsPending(KeyValue pair) => new KubernetesEnvelope(pair.Value.Span).IsEncrypted
         ? pair.Key.Span.StartsWith("/registry/namespaces/"u8)
         : new KubernetesObject(pair.Value).IsTerminating;
 }

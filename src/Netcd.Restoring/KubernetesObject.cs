@@ -10,8 +10,6 @@ namespace Netcd.Restoring;
 /// <summary>Reads the fields that a restore depends on from a Kubernetes object in protobuf or JSON.</summary>
 internal readonly struct KubernetesObject(ByteString value)
 {
-    private const int ObjectField = 2;
-
     private static readonly Step Metadata = ("metadata", 1);
     private static readonly Step Spec = ("spec", 2);
 
@@ -19,7 +17,7 @@ internal readonly struct KubernetesObject(ByteString value)
     private static readonly Step Seconds = ("", 1);
 
     /// <summary>Whether the fields can be read. If not, as in an encrypted value, they all seem unset.</summary>
-    public bool IsReadable => value.Span.StartsWith("k8s\0"u8) || value.Span.StartsWith("{"u8);
+    public bool IsReadable => Envelope.IsProtobuf || value.Span.StartsWith("{"u8);
 
     public string? Uid => Find(Metadata, ("uid", 5)).FirstOrDefault();
 
@@ -36,6 +34,8 @@ internal readonly struct KubernetesObject(ByteString value)
             .Select(static address => $"address {address}")
             .Concat(Find(Spec, ("ports", 1), ("nodePort", 5)).Union(Find(Spec, ("healthCheckNodePort", 12)))
                 .Where(static port => port != "0").Select(static port => $"node port {port}"));
+
+    private KubernetesEnvelope Envelope => new(value.Span);
 
     /// <summary>Returns whether a Lease was not renewed in time.</summary>
     public bool HasExpired(DateTimeOffset now)
@@ -84,9 +84,9 @@ internal readonly struct KubernetesObject(ByteString value)
     private List<string> Find(params Step[] path)
     {
         List<string> found = [];
-        if (value.Span.StartsWith("k8s\0"u8))
+        if (Envelope.IsProtobuf)
         {
-            Collect(value.Span[4..], [("", ObjectField), .. path], found);
+            Collect(Envelope.Content, path, found);
         }
         else if (IsReadable && value.Span.IndexOf(Encoding.UTF8.GetBytes($"\"{path[1].Name}\"")) > 0)
         {

@@ -124,6 +124,20 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> message)
         return number;
     }
 
+    /// <summary>Returns the first field of a message that has this number, or nothing if there is none.</summary>
+    public static ReadOnlySpan<byte> BytesIn(ReadOnlySpan<byte> message, int field)
+    {
+        for (var reader = new ProtoReader(message); reader.Next(); reader.Skip())
+        {
+            if (reader.Field == field)
+            {
+                return reader.Bytes();
+            }
+        }
+
+        return default;
+    }
+
     private void Skip(int depth)
     {
         switch (Wire)

@@ -1,4 +1,3 @@
-using System.Text;
 using Netcd.Primitives.Protobuf;
 using Netcd.WebConsole.Answers;
 
@@ -14,37 +13,11 @@ internal static class KubernetesValue
     /// <param name="reveals">Whether to include the data of a Secret.</param>
     public static DecodedValue? Decode(ReadOnlySpan<byte> value, bool reveals = false)
     {
-        if (!value.StartsWith("k8s\0"u8))
-        {
-            return null;
-        }
-
-        ReadOnlySpan<byte> type = default;
-        ReadOnlySpan<byte> content = default;
-        string encoding = "";
-        var envelope = new ProtoReader(value[4..]);
-        while (envelope.Next())
-        {
-            switch (envelope.Field)
-            {
-                case 1:
-                    type = envelope.Bytes();
-                    break;
-                case 2:
-                    content = envelope.Bytes();
-                    break;
-                case 3:
-                    encoding = Encoding.UTF8.GetString(envelope.Bytes());
-                    break;
-                default:
-                    envelope.Skip();
-                    break;
-            }
-        }
-
-        string apiVersion = ProtoYaml.TextIn(type, 1);
-        string kind = ProtoYaml.TextIn(type, 2);
-        if (envelope.IsMalformed || kind.Length == 0 || encoding.Length > 0 || content.Length > LongestText)
+        var envelope = new KubernetesEnvelope(value);
+        ReadOnlySpan<byte> content = envelope.Content;
+        string apiVersion = ProtoYaml.TextIn(envelope.Type, 1);
+        string kind = ProtoYaml.TextIn(envelope.Type, 2);
+        if (envelope.IsMalformed || kind.Length == 0 || !envelope.Encoding.IsEmpty || content.Length > LongestText)
         {
             return null;
         }

@@ -77,21 +77,8 @@ internal sealed partial class ProtoYaml
     }
 
     /// <summary>Returns a string field of a message, or an empty string if it is missing.</summary>
-    public static string TextIn(ReadOnlySpan<byte> message, int field)
-    {
-        var reader = new ProtoReader(message);
-        while (reader.Next())
-        {
-            if (reader.Field == field)
-            {
-                return Encoding.UTF8.GetString(reader.Bytes());
-            }
-
-            reader.Skip();
-        }
-
-        return "";
-    }
+    public static string TextIn(ReadOnlySpan<byte> message, int field) =>
+        Encoding.UTF8.GetString(ProtoReader.BytesIn(message, field));
 
     /// <summary>Returns the text that stands for a masked value.</summary>
     public static string Hidden(int length) => $"(hidden, {length} bytes)";

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Rpc;
 using Netcd.WebConsole.Values;
 
@@ -31,9 +32,10 @@ internal sealed class ObjectText(bool reveals)
     public string[]? LinesOf(ByteString value)
     {
         ReadOnlySpan<byte> bytes = value.Span;
+        var envelope = new KubernetesEnvelope(bytes);
         string? text = (KubernetesValue.Decode(bytes, reveals) ?? JsonYaml.Decode(value.Memory, reveals))?.Text
-            ?? (bytes.StartsWith("k8s:enc:"u8) ? $"(encrypted by Kubernetes, {bytes.Length} bytes)\n"
-                : bytes.StartsWith("k8s\0"u8) && !reveals ? $"(cannot be decoded, {bytes.Length} bytes; see --reveal)\n"
+            ?? (envelope.IsEncrypted ? $"(encrypted by Kubernetes, {bytes.Length} bytes)\n"
+                : envelope.IsProtobuf && !reveals ? $"(cannot be decoded, {bytes.Length} bytes; see --reveal)\n"
                 : null);
         return text?[..^1].Split('\n').Select(TerminalText.Printable).ToArray();
     }

@@ -44,7 +44,7 @@ internal static class QuotaCost
     internal static bool HasPut(ReadOnlySpan<byte> txn)
     {
         const int SuccessField = 2;
-        var operation = new ProtoReader(RevisionReads.Field(txn, SuccessField));
+        var operation = new ProtoReader(ProtoReader.BytesIn(txn, SuccessField));
         return (operation.Next() && operation.Field == (int)RequestOpKind.Put)
             || Of(InternalRequestKind.Txn, txn, isDeep: true) > 0;
     }

@@ -1,4 +1,5 @@
 using Netcd.Core.State.Mvcc.Index;
+using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Codec;
 
 namespace Netcd.Core.State.Mvcc;
@@ -101,7 +102,7 @@ internal readonly record struct RequestCost(long Listed, long Counted, long Comp
     }
 
     private static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int field) =>
-        RevisionReads.Field(message, field);
+        ProtoReader.BytesIn(message, field);
 
     private static RequestCost Of(KeyIndex index, RequestOpEnumerator operations, bool isWrite)
     {

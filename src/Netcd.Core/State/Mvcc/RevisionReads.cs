@@ -65,7 +65,7 @@ internal sealed class RevisionReads
                 else if (reader.Bytes() is var operation && wrapped[position++])
                 {
                     int at = target.Length;
-                    Copy(Field(Field(operation, (int)RequestOpKind.Txn), TxnRead.ResponsesField), target);
+                    Copy(ProtoReader.BytesIn(ProtoReader.BytesIn(operation, (int)RequestOpKind.Txn), TxnRead.ResponsesField), target);
                     target.WrapMessage(at, TxnRead.ResponsesField);
                     continue;
                 }
@@ -116,21 +116,5 @@ internal sealed class RevisionReads
     {
         bytes.CopyTo(target.GetSpan(bytes.Length));
         target.Advance(bytes.Length);
-    }
-
-    internal static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int field)
-    {
-        var reader = new ProtoReader(message);
-        while (reader.Next())
-        {
-            if (reader.Field == field)
-            {
-                return reader.Bytes();
-            }
-
-            reader.Skip();
-        }
-
-        return default;
     }
 }
