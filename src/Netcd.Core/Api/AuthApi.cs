@@ -313,6 +313,9 @@ internal sealed class AuthApi
             };
     }
 
+    /// <inheritdoc cref="PasswordHashing.VerifyAgain"/>
+    internal bool VerifyAgain(string password, string hash) => _hashing.VerifyAgain(password, hash);
+
     private async Task<EtcdError> CheckPasswordAsync(AuthView view, AuthenticateRequest request, RequestOrigin origin)
     {
         AuthUser? user = view.Find(request.Name);

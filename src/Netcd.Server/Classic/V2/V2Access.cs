@@ -17,8 +17,6 @@ namespace Netcd.Server.Classic.V2;
 /// <param name="logins">Checks passwords in the queue that v3 logins use.</param>
 internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log, AuthApi logins)
 {
-    private readonly V2Passwords _passwords = new();
-
     /// <summary>The records behind the decisions.</summary>
     public V2AuthRecords Records { get; } = new(store);
 
@@ -110,7 +108,7 @@ internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log, A
 
         V2User? user = Records.FindUser(name);
         (string? hash, bool matches) = exchange.CheckedPassword;
-        if (user is null || !(user.Password == hash ? matches : _passwords.Matches(password, user.Password)))
+        if (user is null || !(user.Password == hash ? matches : logins.VerifyAgain(password, user.Password)))
         {
             log.Warn("invalid user or password", [("user", name), ("remote", exchange.Peer)]);
             return null;

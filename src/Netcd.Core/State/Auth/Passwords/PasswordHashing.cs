@@ -70,24 +70,25 @@ internal sealed class PasswordHashing : IDisposable
     {
         byte[] bytes = Encoding.UTF8.GetBytes(password);
         VerifiedPasswords.Attempt attempt = _verified.AttemptOf(bytes, hash.Span);
-        return RunAsync<bool?>(Verify, null, () => _verified.Contains(attempt) ? Accepted : null);
+        return RunAsync<bool?>(
+            () => Verify(bytes, hash.Span, attempt), null, () => _verified.Contains(attempt) ? Accepted : null);
+    }
 
-        bool? Verify()
+    /// <summary>
+    /// Checks on this thread the password of a v2 request whose user has changed since it began. Many watches may share
+    /// such a password, so a refusal is remembered too.
+    /// </summary>
+    public bool VerifyAgain(string password, string hash)
+    {
+        (byte[] bytes, byte[] stored) = (Encoding.UTF8.GetBytes(password), Encoding.ASCII.GetBytes(hash));
+        VerifiedPasswords.Attempt attempt = _verified.AttemptOf(bytes, stored);
+        if (!_verified.Contains(attempt.Refusal) && Verify(bytes, stored, attempt))
         {
-            // The same password may have been verified while this one waited.
-            if (_verified.Contains(attempt))
-            {
-                return true;
-            }
-
-            bool matches = Bcrypt.Verify(bytes, hash.IsEmpty ? Decoy : hash.Span) && !hash.IsEmpty;
-            if (matches)
-            {
-                _verified.Add(attempt);
-            }
-
-            return matches;
+            return true;
         }
+
+        _verified.Add(attempt.Refusal);
+        return false;
     }
 
     /// <summary>Returns whether a password is known to be right, so that it need not wait for its turn.</summary>
@@ -97,6 +98,23 @@ internal sealed class PasswordHashing : IDisposable
     /// <summary>Does nothing, because the threads end when no password waits.</summary>
     public void Dispose()
     {
+    }
+
+    private bool Verify(byte[] password, ReadOnlySpan<byte> hash, VerifiedPasswords.Attempt attempt)
+    {
+        // The same password may have been verified while this one waited.
+        if (_verified.Contains(attempt))
+        {
+            return true;
+        }
+
+        bool matches = Bcrypt.Verify(password, hash.IsEmpty ? Decoy : hash) && !hash.IsEmpty;
+        if (matches)
+        {
+            _verified.Add(attempt);
+        }
+
+        return matches;
     }
 
     private Task<T> RunAsync<T>(Func<T> work, T refused, Func<Task<T>?>? recall = null)

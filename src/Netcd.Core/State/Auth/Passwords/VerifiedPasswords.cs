@@ -93,7 +93,11 @@ internal sealed class VerifiedPasswords(IWorld world)
     }
 
     /// <summary>A stored hash, and the keyed hash of it and a password.</summary>
-    internal readonly record struct Attempt(string Hash, byte[] Digest);
+    internal readonly record struct Attempt(string Hash, byte[] Digest)
+    {
+        /// <summary>Stands for the result that the password is wrong. No hash of bcrypt looks like its name.</summary>
+        public Attempt Refusal => this with { Hash = Convert.ToHexString(Digest) };
+    }
 
     private sealed class Entry(byte[] digest, long verifiedAt)
     {

@@ -1,11 +1,17 @@
+using System.Security.Cryptography;
+using System.Text;
 using Netcd.Core.Api;
+using Netcd.Core.State.Auth.Passwords;
 using Netcd.Core.State.V2;
+using Netcd.Primitives.GoText;
 
 namespace Netcd.Server.Classic.V2.Auth;
 
 /// <summary>Changes of users, roles and the switch, with etcd's rules and words. Thread-safe.</summary>
 internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)
 {
+    private const int PasswordCost = 10;
+
     private volatile bool _directoriesExist;
 
     /// <summary>Creates a user, or updates it when it exists.</summary>
@@ -30,7 +36,7 @@ internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)
             return (V2AuthError.Of(400, $"Cannot create user {user.Name} with an empty password"), user);
         }
 
-        user = user with { Password = V2Passwords.Hash(user.Password) };
+        user = user with { Password = Hash(user.Password) };
         V2Result stored = await StoreAsync(V2AuthRecords.PathOfUser(user.Name), V2AuthJson.TextOf(json => V2AuthJson.Write(json, user)), exists: false);
         return (ErrorOf(stored, V2ErrorCode.NodeExists, V2AuthError.Of(409, $"User {user.Name} already exists.")), user);
     }
@@ -59,7 +65,7 @@ internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)
             return (V2AuthError.Of(400, "User not updated. Use grant/revoke/password to update the user."), old);
         }
 
-        V2User user = old with { Roles = roles, Password = change.Password.Length > 0 ? V2Passwords.Hash(change.Password) : old.Password };
+        V2User user = old with { Roles = roles, Password = change.Password.Length > 0 ? Hash(change.Password) : old.Password };
         V2Result stored = await StoreAsync(V2AuthRecords.PathOfUser(user.Name), V2AuthJson.TextOf(json => V2AuthJson.Write(json, user)), exists: true);
         return (ErrorOf(stored), user);
     }
@@ -186,4 +192,9 @@ internal sealed class V2AuthChanges(V2Api requests, V2AuthRecords records)
         _directoriesExist = true;
         return default;
     }
+
+    /// <summary>Hashes a password for storage. Bytes after the 72nd do not count.</summary>
+    private static string Hash(string password) => Encoding.ASCII.GetString(Bcrypt.Hash(
+        [.. ByteText.ToBytes(password).Take(Bcrypt.MaxPasswordBytes)], PasswordCost,
+        RandomNumberGenerator.GetBytes(Bcrypt.SaltSize)));
 }
