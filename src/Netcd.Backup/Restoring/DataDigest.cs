@@ -1,4 +1,4 @@
-using System.IO.Hashing;
+using Netcd.Core.State.Auth;
 using Netcd.Core.State.Backend;
 
 namespace Netcd.Backup.Restoring;
@@ -8,18 +8,6 @@ namespace Netcd.Backup.Restoring;
 /// <param name="Users">The hash of the stored users, passwords and roles.</param>
 internal readonly record struct DataDigest(long Fingerprint, ulong Users)
 {
-    public static DataDigest Of(long fingerprint, IBackendReader database)
-    {
-        ulong sum = 0;
-        foreach (BucketId bucket in (BucketId[])[BucketId.Auth, BucketId.AuthRoles, BucketId.AuthUsers])
-        {
-            database.ForEach(bucket, (key, value) =>
-            {
-                sum += XxHash3.HashToUInt64(value, (long)XxHash3.HashToUInt64(key, (long)bucket));
-                return true;
-            });
-        }
-
-        return new(fingerprint, sum);
-    }
+    public static DataDigest Of(long fingerprint, IBackendReader database) =>
+        new(fingerprint, AccessDigest.OfRecords(database));
 }

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Auth;
 
 namespace Netcd.Core.State.Auth;
@@ -33,6 +34,22 @@ internal static class AccessDigest
         foreach (Permission permission in role.KeyPermission)
         {
             sum += Hash(permission.RangeEnd.Span, Hash(permission.Key.Span, name + (ulong)permission.PermType));
+        }
+
+        return sum;
+    }
+
+    /// <summary>Hashes the stored form, which leaves nothing out. It is comparable only for one member.</summary>
+    public static ulong OfRecords(IBackendReader database)
+    {
+        ulong sum = 0;
+        foreach (BucketId bucket in (BucketId[])[BucketId.Auth, BucketId.AuthRoles, BucketId.AuthUsers])
+        {
+            database.ForEach(bucket, (key, value) =>
+            {
+                sum += Hash(value, Hash(key, (ulong)bucket));
+                return true;
+            });
         }
 
         return sum;
