@@ -10,12 +10,9 @@ if [ -z "${ETCD_ROOT_PASSWORD+set}${ETCD_ROOT_PASSWORD_FILE+set}$ALLOW_NONE_AUTH
   exec "$@"
 fi
 
-# shellcheck source=packaging/image/password.sh
-. "${0%/*}/password.sh"
-if [ -n "$password" ]; then
-  # The server enables authentication itself, before it accepts a client on any port.
-  export NETCD_ROOT_PASSWORD="$password"
-else
+# The server reads the password, and enables authentication before it accepts a client on any port. It refuses a file
+# that has no password.
+if [ -z "$ETCD_ROOT_PASSWORD$ETCD_ROOT_PASSWORD_FILE" ]; then
   case $ALLOW_NONE_AUTHENTICATION in
     [Yy][Ee][Ss] | [Tt][Rr][Uu][Ee] | 1) ;;
     *)

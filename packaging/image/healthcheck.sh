@@ -2,9 +2,7 @@
 # Checks that the member of this container serves. To check another address, set ETCDCTL_ENDPOINTS and the TLS variables
 # of etcdctl.
 
-# shellcheck source=packaging/image/password.sh
-. "${0%/*}/password.sh"
-password=${password:-$NETCD_ROOT_PASSWORD}
+password=$(etcd __password) || exit 1
 [ -z "$password" ] || export ETCDCTL_USER="root:$password"
 
 # Endpoints for the v2 mode come with other TLS variables.

@@ -38,7 +38,7 @@ printf 'ID=debian\nVERSION_ID="12"\nVERSION_CODENAME=bookworm\nPRETTY_NAME="netc
 cp -P "$programs"/etcd* "$root/usr/local/bin"
 mkdir -p "$root/usr/share/doc/netcd"
 cp "$here"/../../{LICENSE,THIRD-PARTY-NOTICES} "$root/usr/share/doc/netcd"
-install "$here"/{entrypoint,healthcheck,password}.sh "$root/opt/bitnami/scripts/etcd"
+install "$here"/{entrypoint,healthcheck}.sh "$root/opt/bitnami/scripts/etcd"
 chmod -R u=rwX,go=rX "$root"
 chmod 1777 "$root/tmp"
 chmod 775 "$root"/{var/etcd,var/lib/etcd,etcd-data,bitnami/etcd}

@@ -2,6 +2,7 @@ using Netcd.CommandLine.Commands;
 using Netcd.Etcd.Check;
 using Netcd.Etcd.Configuration;
 using Netcd.Etcd.Dump;
+using Netcd.Etcd.Flags;
 using Netcd.Etcd.Heap;
 using Netcd.Etcd.Init;
 using Netcd.Etcd.Proxies;
@@ -48,6 +49,13 @@ internal sealed class EtcdCommand(
         if (arguments is [ListenerCommand.Name] && OperatingSystem.IsLinux())
         {
             return Task.FromResult(streams.Print(ListenerCommand.Describe("/proc", environment)));
+        }
+
+        if (arguments is [RootPassword.Command])
+        {
+            bool isRead = RootPassword.TryRead(environment, out string password, out string error);
+            streams.WriteError(error);
+            return Task.FromResult(isRead ? streams.Print(password) : 1);
         }
 
         if (arguments is [CheckCommand.Name, ..])

@@ -219,6 +219,7 @@ internal sealed class ConfigurationLoader(
         WarnOfDeprecated(settings, options, log);
         WarnOfNoEffect(settings, log);
         UnitWarnings.Write(settings, log);
+        RootPassword.WarnOfOddFile(environment, password, log);
         if (error.Length > 0)
         {
             return Refuse(log, words, error);

@@ -1,13 +1,31 @@
+using Netcd.Telemetry.Logging;
+
 namespace Netcd.Etcd.Flags;
 
 /// <summary>Reads the password that the environment requests for the user root.</summary>
 internal static class RootPassword
 {
+    /// <summary>The hidden command with which the image's health check gets the password.</summary>
+    public const string Command = "__password";
+
     public const string Variable = "ETCD_ROOT_PASSWORD";
     public const string FileVariable = Variable + "_FILE";
 
-    /// <summary>The chart and the entry point of the image set this one, and it takes precedence.</summary>
+    /// <summary>The chart sets this one, and it takes precedence.</summary>
     private const string OwnVariable = "NETCD_ROOT_PASSWORD";
+
+    /// <summary>Warns of characters in a password file that its author has probably not meant.</summary>
+    public static void WarnOfOddFile(IReadOnlyDictionary<string, string> environment, string password, ILog log)
+    {
+        if (environment.GetValueOrDefault(FileVariable, "") is { Length: > 0 } path
+            && (password.Any(char.IsControl) || password.Trim(' ') != password))
+        {
+            log.Warn(
+                "the password file has several lines, control characters or spaces at an end; "
+                + "they are all part of the password",
+                [("path", path)]);
+        }
+    }
 
     /// <summary>Gives an empty password if none is requested.</summary>
     /// <returns>False if a file is named that has no password.</returns>

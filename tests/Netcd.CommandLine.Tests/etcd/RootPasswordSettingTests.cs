@@ -17,6 +17,7 @@ public sealed class RootPasswordSettingTests
 
     [Theory]
     [InlineData("\uFEFFfrom a file\r\n", "from a file")]
+    [InlineData(" from\\a file\n", " from\\a file")]
     [InlineData("\n", null)]
     [InlineData(null, null)]
     public void A_file_takes_precedence_and_must_have_a_password(string? content, string? password)
@@ -35,5 +36,6 @@ public sealed class RootPasswordSettingTests
 
         Assert.Equal(password, start.Loaded?.Options.Auth.RootPassword?.Invoke());
         Assert.Equal(password is null, start.Refusal?.Contains("must name a file with the password") == true);
+        Assert.Equal(password?[0] == ' ', start.Error.Contains("part of the password", StringComparison.Ordinal));
     }
 }
