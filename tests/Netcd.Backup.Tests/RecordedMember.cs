@@ -56,10 +56,11 @@ internal sealed class RecordedMember
     public void Record(BackupSchedule schedule, bool waits = true, Func<BackupKey>? readKey = null)
     {
         var archive = new BackupArchive(_store, readKey?.Invoke() ?? BackupKey.None);
+        schedule = readKey is null ? schedule with { ProofInterval = TimeSpan.Zero } : schedule;
         var source = new MemberBackupSource(Machine.Member!);
         _recorder = new(source, archive, schedule, Machine.Process!, _metrics = new MetricRegistry(), Log)
         {
-            ReadKey = readKey,
+            ReadKey = readKey ?? (() => BackupKey.None),
             OpenStore = () => _store,
         };
         Machine.Process!.After(TimeSpan.Zero, _recorder.Start);

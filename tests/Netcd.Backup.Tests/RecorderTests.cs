@@ -7,7 +7,6 @@ using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Runs;
 using Netcd.Simulation.World;
-using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
 
 namespace Netcd.Backup.Tests;
@@ -27,8 +26,8 @@ public sealed class RecorderTests
         _store = new FolderStore(_cluster.BackupDisk, "/b");
         _cluster.StartAll();
         Until(_cluster.AllHaveVotes);
-        var schedule = new BackupSchedule { MaxBacklogBytes = 10_000 };
-        _recorder = new BackupRecorder(new MemberBackupSource(Machine.Member!), new BackupArchive(_store, BackupKey.None), schedule, Machine.Process!, new MetricRegistry(), _log);
+        var schedule = new BackupSchedule { MaxBacklogBytes = 10_000, ProofInterval = TimeSpan.Zero };
+        _recorder = SimRecorder.Of(Machine, new BackupArchive(_store, BackupKey.None), schedule, _log);
         Machine.Process!.After(TimeSpan.Zero, _recorder.Start);
         Until(IsUpToDate);
     }
@@ -98,7 +97,7 @@ public sealed class RecorderTests
         _cluster.BackupDisk.WriteFile("/key", "0123456789abcdefghijklmnopqrstuvwxyz"u8);
         SimMachine other = _cluster.Machines[1];
         var archive = new BackupArchive(_store, BackupKey.Read(_cluster.BackupDisk, "/key"));
-        other.Process!.After(TimeSpan.Zero, new BackupRecorder(new MemberBackupSource(other.Member!), archive, new BackupSchedule(), other.Process, new MetricRegistry(), _log).Start);
+        other.Process!.After(TimeSpan.Zero, SimRecorder.Of(other, archive, new BackupSchedule(), _log).Start);
         Until(() => _log.Has("another key setting"));
         Assert.Single(TimelineId.AllIn(_store));
     }

@@ -30,11 +30,11 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
     /// <summary>How it is doing.</summary>
     public BackupStatus Status => _context.Status;
 
-    /// <summary>Reads the key file again, so that a changed one is noticed. With null, the key never changes.</summary>
-    public Func<BackupKey>? ReadKey { get; init; }
+    /// <summary>Reads the key file again, so that a changed one is noticed.</summary>
+    public required Func<BackupKey> ReadKey { get; init; }
 
-    /// <summary>Opens the location again, for the proofs of a member's backup. With null, there are none.</summary>
-    public Func<IBackupStore>? OpenStore { get; init; }
+    /// <summary>Opens the location again, for the proofs of a member's backup.</summary>
+    public required Func<IBackupStore> OpenStore { get; init; }
 
     /// <inheritdoc cref="RecordingContext.OnCopySaved"/>
     public Action? OnCopySaved { get; init; }
@@ -85,9 +85,7 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
     {
         // Partly filled blocks can take up to twice the bytes that are counted.
         long backlog = _context.World.BytesOf(MemoryPlan.BackupBacklog, _context.Schedule.MaxBacklogBytes);
-        Task watching = ReadKey is null || _context.Archive.Key == BackupKey.None
-            ? Task.CompletedTask
-            : WatchKeyAsync(ReadKey, stop);
+        Task watching = _context.Archive.Key == BackupKey.None ? Task.CompletedTask : WatchKeyAsync(stop);
         for (TimelineStart? start = null; !stop.IsCancellationRequested;)
         {
             if (HasOtherKey)
@@ -113,7 +111,7 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
     }
 
     /// <summary>Otherwise, the key in memory would be the only copy, and the next restart would lose it.</summary>
-    private async Task WatchKeyAsync(Func<BackupKey> read, CancellationToken stop)
+    private async Task WatchKeyAsync(CancellationToken stop)
     {
         while (true)
         {
@@ -124,7 +122,7 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
             }
 
             BackupKey known = _newKey ?? _context.Archive.Key;
-            await Status.TryAsync(KeyStep, () => _context.InBackgroundAsync(() => _newKey = read()), stop);
+            await Status.TryAsync(KeyStep, () => _context.InBackgroundAsync(() => _newKey = ReadKey()), stop);
             if (_newKey?.IsSameAs(known) == false)
             {
                 Status.OnKeyChanged();
@@ -139,15 +137,16 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
 
     private Task ProveAsync(TimelineStart start, TimelineFiles files, FullCopyWriter copies, CancellationToken ended)
     {
-        if (_context is not { Source: MemberBackupSource member, Schedule.ProofInterval.Ticks: > 0 }
-            || OpenStore is not { } open || ReadKey is not { } read)
+        if (_context is not { Source: MemberBackupSource member, Schedule.ProofInterval.Ticks: > 0 })
         {
             return Task.CompletedTask;
         }
 
         Status.Proof.Enable(_context.Schedule.ProofInterval);
-        return new BackupProof(_context, member, start, files, copies) { OpenAfresh = () => new(open(), read()) }
-            .RunAsync(ended);
+        return new BackupProof(_context, member, start, files, copies)
+        {
+            OpenAfresh = () => new(OpenStore(), ReadKey()),
+        }.RunAsync(ended);
     }
 
     private async Task<bool> TryRecordAsync(TimelineStart start, CancellationToken stop)

@@ -77,6 +77,9 @@ internal sealed class BackupStatus
     /// <summary>The newest revision that can be restored; 0 before the first full copy.</summary>
     public long Revision => (long)_revision.Value;
 
+    /// <summary>How often the newest backup was found incomplete or damaged.</summary>
+    public long Losses => (long)_losses.Value;
+
     /// <summary>The furthest timeline of an earlier cluster whose data this member began without, or null.</summary>
     internal TimelineId? Abandoned { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

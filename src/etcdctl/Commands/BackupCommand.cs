@@ -74,6 +74,7 @@ internal static class BackupCommand
             source, archive, schedule, new ToolWorld(new LocalDisk()), new MetricRegistry(), context.Log)
         {
             ReadKey = () => BackupKey.Read(new LocalDisk(), flags.Text(ArchiveFlags.KeyFile.Name)),
+            OpenStore = () => archive.Store,
         };
         recorder.Start();
         await interrupted.Task;

@@ -227,6 +227,10 @@ BUGS = [
         (BACKUP + "Stores/FolderStore.cs", "        file.Sync();", "        if (!$BUG)\n        {\n            file.Sync();\n        }")]),
     ("backup-healthy-without-copy", "changes count as saved although no full copy precedes them", "backup", [
         (BACKUP + "Recording/SegmentWriter.cs", "if (copies.HasCopy)", "if (copies.HasCopy || $BUG)")]),
+    ("proof-keeps-damaged-backup", "a timeline continues although its proof has failed", "backup", [
+        (BACKUP + "Recording/BackupProof.cs", 'start.Changes.Close("its proof has failed");', 'if (!$BUG) start.Changes.Close("its proof has failed");')]),
+    ("proof-restores-too-far", "a proof compares the member's data with a later state of the backup", "backup", [
+        (BACKUP + "Recording/BackupProof.cs", "trial.Restore(expected.Position)", "trial.Restore($BUG ? long.MaxValue : expected.Position)")]),
     ("recovery-by-commit-index", "recovery picks the survivor with the highest commit index", "recovery", [
         (OFFLINE + "ClusterRecovery.cs", "(survivor.Last, survivor.CommitIndex,", "($BUG ? default : survivor.Last, survivor.CommitIndex,")]),
     ("recovery-trusts-minority", "recovery claims that a minority has every write", "recovery", [

@@ -13,7 +13,6 @@ using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Verification;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Simulation.Runs;
 
@@ -268,9 +267,7 @@ internal sealed class BackupHistories
 
     private void Record(SimMachine machine)
     {
-        var recorder = new BackupRecorder(
-            new MemberBackupSource(machine.Member!), _archive, Schedule, machine.Process!, new MetricRegistry(),
-            new MemberLog(machine, _cluster));
+        BackupRecorder recorder = SimRecorder.Of(machine, _archive, Schedule, new MemberLog(machine, _cluster));
         _status[machine] = recorder.Status;
         if (_isRecording)
         {

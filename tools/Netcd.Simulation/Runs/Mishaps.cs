@@ -12,7 +12,6 @@ using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Verification;
 using Netcd.Storage.Disk.Memory;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Simulation.Runs;
 
@@ -186,12 +185,8 @@ internal sealed class Mishaps
         _check.CheckRecovery(Pick(_random.Next(1, _cluster.Count)));
     }
 
-    private void Record(SimMachine machine) => new BackupRecorder(
-        new MemberBackupSource(machine.Member!),
-        _archive,
-        new BackupSchedule { Interval = TimeSpan.FromSeconds(1) },
-        machine.Process!,
-        new MetricRegistry(),
+    private void Record(SimMachine machine) => SimRecorder.Of(
+        machine, _archive, new BackupSchedule { Interval = TimeSpan.FromSeconds(1) },
         new MemberLog(machine, _cluster)).Start();
 
     /// <returns>The number of acknowledged writes.</returns>

@@ -8,7 +8,6 @@ using Netcd.Core.Host.Offline;
 using Netcd.Simulation.Cluster;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Simulation.Verification;
 
@@ -23,7 +22,7 @@ internal sealed class BackupCheck
     private readonly Random _random;
     private readonly BackupArchive _archive;
     private readonly BackupSchedule _schedule;
-    private readonly Dictionary<SimMachine, BackupStatus> _status = [];
+    private readonly Dictionary<SimMachine, BackupRecorder> _recorders = [];
     private readonly List<Moment> _moments = [];
 
     public BackupCheck(SimCluster cluster, Random random)
@@ -36,10 +35,11 @@ internal sealed class BackupCheck
             FullInterval = TimeSpan.FromSeconds(random.Next(3, 20)),
             MaxBacklogBytes = random.Next(2) == 0 ? 50_000 : 1 << 28,
         };
+        _schedule = _schedule with { ProofInterval = _schedule.FullInterval / 2 };
         cluster.MemberServes = machine =>
         {
-            var recorder = new BackupRecorder(new MemberBackupSource(machine.Member!), _archive, _schedule, machine.Process!, new MetricRegistry(), new MemberLog(machine, cluster));
-            _status[machine] = recorder.Status;
+            BackupRecorder recorder = SimRecorder.Of(machine, _archive, _schedule, new MemberLog(machine, cluster));
+            _recorders[machine] = recorder;
             recorder.Start();
         };
     }
@@ -54,11 +54,17 @@ internal sealed class BackupCheck
     }
 
     /// <summary>Whether every member says that its backup is well and has the newest revision.</summary>
-    public bool IsUpToDate() => _status.Values.All(status => !status.IsFailing && status.Revision == _cluster.Truth.Newest);
+    public bool IsUpToDate() =>
+        _recorders.Values.All(it => !it.Status.IsFailing && it.Status.Revision == _cluster.Truth.Newest);
 
     /// <summary>Restores, after the store too has lost its power.</summary>
     public void Judge()
     {
+        if (_recorders.Keys.FirstOrDefault(machine => _recorders[machine].Status.Losses > 0) is { } alarmed)
+        {
+            _cluster.Violations.Add("no false alarm", $"{alarmed.Name} says that its intact backup cannot be restored");
+        }
+
         _cluster.BackupDisk.Crash(_random);
         try
         {
@@ -79,6 +85,8 @@ internal sealed class BackupCheck
             _moments.Where(static moment => moment.Machine.CalendarOffset == TimeSpan.Zero).ToList().ForEach(moment => Judge(moment, chains));
             new BackupLosses(_cluster, _random, Location).Run(IsUpToDate);
             new BackupSuccessor(_cluster, _random, Location).Run();
+            SimMachine proving = _cluster.Machines[_random.Next(_cluster.Count)];
+            new BackupProofCheck(_cluster, _random, proving).Run(_recorders[proving]);
         }
         catch (Exception e) when (e is IOException or OfflineException)
         {
@@ -94,9 +102,10 @@ internal sealed class BackupCheck
         }
 
         long stored = Chain.AllIn(_archive.Store).Where(chain => chain.Timeline.MemberId == member.MemberId).Max(static chain => (long?)chain.LastRevision) ?? 0;
-        if (_status[machine].Revision > stored)
+        BackupStatus status = _recorders[machine].Status;
+        if (status.Revision > stored)
         {
-            _cluster.Violations.Add("no silent gap", $"{machine.Name} says that revision {_status[machine].Revision} is backed up; the store has {stored}");
+            _cluster.Violations.Add("no silent gap", $"{machine.Name} says that revision {status.Revision} is backed up; the store has {stored}");
         }
 
         // Without any key, HashKV depends on how far a compaction has come.

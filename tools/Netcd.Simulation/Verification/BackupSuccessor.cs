@@ -14,7 +14,6 @@ using Netcd.Simulation.Runs;
 using Netcd.Simulation.World;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Simulation.Verification;
 
@@ -55,9 +54,7 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         List<BackupStatus> recorders = [];
         cluster.MemberServes = machine =>
         {
-            var source = new MemberBackupSource(machine.Member!);
-            BackupRecorder recorder =
-                new(source, _archive, Schedule, machine.Process!, new MetricRegistry(), NullLog.Instance);
+            BackupRecorder recorder = SimRecorder.Of(machine, _archive, Schedule, NullLog.Instance);
             recorders.Add(recorder.Status);
             recorder.Start();
         };
