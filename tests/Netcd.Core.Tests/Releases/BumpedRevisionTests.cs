@@ -66,16 +66,15 @@ public sealed class BumpedRevisionTests
     {
         _cluster.Restart(First, First.Options with { CorruptCheckInterval = TimeSpan.Zero });
         _cluster.Restart(Second, Second.Options with { CorruptCheckInterval = TimeSpan.Zero });
-        _cluster.Settle();
         Second.Member!.Store.RemoveEmptyRecord();
         _cluster.Do(() => First.PutAsync("x", "y"));
         _cluster.RunFor(Pause);
         Assert.NotEqual(HashOf(First), HashOf(Second));
 
+        First.Options = First.Options with { CorruptCheckInterval = TimeSpan.FromSeconds(1) };
+        Second.Options = Second.Options with { CorruptCheckInterval = TimeSpan.FromSeconds(1) };
         _cluster.RestartAsLegacy();
-        _cluster.Restart(First, First.Options with { CorruptCheckInterval = TimeSpan.FromSeconds(1) });
-        _cluster.Restart(Second, Second.Options with { CorruptCheckInterval = TimeSpan.FromSeconds(1) });
-        _cluster.Settle().RunFor(Pause);
+        _cluster.RunFor(Pause);
         Assert.Equal(HashOf(First), HashOf(Second));
 
         _cluster.Schedule.Add(TimeSpan.Zero, () => First.Member!.Releases.LearnProgram(Second.Id, PeerProgram.Netcd));

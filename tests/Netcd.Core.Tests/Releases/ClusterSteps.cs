@@ -96,11 +96,6 @@ internal static class ClusterSteps
             member.MarkAsLegacy();
         }
 
-        foreach (TestMember member in cluster.Members)
-        {
-            member.Start();
-        }
-
         cluster.Settle();
     }
 

@@ -1,6 +1,7 @@
 using Netcd.Raft;
 using Netcd.Server.Peers.Calls;
 using Netcd.Server.Tests.Peers.Support;
+using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Peers;
 
@@ -20,7 +21,7 @@ public sealed class OldReleaseTests
         Assert.Contains(PeerResponse.OldRelease, response, StringComparison.Ordinal);
 
         // The member opens no stream from the peer any more, and reports the reason.
-        await Soon.TrueAsync(() => node.Transport.Errors().Contains((2, PeerResponse.OldRelease)), node.Log.ToString);
+        await Soon.TrueAsync(() => node.Transport.Errors().Contains((2UL, PeerResponse.OldRelease)), node.Log.ToString);
         node.Transport.Send(new Message { Type = MessageType.MsgHeartbeat, From = 1, To = 2, Commit = 1 });
 
         peer.Transport.AddPeer(1, [node.Url]);

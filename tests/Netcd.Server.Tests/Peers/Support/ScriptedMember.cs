@@ -109,7 +109,10 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
     public ValueTask<PeerResult<long>> RenewLeaseAsync(long leaseId, CancellationToken cancellation) => new(Renewal);
 
     public ValueTask<PeerResult<EncodedLease>> GetLeaseAsync(LeaseTimeToLiveRequest request) =>
-        new(Lease.Select(EncodedLease.Of));
+        new(Lease.Succeeded
+            ? PeerResult<EncodedLease>.Of(EncodedLease.Of(Lease.Value!))
+            : Lease.IsAnswered ? PeerResult<EncodedLease>.Failed(Lease.Error)
+            : PeerResult<EncodedLease>.NoAnswer(Lease.Reason));
 
     public void OnV2DirectoryUpdates(ulong from, bool isSupported)
     {
