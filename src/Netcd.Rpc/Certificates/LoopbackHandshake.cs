@@ -22,30 +22,23 @@ internal static class LoopbackHandshake
     /// <summary>Returns null if a server can use the certificate, and otherwise the library's reason.</summary>
     public static string? Failure(SslStreamCertificateContext certificate, SslProtocols versions = SslProtocols.None)
     {
-        // Without resumption, .NET neither uses nor keeps a cached context, which could have another key or chain.
-        var settings = new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = certificate,
-            EnabledSslProtocols = versions,
-            AllowTlsResume = false,
-        };
-        string? failure = Failure(settings, out SslStream server);
-        server.Dispose();
-        return failure;
-    }
-
-    /// <summary>Does the same with any settings, and returns the server's end, which the caller must dispose.</summary>
-    public static string? Failure(SslServerAuthenticationOptions settings, out SslStream serverEnd)
-    {
         (Stream asking, Stream answering) = InProcessConnection.Create(Inline);
-        SslStream server = serverEnd = new(answering);
+        using var server = new SslStream(answering);
         using var client = new SslStream(asking);
-        Task<string?> served = EndAsync(server, () => server.AuthenticateAsServerAsync(settings));
+
+        // Without resumption, .NET neither uses nor keeps a cached context, which could have another key or chain.
+        Task<string?> served = EndAsync(server, () => server.AuthenticateAsServerAsync(
+            new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = certificate,
+                EnabledSslProtocols = versions,
+                AllowTlsResume = false,
+            }));
         Task<string?> asked = EndAsync(client, () => client.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
             {
                 TargetHost = "localhost",
-                EnabledSslProtocols = settings.EnabledSslProtocols,
+                EnabledSslProtocols = versions,
                 AllowTlsResume = false,
                 CertificateChainPolicy = new X509ChainPolicy
                 {

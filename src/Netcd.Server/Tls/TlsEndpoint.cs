@@ -20,7 +20,6 @@ internal sealed class TlsEndpoint
     private readonly string _flagPrefix;
     private readonly ExpiryCheck _expiryCheck;
     private readonly ExpiringClients? _expiringClients;
-    private readonly SessionlessContexts _sessionless;
     private readonly AcceptedClients _accepted = new(TimeProvider.System);
 
     private TlsEndpoint(
@@ -30,7 +29,6 @@ internal sealed class TlsEndpoint
         RequiresClientCertificate = SecurityCheck.RequiresCertificates(options);
         _versions = TlsProtocolChoice.Versions(common);
         _certificates = new(() => new(options, _versions, log), LazyThreadSafetyMode.PublicationOnly);
-        _sessionless = new(_versions);
         _suites = TlsProtocolChoice.CipherSuites(common);
         _isSelfSigned = isSelfSigned;
         _flagPrefix = kind == "peer" ? "peer-" : "";
@@ -103,7 +101,21 @@ internal sealed class TlsEndpoint
         Of("proxy", options.Tls.Client, options.Urls.ListenClient, [], "", options, log);
 
     /// <summary>Settings of a connection that comes in.</summary>
-    public SslServerAuthenticationOptions ForServer() => ForServer(Certificates.Own.Current);
+    public SslServerAuthenticationOptions ForServer() => new()
+    {
+        ServerCertificateContext = Certificates.Own.Current,
+        EnabledSslProtocols = _versions,
+        CipherSuitesPolicy = _suites ?? DefaultCipherSuites.Policy,
+        ClientCertificateRequired = RequiresClientCertificate,
+        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+        CertificateChainPolicy = RequiresClientCertificate ? Certificates.Trusted.DeferredPolicyForClients() : null,
+        RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            RefuseClient(certificate as X509Certificate2, chain, errors) is null,
+        AllowRenegotiation = false,
+
+        // Each client must present its whole chain on each connection, so no session is ever resumed.
+        AllowTlsResume = !RequiresClientCertificate,
+    };
 
     /// <summary>Settings of a connection that goes out to a port of the same kind, made anew for each.</summary>
     /// <exception cref="InvalidDataException">The files were not needed at the start, and now they are missing or broken.</exception>
@@ -147,23 +159,6 @@ internal sealed class TlsEndpoint
         _accepted.Add(socket, certificate);
         Rejected.Remove(socket.RemoteEndPoint, certificate);
     }
-
-    private SslServerAuthenticationOptions ForServer(SslStreamCertificateContext own) => new()
-    {
-        ServerCertificateContext = own,
-        EnabledSslProtocols = _versions,
-        CipherSuitesPolicy = _suites ?? DefaultCipherSuites.Policy,
-        ClientCertificateRequired = RequiresClientCertificate,
-        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        CertificateChainPolicy = RequiresClientCertificate ? Certificates.Trusted.DeferredPolicyForClients() : null,
-        RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-            RefuseClient(certificate as X509Certificate2, chain, errors) is null,
-        AllowRenegotiation = false,
-
-        // Each client must present its whole chain on each connection, so no session is ever resumed.
-        AllowTlsResume = !RequiresClientCertificate
-            || ((_suites ?? DefaultCipherSuites.Policy) is null && _sessionless.TryPrepare(own)),
-    };
 
     /// <exception cref="AuthenticationException">The server is refused; says why.</exception>
     private bool Accept(object sender, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
 namespace Netcd.Rpc.Certificates.Verification;
@@ -11,9 +12,13 @@ internal static class OpenSslEd25519
     private const int KeyType = 1087;
 
     private static readonly Lazy<nint> Library = new(static () =>
-        OpenSslLibrary.Find("libcrypto") is not 0 and var library
+    {
+        long major = OperatingSystem.IsLinux() ? SafeEvpPKeyHandle.OpenSslVersion >> 28 : 0;
+        string suffix = major == 1 ? "1.1" : $"{major}";
+        return major > 0 && NativeLibrary.TryLoad($"libcrypto.so.{suffix}", out nint library)
             ? library
-            : throw new PlatformNotSupportedException("Ed25519 requires Linux with OpenSSL; use ECDSA or RSA"));
+            : throw new PlatformNotSupportedException("Ed25519 requires Linux with OpenSSL; use ECDSA or RSA");
+    });
 
     private delegate nint NewKey(int type, nint engine, byte[] key, nuint length);
 
@@ -59,8 +64,8 @@ internal static class OpenSslEd25519
         return key != 0 ? key : throw new CryptographicException("OpenSSL cannot read the Ed25519 key");
     }
 
-    private static T Function<T>(string name)
-        where T : Delegate =>
-        OpenSslLibrary.Function<T>(Library.Value, name)
-            ?? throw new PlatformNotSupportedException("Ed25519 requires OpenSSL 1.1.1 or newer");
+    private static T Function<T>(string name) =>
+        NativeLibrary.TryGetExport(Library.Value, name, out nint address)
+            ? Marshal.GetDelegateForFunctionPointer<T>(address)
+            : throw new PlatformNotSupportedException("Ed25519 requires OpenSSL 1.1.1 or newer");
 }

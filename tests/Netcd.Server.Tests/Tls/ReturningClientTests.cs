@@ -5,14 +5,13 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
-using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 using Netcd.TestSupport;
 
 namespace Netcd.Server.Tests.Tls;
 
-/// <summary>Connections share an OpenSSL context, but a client that tries to resume is verified in full.</summary>
-public sealed class SharedContextTests : IDisposable
+/// <summary>A client that tries to resume is verified in full.</summary>
+public sealed class ReturningClientTests : IDisposable
 {
     private readonly TestAuthority _root = new("root");
     private readonly TestAuthority _issuer;
@@ -22,7 +21,7 @@ public sealed class SharedContextTests : IDisposable
     // .NET's clients offer the last session of a host name.
     private readonly string _host = $"{Guid.NewGuid():N}.example";
 
-    public SharedContextTests()
+    public ReturningClientTests()
     {
         _issuer = _root.Intermediate("issuer");
         _issuer.Issue("member", address: IPAddress.Loopback);
@@ -43,17 +42,6 @@ public sealed class SharedContextTests : IDisposable
     {
         _root.Dispose();
         _issuer.Dispose();
-    }
-
-    [LinuxFact]
-    public void A_port_with_client_certificates_uses_the_cached_context()
-    {
-        var options = new EtcdOptions { Tls = new TlsOptions { Client = Mutual } };
-
-        SslServerAuthenticationOptions settings = TlsEndpoint.OfClients(options, NullLog.Instance)!.ForServer();
-
-        // .NET never caches a context with a list of suites, which a weak openssl.cnf makes necessary.
-        Assert.Equal(settings.CipherSuitesPolicy is null, settings.AllowTlsResume);
     }
 
     [LinuxTheory]
