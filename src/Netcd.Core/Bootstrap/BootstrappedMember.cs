@@ -20,6 +20,9 @@ internal sealed record BootstrappedMember
     /// <summary>Open for appending.</summary>
     public required WriteAheadLog Wal { get; init; }
 
+    /// <summary>The markers of that WAL.</summary>
+    public required Markers Markers { get; init; }
+
     /// <summary>Where .snap files are.</summary>
     public required SnapshotDirectory Snapshots { get; init; }
 

@@ -18,7 +18,7 @@ internal sealed partial class ClusterFormation
     {
         ImmutableArray<Member> listed = Listed(options, out Member self);
         List<PeerMembers> responses = [];
-        string? firstError = null;
+        BootstrapException? firstError = null;
         foreach (string url in OtherUrls(listed, self.Id))
         {
             if (await AskAsync([url], JoiningTimeout, cancellation) is not { } running)
@@ -33,6 +33,7 @@ internal sealed partial class ClusterFormation
                 continue;
             }
 
+            BootstrapException? refusal = null;
             if (TryMatch(listed, self, running, out ImmutableArray<Member> members, out string error))
             {
                 ulong selfId = members.First(m => m.Name == options.Name).Id;
@@ -44,19 +45,19 @@ internal sealed partial class ClusterFormation
                     Task<EtcdRelease> release = ChooseReleaseAsync(rule.Others, waits: false, cancellation);
                     return await IsFirstStartAsync(rule, selfId, cancellation)
                         ? new FormedCluster(selfId, running.ClusterId, members, running.Members, await release)
-                        : throw new BootstrapException(HasRunBefore(selfId));
+                        : throw HasRunBefore(selfId);
                 }
 
-                error = HasRunBefore(selfId);
+                refusal = HasRunBefore(selfId);
             }
 
+            firstError ??= refusal ??= new BootstrapException(error) { Guard = "join-member-list" };
+            error = refusal?.Message ?? error;
             log.Warn("cannot join with the member list of a peer", [("address", url + "/members"), ("error", error)]);
-            firstError ??= error;
         }
 
-        throw new BootstrapException(
-            firstError
-            ?? "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
+        throw firstError ?? new BootstrapException(
+            "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
     }
 
     /// <summary>Gives the members of the flags the IDs that a peer reports, or returns etcd's error.</summary>
@@ -103,7 +104,7 @@ internal sealed partial class ClusterFormation
                 throw new BootstrapException(
                     $"cannot tell whether member {MemberIds.ToText(selfId)} has run before and lost its data, because "
                     + $"the members at {silent} did not confirm that it is new. Start them; if they are permanently "
-                    + "lost, see `etcdutl recover`");
+                    + "lost, see `etcdutl recover`") { Guard = "join-unconfirmed" };
             }
 
             await Task.Delay(JoiningPause, clock, cancellation);
@@ -112,9 +113,9 @@ internal sealed partial class ClusterFormation
         return false;
     }
 
-    private string HasRunBefore(ulong selfId) =>
+    private BootstrapException HasRunBefore(ulong selfId) => new(
         $"member {MemberIds.ToText(selfId)} has run before, but {options.DataDirectory} holds none of its data: "
-        + RecoveryAdvice.AfterLoss(selfId);
+        + RecoveryAdvice.AfterLoss(selfId)) { Guard = "join-has-run" };
 
     // A member that has not started yet has no name. The log brings the real one.
     private static Member AsListed(Member member) => new()

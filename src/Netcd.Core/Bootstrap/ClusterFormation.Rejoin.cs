@@ -58,7 +58,10 @@ internal sealed partial class ClusterFormation
             if (clock.GetElapsedTime(began) > RejoinPatience)
             {
                 throw new BootstrapException(
-                    $"cannot rejoin the cluster ({answer.Reason}): the other members must run with --auto-rejoin and have a quorum without this one. Start them; if a majority is lost, see `etcdutl recover`");
+                    $"cannot rejoin the cluster ({answer.Reason}): the other members must run with --auto-rejoin and have a quorum without this one. Start them; if a majority is lost, see `etcdutl recover`")
+                {
+                    Guard = "rejoin-refused",
+                };
             }
 
             log.Warn("cannot rejoin the cluster yet", [("address", url), ("error", answer.Reason)]);

@@ -9,7 +9,6 @@ namespace Netcd.Core.Bootstrap;
 /// <summary>Finds out which cluster a member without data belongs to: one that is founded now, or one that runs already.</summary>
 internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls calls, TimeProvider clock, ILog log)
 {
-    private static readonly TimeSpan FoundingTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ReleaseChoice _releases = new(options);
@@ -18,8 +17,10 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
 
     /// <summary>Asks the other members as far as needed.</summary>
     /// <exception cref="BootstrapException">Settings and the cluster contradict each other, or nobody answers.</exception>
-    public Task<FormedCluster> FormAsync(CancellationToken cancellation) =>
-        options.IsNewCluster ? FoundAsync(cancellation) : JoinAsync(cancellation);
+    public async Task<FormedCluster> FormAsync(CancellationToken cancellation) =>
+        !options.IsNewCluster ? await JoinAsync(cancellation)
+        : options.Discovery is { } service ? await DiscoverAsync(service, Describe(options).SelfId, cancellation)
+        : Describe(options);
 
     /// <summary>The cluster that the settings describe, if this member founds it.</summary>
     /// <exception cref="BootstrapException">The settings are contradictory.</exception>
@@ -28,45 +29,6 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
         ImmutableArray<Member> members = Listed(options, out Member self);
         EtcdRelease release = new ReleaseChoice(options).ForNewCluster;
         return new FormedCluster(self.Id, MemberIds.ComputeCluster(members.Select(m => m.Id)), members, [], release);
-    }
-
-    private async Task<FormedCluster> FoundAsync(CancellationToken cancellation)
-    {
-        FormedCluster cluster = Describe(options);
-        PeerMembers? running = await AskAsync(OtherUrls(cluster.Members, cluster.SelfId), FoundingTimeout, cancellation);
-        if (running is not null && await HasStartedBeforeAsync(running, cluster.Members.RemoveAll(m => m.Id == cluster.SelfId), cluster.SelfId, FoundingTimeout, cancellation))
-        {
-            throw new BootstrapException($"member {MemberIds.ToText(cluster.SelfId)} has already been bootstrapped: {RecoveryAdvice.AfterLoss(cluster.SelfId)}");
-        }
-
-        Member self = cluster.Members.First(member => member.Id == cluster.SelfId);
-        if (running?.Members.FirstOrDefault(member => member.Id != self.Id && !member.IsStarted
-            && (member.IsLearner || running.ClusterId == cluster.ClusterId) && HasSameUrls(member, self)) is { } added)
-        {
-            throw new BootstrapException(
-                $"a running cluster is waiting for member {MemberIds.ToText(added.Id)} at this address, but this "
-                + "member is set to bootstrap a new cluster. Start it with --initial-cluster-state=existing");
-        }
-
-        if (options.Discovery is { } service)
-        {
-            cluster = await DiscoverAsync(service, cluster.SelfId, cancellation);
-        }
-
-        if (options.FindRecorders is { } find && await find(cluster.ClusterId, cancellation) is [_, ..] recorders)
-        {
-            // The others may have formed the cluster only just now, so they are asked after the listing.
-            PeerMembers?[] others = await new PeerSurvey(calls, log).MembersAsync(
-                cluster.Members.RemoveAll(member => member.Id == cluster.SelfId), SurveyTimeout, cancellation);
-            bool isRunning = others.Any(
-                other => other is { Standing: not PeerStanding.Empty } && other.ClusterId == cluster.ClusterId);
-            if (EarlierBackup.FindRefusal(options, cluster, recorders, isRunning) is { } refusal)
-            {
-                throw new BootstrapException(refusal);
-            }
-        }
-
-        return cluster;
     }
 
     private async Task<FormedCluster> DiscoverAsync(IClusterDiscovery service, ulong selfId, CancellationToken cancellation)
@@ -105,11 +67,12 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
         return members;
     }
 
-    private static string[] OtherUrls(ImmutableArray<Member> members, ulong self) =>
+    /// <summary>Returns the peer URLs of all members but one.</summary>
+    public static string[] OtherUrls(ImmutableArray<Member> members, ulong self) =>
         [.. members.Where(m => m.Id != self).SelectMany(m => m.PeerUrls).Order(StringComparer.Ordinal)];
 
     /// <summary>Returns the first member list that a peer reports, or null if no peer reports one.</summary>
-    private async Task<PeerMembers?> AskAsync(string[] urls, TimeSpan timeout, CancellationToken cancellation)
+    public async Task<PeerMembers?> AskAsync(string[] urls, TimeSpan timeout, CancellationToken cancellation)
     {
         foreach (string url in urls)
         {
@@ -129,18 +92,10 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
     /// Whether any member knows what this one publishes at each start. What it then acknowledged and voted for is lost with its data: if it came back
     /// empty, a quorum that counts it could miss committed entries.
     /// </summary>
-    private async Task<bool> HasStartedBeforeAsync(PeerMembers running, ImmutableArray<Member> others, ulong selfId, TimeSpan timeout, CancellationToken cancellation)
-    {
-        if (IsPublished(running))
-        {
-            return true;
-        }
-
-        PeerMembers?[] answers = await new PeerSurvey(calls, log).MembersAsync(others, timeout, cancellation);
-        return answers.Any(answer => answer is not null && IsPublished(answer));
-
-        bool IsPublished(PeerMembers cluster) => cluster.Members.Any(m => m.Id == selfId && !m.ClientUrls.IsEmpty);
-    }
+    public async Task<bool> HasStartedBeforeAsync(PeerMembers running, ImmutableArray<Member> others, ulong selfId, TimeSpan timeout, CancellationToken cancellation) =>
+        FirstStartRule.Knows(running, selfId)
+        || (await new PeerSurvey(calls, log).MembersAsync(others, timeout, cancellation))
+            .Any(response => FirstStartRule.Knows(response, selfId));
 
     /// <exception cref="BootstrapException">This server cannot run in the cluster.</exception>
     private async Task<EtcdRelease> ChooseReleaseAsync(
@@ -167,7 +122,10 @@ internal sealed partial class ClusterFormation(MemberOptions options, IPeerCalls
             && await survey.IsDowngradeEnabledAsync(others, JoiningTimeout, cancellation);
         return ClusterVersionRules.MayJoin(release, isDowngrading, versions.Select(static v => v?.Cluster))
             ? release
-            : throw new BootstrapException($"incompatible with current running cluster: {ClusterVersionRules.WhyNotJoin(release, versions.Select(static v => v?.Cluster))}");
+            : throw new BootstrapException($"incompatible with current running cluster: {ClusterVersionRules.WhyNotJoin(release, versions.Select(static v => v?.Cluster))}")
+            {
+                Guard = "join-version",
+            };
     }
 
     private static EtcdVersion? Highest(PeerVersions?[] versions) =>

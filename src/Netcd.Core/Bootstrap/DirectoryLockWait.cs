@@ -26,7 +26,10 @@ internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IW
             string user = world.Disk.DescribeUser(locked) ?? "an unknown process";
             if (patience != Timeout.InfiniteTimeSpan && world.Clock.GetElapsedTime(began) >= patience)
             {
-                throw new BootstrapException($"the data directory {files.DataDirectory} is in use by {user}: stop it, or use another directory");
+                throw new BootstrapException($"the data directory {files.DataDirectory} is in use by {user}: stop it, or use another directory")
+                {
+                    Guard = "directory-in-use",
+                };
             }
 
             if (reported == 0 || world.Clock.GetElapsedTime(reported) >= ReportInterval)
@@ -59,7 +62,9 @@ internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IW
         }
 
         // A damaged database is not opened again, and a reader from before a restart in this process may still hold it.
-        bool isSkipped = RepairRecord.Read(world.Disk, files.DataDirectory) is { Step: not RepairStep.Check };
-        return !isSkipped && IsLocked(world.Disk, files.DatabasePath) ? files.DatabasePath : null;
+        return IsLocked(world.Disk, files.DatabasePath)
+            && RepairRecord.Parse(files.ReadMarkers()[Marker.Repair]) is null or { Step: RepairStep.Check }
+                ? files.DatabasePath
+                : null;
     }
 }

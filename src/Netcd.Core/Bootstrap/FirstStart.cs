@@ -13,7 +13,7 @@ using Netcd.Telemetry.Logging;
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>Creates the files of a new member, or completes those of an interrupted first start.</summary>
-internal sealed class FirstStart(MemberFiles files, MemberOptions options, IDisk disk, ILog log)
+internal sealed class FirstStart(MemberFiles files, Markers markers, MemberOptions options, IDisk disk, ILog log)
 {
     /// <summary>Creates the WAL, or opens the empty one that an earlier start has created.</summary>
     public WriteAheadLog OpenWal(StartFacts facts, FormedCluster cluster)
@@ -24,14 +24,13 @@ internal sealed class FirstStart(MemberFiles files, MemberOptions options, IDisk
         }
 
         files.Prepare();
+        markers.Settle(isNewWal: true);
         if (facts.LostData is { HasActed: true } verdict)
         {
             // The operator has moved away the data that this flag protects.
-            (verdict with { HasActed = false }).Write(LostDataVerdict.FileIn(disk, options.DataDirectory));
+            markers.Write(Marker.LostData, (verdict with { HasActed = false }).ToLines());
         }
 
-        StoredBootstrap.FileIn(disk, options.DataDirectory).Delete();
-        TakeoverRecord.FileIn(disk, options.DataDirectory).Delete();
         return WriteAheadLog.Create(disk, files.WalPath, cluster.Identity, files.WalOptions, log);
     }
 
@@ -120,6 +119,7 @@ internal sealed class FirstStart(MemberFiles files, MemberOptions options, IDisk
             MemberId = wal.Metadata.NodeId,
             ClusterId = wal.Metadata.ClusterId,
             Wal = wal,
+            Markers = markers,
             WalPath = files.WalPath,
             Snapshots = files.Snapshots,
             SnapshotPath = files.SnapshotPath,

@@ -27,9 +27,13 @@ internal sealed class FirstStartRule(ulong clusterId, ulong selfId, ImmutableArr
     /// <summary>Returns whether a member has published its attributes, which it does at every start.</summary>
     public static bool HasPublished(Member member) => !member.ClientUrls.IsEmpty;
 
+    /// <summary>Returns whether a response, of whichever cluster, lists a member as one that has run.</summary>
+    public static bool Knows(PeerMembers? response, ulong id) =>
+        response?.Members.Any(member => member.Id == id && HasPublished(member)) == true;
+
     /// <summary>Returns whether a response proves that this member has run before.</summary>
     public bool ProvesEarlierStart(PeerMembers? response) =>
-        response?.ClusterId == clusterId && response.Members.Any(member => member.Id == selfId && HasPublished(member));
+        response?.ClusterId == clusterId && Knows(response, selfId);
 
     /// <summary>Returns whether a response comes from a running cluster that no longer has this member's ID.</summary>
     public bool ProvesRemoval(PeerMembers? response) =>

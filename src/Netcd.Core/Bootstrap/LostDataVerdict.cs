@@ -1,5 +1,4 @@
 using Netcd.Core.State.Membership;
-using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 
 namespace Netcd.Core.Bootstrap;
@@ -10,28 +9,23 @@ namespace Netcd.Core.Bootstrap;
 /// <param name="PeerUrls">The peer URLs of the other members, which the flags may not list.</param>
 internal sealed record LostDataVerdict(WalMetadata Owner, bool HasActed, string[] PeerUrls)
 {
-    private const string FileName = "lost-data";
     private const string Acted = "acted";
 
-    /// <summary>Returns the file in a data directory.</summary>
-    public static SideFile FileIn(IDisk disk, string dataDirectory) => new(disk, dataDirectory, FileName);
-
-    /// <summary>Reads the file. Returns null if there is no verdict.</summary>
-    public static LostDataVerdict? Read(SideFile file) =>
-        file.Read() is [var cluster, var member, var state, .. var urls]
+    /// <summary>Reads a marker. Returns null if there is no verdict.</summary>
+    public static LostDataVerdict? Parse(string[] lines) =>
+        lines is [var cluster, var member, var state, .. var urls]
         && MemberIds.TryParse(cluster, out ulong clusterId)
         && MemberIds.TryParse(member, out ulong memberId)
             ? new LostDataVerdict(new WalMetadata(memberId, clusterId), state == Acted, urls)
             : null;
 
-    /// <summary>Writes the file durably.</summary>
-    public void Write(SideFile file) => file.Write(
-        [MemberIds.ToText(Owner.ClusterId), MemberIds.ToText(Owner.NodeId), HasActed ? Acted : "held", .. PeerUrls]);
+    public string[] ToLines() =>
+        [MemberIds.ToText(Owner.ClusterId), MemberIds.ToText(Owner.NodeId), HasActed ? Acted : "held", .. PeerUrls];
 
     /// <summary>Returns the error with which the member stops or refuses to start.</summary>
-    public BootstrapException ToException(MemberOptions options)
+    public string Explain(MemberOptions options)
     {
-        string path = $"{options.DataDirectory}/member/{FileName}";
+        string path = $"{options.DataDirectory}/member/lost-data";
         string remedy = HasActed
             ? "It ran without its data in the meantime, so it may hold writes that its cluster lacks. "
                 + $"If this directory is the right one, stop the members at {string.Join(',', PeerUrls)} and delete "
@@ -40,8 +34,6 @@ internal sealed record LostDataVerdict(WalMetadata Owner, bool HasActed, string[
                 ? "With --auto-rejoin, the member requests this replacement itself if it starts while the other "
                   + "members are running"
             : $"If you are bootstrapping a new cluster, stop the members of the old one and delete {path}";
-        return new BootstrapException(
-            $"member {MemberIds.ToText(Owner.NodeId)} has already been bootstrapped: "
-            + $"{RecoveryAdvice.AfterLoss(Owner.NodeId)}. {remedy}");
+        return $"{RecoveryAdvice.AlreadyBootstrapped(Owner.NodeId)}. {remedy}";
     }
 }

@@ -21,16 +21,16 @@ internal sealed class MemberFiles
     private readonly IWorld _world;
     private readonly MetricRegistry _metrics;
     private readonly ILog _log;
-    private readonly Action<Exception> _onFault;
+    private readonly BackendHooks _hooks;
 
     /// <summary>Touches nothing.</summary>
-    public MemberFiles(MemberOptions options, IWorld world, MetricRegistry metrics, ILog log, Action<Exception> onFault)
+    public MemberFiles(MemberOptions options, IWorld world, MetricRegistry metrics, ILog log, BackendHooks hooks)
     {
         _options = options;
         _world = world;
         _metrics = metrics;
         _log = log;
-        _onFault = onFault;
+        _hooks = hooks;
         WalPath = options.WalPath;
         SnapshotPath = options.SnapshotPath;
         Snapshots = new SnapshotDirectory(world.Disk, SnapshotPath, world.Clock, log, new SnapshotMetrics(metrics));
@@ -73,6 +73,9 @@ internal sealed class MemberFiles
     /// <summary>Where the page checksums of a received database are kept until it is installed.</summary>
     public static string ReceivedChecksumPath(MemberOptions options) => ChecksumPath(options) + ".received";
 
+    /// <inheritdoc cref="Markers(IDisk, string, string?)"/>
+    public Markers ReadMarkers() => new(_world.Disk, DataDirectory, WalPath);
+
     /// <summary>Opens the inspected WAL for appending, and removes what unfinished writes have left.</summary>
     public WriteAheadLog OpenWal(InspectedLog log)
     {
@@ -87,7 +90,7 @@ internal sealed class MemberFiles
     {
         var bolt = new BoltOptions { NoSync = true, GrowthStep = 0 };
         var options = new BackendOptions { Path = SnapshotPath + "/tmp-repair", Bolt = bolt };
-        return BackendStore.Open(_world, options, _metrics, _log, _onFault);
+        return BackendStore.Open(_world, options, _metrics, _log, _hooks);
     }
 
     /// <summary>Makes the directories, and removes what unfinished writes left in them.</summary>
@@ -148,7 +151,7 @@ internal sealed class MemberFiles
             options = options with { SliceBytes = 128 };
         }
 
-        BackendStore backend = BackendStore.Open(_world, options, _metrics, _log, _onFault);
+        BackendStore backend = BackendStore.Open(_world, options, _metrics, _log, _hooks);
         _log.Info("opened backend db", [("path", options.Path), ("took", _world.Clock.GetElapsedTime(started))]);
         try
         {

@@ -26,6 +26,9 @@ internal sealed record MemberOptions
     /// </summary>
     public bool IgnoresV2Keys { get; init; }
 
+    /// <summary><c>--v2-deprecation</c>, or an empty string for a member that no server hosts.</summary>
+    public string V2Deprecation { get; init; } = "";
+
     /// <summary><c>--name</c>.</summary>
     public required string Name { get; init; }
 
@@ -147,6 +150,9 @@ internal sealed record MemberOptions
     /// <summary><c>--initial-advertise-peer-urls</c>.</summary>
     public required IReadOnlyList<string> PeerUrls { get; init; }
 
+    /// <summary><c>--listen-peer-urls</c>, or null if they are the advertised ones.</summary>
+    public IReadOnlyList<string>? ListenPeerUrls { get; init; }
+
     /// <summary><c>--advertise-client-urls</c>.</summary>
     public required IReadOnlyList<string> ClientUrls { get; init; }
 
@@ -164,6 +170,12 @@ internal sealed record MemberOptions
 
     /// <summary><c>--initial-election-tick-advance</c>: the first election needs only two heartbeats of silence once peers are connected.</summary>
     public bool InitialElectionTickAdvance { get; init; } = true;
+
+    /// <summary><c>--experimental-initial-corrupt-check</c>.</summary>
+    public bool InitialCorruptCheck { get; init; }
+
+    /// <summary><c>--bootstrap-defrag-threshold-megabytes</c>. Zero disables it.</summary>
+    public ulong BootstrapDefragThresholdMegabytes { get; init; }
 
     /// <summary><c>--experimental-corrupt-check-time</c>: how often the leader compares the members' data; zero is never.</summary>
     public TimeSpan CorruptCheckInterval { get; init; }
@@ -185,9 +197,6 @@ internal sealed record MemberOptions
 
     /// <summary>The arguments with which <c>etcdutl restore</c> finds the continuous backup, for messages.</summary>
     public string BackupArguments { get; init; } = "";
-
-    /// <summary>Lists the members whose keys of a cluster are in the backup location. Null without a backup.</summary>
-    public Func<ulong, CancellationToken, Task<ulong[]>>? FindRecorders { get; init; }
 
     /// <summary>Whether a damaged database is replaced from another member. Offline tools turn this off.</summary>
     internal bool RepairsDatabase { get; init; } = true;

@@ -39,6 +39,10 @@ internal sealed class RecoveryAdvice(string? databasePath)
         "a member that has lost its votes and acknowledged entries cannot safely rejoin. Restore its data directory, "
         + $"or {Replace(MemberIds.ToText(self))}";
 
+    /// <summary>Returns etcd's error for a member that is known to the others, with the remedy.</summary>
+    public static string AlreadyBootstrapped(ulong self) =>
+        $"member {MemberIds.ToText(self)} has already been bootstrapped: {AfterLoss(self)}";
+
     /// <summary>For a member that disagrees with another one, and cannot know which of them is outdated.</summary>
     public static string AfterConflict(ulong self) =>
         "this member and the leader disagree about committed entries, so one of them is running on an outdated copy "
@@ -73,7 +77,8 @@ internal sealed class RecoveryAdvice(string? databasePath)
         $"{damage.Message}. No other member can repair it, so check the disk and restore a backup "
         + $"(`{RestoreCommand(options)}`)");
 
-    private static string Replace(string id, string? name = null) =>
+    /// <summary>Returns the steps that replace a member.</summary>
+    public static string Replace(string id, string? name = null) =>
         $"replace it (`{ReplaceCommand(name ?? id, [])}`; with etcd's tools `etcdctl member remove {id}` and "
         + $"`member add`), {MoveAside}, and start it with --initial-cluster-state=existing";
 }

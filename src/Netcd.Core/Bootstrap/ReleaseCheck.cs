@@ -83,16 +83,9 @@ internal sealed class ReleaseCheck
             : database.Emulated?.Line ?? (_hasNewForm && !_hasOldForm ? null : EtcdRelease.V35.Line);
     }
 
-    /// <summary>Refuses a version that could not replay the log.</summary>
-    /// <exception cref="IncompatibleClusterException">It is older than the cluster.</exception>
-    public void Check(EtcdRelease release)
-    {
-        foreach ((EtcdVersion? version, DowngradeInfo downgrade, bool isCommitted) in _states)
-        {
-            if (isCommitted && ClusterVersionRules.Incompatibility(release, version, downgrade) is { } reason)
-            {
-                throw new IncompatibleClusterException(reason);
-            }
-        }
-    }
+    /// <summary>Returns the refusal of a version that is older than the cluster and could not replay the log.</summary>
+    public IncompatibleClusterException? FindIncompatibility(EtcdRelease release) => _states
+        .Where(static state => state.IsCommitted)
+        .Select(state => ClusterVersionRules.Incompatibility(release, state.Cluster, state.Downgrade))
+        .FirstOrDefault(static reason => reason is not null) is { } first ? new(first) : null;
 }

@@ -21,6 +21,12 @@ internal sealed class ReleaseChoice(MemberOptions options)
     /// </exception>
     public EtcdRelease ForNewCluster => Allow(options.Release ?? (options.ServesV2 || HoldsV2Keys ? EtcdRelease.V35 : EtcdRelease.Newest));
 
+    /// <summary>Returns the stage of <c>--v2-deprecation</c> that a setting means in a version.</summary>
+    public static string V2Stage(string setting, EtcdRelease release) =>
+        setting is not ("auto" or "not-yet") ? setting
+        : release.IsSince(EtcdRelease.V36.Line) ? "write-only"
+        : "not-yet";
+
     /// <summary>Returns the version for an existing cluster.</summary>
     /// <param name="version">The cluster version, or null if it has not been decided yet.</param>
     /// <exception cref="BootstrapException">The cluster has no v2 API any more, but this member is to serve it.</exception>
@@ -63,6 +69,6 @@ internal sealed class ReleaseChoice(MemberOptions options)
             + "the cluster with `etcdctl downgrade enable`. To try the v2 API without your data, use a new --data-dir")
         : HoldsV2Keys && !options.IgnoresV2Keys ? throw new BootstrapException(
             "detected disallowed custom content in v2store: the store contains v2 keys, which are not accessible in "
-            + $"etcd {release.Line.MajorMinor}. {V2Remedy}")
+            + $"etcd {release.Line.MajorMinor}. {V2Remedy}") { Guard = "v2-keys" }
         : release;
 }

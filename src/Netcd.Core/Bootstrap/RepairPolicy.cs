@@ -17,7 +17,7 @@ namespace Netcd.Core.Bootstrap;
 /// damage. A database whose keys differ is the exception, because running on it would destroy the writes that only it
 /// has.
 /// </remarks>
-internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
+internal sealed class RepairPolicy(IDisk disk, Markers markers, MemberOptions options, ILog log)
 {
     private const int ScrubBytes = 1 << 20;
 
@@ -169,17 +169,12 @@ internal sealed class RepairPolicy(IDisk disk, MemberOptions options, ILog log)
         return Restart($"{cause}; the member must restart to fetch a database from its leader");
     }
 
-    private void Record(string cause, RepairStep step, ulong? index = null)
-    {
-        lock (_gate)
-        {
-            new RepairRecord(cause, step, index ?? (ulong)_leaderSize).Write(disk, options.DataDirectory);
-        }
-    }
+    private void Record(string cause, RepairStep step, ulong? index = null) =>
+        markers.Write(Marker.Repair, new RepairRecord(cause, step, index ?? (ulong)_leaderSize).ToLines());
 
     private void Forget()
     {
-        RepairRecord.Delete(disk, options.DataDirectory);
+        markers.Delete(Marker.Repair);
         _found = null;
     }
 

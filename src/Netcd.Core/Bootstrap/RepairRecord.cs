@@ -1,9 +1,8 @@
 using System.Globalization;
-using Netcd.Storage.Disk;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>The file <c>member/repair</c>, which carries a decision of <see cref="RepairPolicy"/> to a start.</summary>
+/// <summary>Carries a decision of <see cref="RepairPolicy"/> to a start.</summary>
 /// <param name="Cause">The damage that was found.</param>
 /// <param name="Step">What the next start does.</param>
 /// <param name="Number">The index of the database to install, or else the size of the leader's if it is known.</param>
@@ -18,31 +17,18 @@ internal sealed record RepairRecord(string Cause, RepairStep Step, ulong Number 
     /// <summary>Whether the next start does not open the database.</summary>
     public bool SkipsDatabase => Step is RepairStep.Fetch or RepairStep.FetchOrWait;
 
-    /// <summary>Returns the record, or null if there is none. A step that is not understood means a check.</summary>
-    public static RepairRecord? Read(IDisk disk, string dataDirectory)
+    /// <summary>Reads the marker. Returns null if there is none, or if it is malformed.</summary>
+    public static RepairRecord? Parse(string[] lines) => lines switch
     {
-        SideFile file = FileIn(disk, dataDirectory);
-        return !disk.FileExists(file.Path) ? null : file.Read() switch
-        {
-            [var cause, var index] when Parse(index) > 0 => new(cause, RepairStep.Install, Parse(index)),
-            [var cause, var name, var size] when Enum.TryParse(name, out RepairStep step) =>
-                new(cause, step, Parse(size)),
-            var lines => new(lines.FirstOrDefault("unknown"), RepairStep.Check),
-        };
-    }
+        [var cause] => new(cause, RepairStep.Check),
+        [var cause, var index] when NumberOf(index) > 0 => new(cause, RepairStep.Install, NumberOf(index)),
+        [var cause, var name, var size] when Enum.TryParse(name, out RepairStep step) =>
+            new(cause, step, NumberOf(size)),
+        _ => null,
+    };
 
-    /// <summary>Deletes the record durably.</summary>
-    public static void Delete(IDisk disk, string dataDirectory) => FileIn(disk, dataDirectory).Delete();
+    public string[] ToLines() => [Cause, $"{Step}", Number.ToString(CultureInfo.InvariantCulture)];
 
-    /// <summary>Stores the record durably. Release 0.2.0 understands the cause and the index to install.</summary>
-    public void Write(IDisk disk, string dataDirectory)
-    {
-        (string cause, string number) = (Cause.ReplaceLineEndings(" "), Number.ToString(CultureInfo.InvariantCulture));
-        FileIn(disk, dataDirectory).Write(Step == RepairStep.Install ? [cause, number] : [cause, $"{Step}", number]);
-    }
-
-    private static SideFile FileIn(IDisk disk, string dataDirectory) => new(disk, dataDirectory, "repair");
-
-    private static ulong Parse(string text) =>
+    private static ulong NumberOf(string text) =>
         ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong number) ? number : 0;
 }

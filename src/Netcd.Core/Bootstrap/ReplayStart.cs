@@ -11,7 +11,7 @@ namespace Netcd.Core.Bootstrap;
 /// Finds an earlier snapshot from which the WAL can bring an outdated or missing database up to date. Storage that
 /// ignores syncs leaves such a database behind after a power cut. It changes no file.
 /// </summary>
-internal sealed class ReplayStart(IDisk disk, string dataDirectory, string walPath)
+internal sealed class ReplayStart(IDisk disk, string snapshotPath, string walPath, Markers markers)
 {
     /// <summary>Returns the snapshot record, or null unless the WAL provably has all that the database lacks.</summary>
     /// <param name="marks">The snapshot records of the WAL.</param>
@@ -27,7 +27,7 @@ internal sealed class ReplayStart(IDisk disk, string dataDirectory, string walPa
 
         WalSnapshotMark[] covered =
             [.. marks.Where(mark => mark.Index <= database.AppliedIndex).OrderBy(static mark => mark.Index)];
-        WalSnapshotMark start = SnapshotDirectory.FindNewest(disk, dataDirectory + "/member/snap", covered) is { } file
+        WalSnapshotMark start = SnapshotDirectory.FindNewest(disk, snapshotPath, covered) is { } file
             ? new(file.Index, file.Term)
             : database.IsComplete ? covered.LastOrDefault() : default;
         IReadOnlyList<WalEntry> entries;
@@ -58,11 +58,9 @@ internal sealed class ReplayStart(IDisk disk, string dataDirectory, string walPa
         entry.Type == (int)EntryType.Normal && InternalRequestView.TryParse(entry.Data.Span, out _);
 
     /// <summary>A takeover may have raised the revision, which only the database records.</summary>
-    private bool HasTakeover(IEnumerable<WalEntry> entries)
-    {
-        TakeoverRecord takeover = TakeoverRecord.Read(TakeoverRecord.FileIn(disk, dataDirectory));
-        return entries.Any(entry => entry.Type == (int)EntryType.ConfChange
+    private bool HasTakeover(IEnumerable<WalEntry> entries) =>
+        TakeoverRecord.Parse(markers[Marker.Takeover]) is { } takeover
+        && entries.Any(entry => entry.Type == (int)EntryType.ConfChange
             && RaftCodec.TryDecodeConfChange(entry.Data, out ConfChange change)
             && change.Type == ConfChangeType.RemoveNode && takeover.Lost.Contains(change.NodeId));
-    }
 }

@@ -16,7 +16,6 @@ namespace Netcd.Core.Bootstrap;
 internal sealed class Restart(
     MemberFiles files, StartFacts facts, StartPlan plan, RepairPolicy repair, IDisk disk, ILog log)
 {
-    private readonly SideFile _takeoverFile = TakeoverRecord.FileIn(disk, files.DataDirectory);
     private readonly InspectedLog _stored = facts.Log!;
     private readonly WalSnapshotMark _start = facts.Log!.Start;
     private readonly ConfState _confState = facts.Log.ConfState;
@@ -90,7 +89,7 @@ internal sealed class Restart(
 
         await member.Backend.ForceCommitAsync();
         var done = new TakeoverRecord(member.Takeover.Lost, TakeoverStage.Fenced);
-        done.Write(_takeoverFile);
+        done.Write(facts.Markers);
         log.Warn(
             "raised the revision and marked the history as compacted, because writes may have been lost",
             [("revision", revision)]);
@@ -171,6 +170,7 @@ internal sealed class Restart(
             MemberId = content.Metadata.NodeId,
             ClusterId = content.Metadata.ClusterId,
             Wal = wal,
+            Markers = facts.Markers,
             WalPath = files.WalPath,
             Snapshots = files.Snapshots,
             SnapshotPath = files.SnapshotPath,
@@ -184,7 +184,7 @@ internal sealed class Restart(
             AppliedTerm = applied.Term,
             ConfState = _confState,
             IsRestart = true,
-            IsRestored = RestoreMark.Update(disk, facts),
+            IsRestored = facts.IsRestored,
             Takeover = _takeover,
             Repairs = repair,
             RepairCause = repairCause,
@@ -219,7 +219,7 @@ internal sealed class Restart(
         // Entries that arrive from now on must not be committed in this way.
         bool hasLoss = _takeover.Stage == TakeoverStage.WonWithLoss;
         _takeover = _takeover with { Stage = hasLoss ? TakeoverStage.Snapshotting : TakeoverStage.Fenced };
-        _takeover.Write(_takeoverFile);
+        _takeover.Write(facts.Markers);
         return state;
     }
 

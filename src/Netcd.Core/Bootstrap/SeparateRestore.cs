@@ -1,7 +1,6 @@
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.State.Membership;
 using Netcd.Primitives;
-using Netcd.Storage.Disk;
 
 namespace Netcd.Core.Bootstrap;
 
@@ -10,11 +9,9 @@ namespace Netcd.Core.Bootstrap;
 /// A member asks only once it responds itself, so of any two at least one sees the other. It records its refusal in
 /// <c>member/separate</c>, because it would otherwise take the other's place as soon as that one restarts.
 /// </remarks>
-internal sealed class SeparateRestore(IDisk disk, MemberOptions options)
+internal sealed class SeparateRestore(Markers markers, MemberOptions options)
 {
     private const string DefaultPeerUrl = "http://localhost:2380";
-
-    private readonly SideFile _file = new(disk, options.DataDirectory, "separate");
 
     private IEnumerable<string> OtherUrls => InitialCluster.TryParse(options.InitialCluster, out var cluster, out _)
         ? cluster!.Entries.Where(entry => entry.Name != options.Name).Select(static entry => entry.Url)
@@ -28,11 +25,13 @@ internal sealed class SeparateRestore(IDisk disk, MemberOptions options)
             : [];
 
     /// <summary>Returns the refusal of an earlier start, as long as the settings still name that peer.</summary>
-    public string? FindRefusal() => _file.Read() is [var url] && OtherUrls.Contains(url) ? Refusal(url) : null;
+    public string? FindRefusal() =>
+        markers[Marker.Separate] is [var url] && OtherUrls.Contains(url) ? Refusal(url) : null;
 
     /// <summary>Asks the other members of the settings. One that is silent or has no data is no obstacle.</summary>
-    /// <exception cref="BootstrapException">One of them runs as another cluster.</exception>
-    public async Task RequireNoRivalAsync(BootstrappedMember member, IPeerCalls calls, CancellationToken cancellation)
+    /// <returns>The refusal if one of them runs as another cluster, or null.</returns>
+    public async Task<string?> FindRivalAsync(
+        BootstrappedMember member, IPeerCalls calls, CancellationToken cancellation)
     {
         string[] urls = UnknownUrls(member.Membership.View, member.IsRestored);
         TimeSpan timeout = PeerSurvey.TimeoutFor(options.ElectionTimeout);
@@ -46,10 +45,12 @@ internal sealed class SeparateRestore(IDisk disk, MemberOptions options)
                 && response.Value is { Standing: PeerStanding.Settled, Members: [var first, ..] }
                 && !(first.Name == self.Name && first.ClientUrls.SequenceEqual(self.ClientUrls)))
             {
-                _file.Write([url]);
-                throw new BootstrapException(Refusal(url));
+                markers.Write(Marker.Separate, url);
+                return Refusal(url);
             }
         }
+
+        return null;
     }
 
     private string Refusal(string url) =>
@@ -58,5 +59,5 @@ internal sealed class SeparateRestore(IDisk disk, MemberOptions options)
         + $"`{RecoveryAdvice.ReplaceCommand(options.Name, options.PeerUrls)}` there. Or move the data of all members "
         + "aside, and restore each with its own settings, as in `etcdutl snapshot restore FILE "
         + $"{RecoveryAdvice.RestoreFlags(options)}`. To keep this member's data instead, stop the others and run "
-        + $"`rm {ShellText.Path(_file.Path)}`";
+        + $"`rm {ShellText.Path(markers.PathOf(Marker.Separate))}`";
 }

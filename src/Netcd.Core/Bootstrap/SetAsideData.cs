@@ -97,7 +97,7 @@ internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
             return;
         }
 
-        EvidenceIn(path).Write([NameOf(current)]);
+        new Markers(disk, path).Write(Marker.ContainedIn, StoredBootstrap.NameOf(current));
         log.Info("this member has every write of the data that was moved aside; you can delete it", [("path", path)]);
     }
 
@@ -111,12 +111,8 @@ internal sealed class SetAsideData(IDisk disk, string dataDirectory, ILog log)
         }
     }
 
-    private static string NameOf(WalMetadata member) => $"cluster {member.ClusterId:x} member {member.NodeId:x}";
-
-    private SideFile EvidenceIn(string path) => new(disk, path, "contained-in");
-
     private bool IsRedundant(string path, WalMetadata current) =>
-        EvidenceIn(path).Read() is [var name] && name == NameOf(current);
+        new Markers(disk, path)[Marker.ContainedIn] is [var name] && name == StoredBootstrap.NameOf(current);
 
     private SetAsideItem ItemOf(string path, SetAsideState state) => new(path, SizeOf(path), state);
 

@@ -21,29 +21,28 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
         Run(() => StoredDatabase.Read(disk, options.DatabasePath, log, MemberFiles.ChecksumPath(options)));
 
     /// <summary>Inspects the files. A dry run reads more of the database, or nothing while a member runs.</summary>
-    /// <exception cref="BootstrapException">A side file or a snapshot is malformed.</exception>
+    /// <exception cref="BootstrapException">A snapshot is malformed.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public StartFacts Run(Func<StoredDatabase> readDatabase)
     {
         // Files that the next plan moves away are not read, so their damage does not matter.
-        if (options.AutoJoin && new RemovalMark(disk, options, log).Read() is { } removal)
+        var markers = new Markers(disk, options.DataDirectory, options.WalPath);
+        if (options.AutoJoin && LostDataVerdict.Parse(markers[Marker.Removed]) is { } removal)
         {
-            return new StartFacts(options) { Removal = removal };
+            return new StartFacts(options, markers) { Removal = removal };
         }
 
         (string directory, bool hasWal) = (options.DataDirectory, WriteAheadLog.Exists(disk, options.WalPath));
-        RepairRecord? repair = hasWal ? RepairRecord.Read(disk, directory) : null;
-        var facts = new StartFacts(options)
+        RepairRecord? repair = hasWal ? RepairRecord.Parse(markers[Marker.Repair]) : null;
+        var facts = new StartFacts(options, markers)
         {
-            LostData = LostDataVerdict.Read(LostDataVerdict.FileIn(disk, directory)),
-            Takeover = hasWal ? TakeoverRecord.Read(TakeoverRecord.FileIn(disk, directory)) : TakeoverRecord.None,
+            LostData = LostDataVerdict.Parse(markers[Marker.LostData]),
+            Takeover = TakeoverRecord.Parse(hasWal ? markers[Marker.Takeover] : [])!,
             Repair = repair,
             HasReplacement = repair is { Step: RepairStep.Install } && HasReceived(repair.Number),
             HasLegacyKeys = new LegacyDirectory(disk, directory, log).Exists,
             NewestSnapshotName = _snapshots.NewestIndex(),
             MisplacedData = hasWal ? null : NearbyData.FindRefusal(disk, directory),
-            ForgottenForce = new ForcedStart(disk, options).FindRefusal(),
-            SeparateCluster = new SeparateRestore(disk, options).FindRefusal(),
         };
         if (facts.HasReplacement)
         {
@@ -82,7 +81,7 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
         ulong newest = found.Snapshot?.Index ?? marks.Select(static mark => mark.Index).DefaultIfEmpty().Max();
         WalSnapshotMark? earlier = facts is { DatabaseDamage: null, Repair: null, HasLegacyKeys: false }
             && database.AppliedIndex < newest && !HasReceived(newest)
-                ? new ReplayStart(disk, options.DataDirectory, options.WalPath).Find(marks, database)
+                ? new ReplayStart(disk, options.SnapshotPath, options.WalPath, facts.Markers).Find(marks, database)
                 : null;
         if (earlier is not null)
         {

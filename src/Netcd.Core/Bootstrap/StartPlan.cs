@@ -3,13 +3,16 @@ using Netcd.Core.Membership;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>The result of <see cref="StartDecision"/>.</summary>
+/// <summary>What a start does, according to its guards and to <see cref="StartDecision"/>.</summary>
 /// <param name="Kind">What to do.</param>
 /// <param name="Cause">The refusal with its remedy, or the damage that the plan deals with.</param>
 internal sealed record StartPlan(StartKind Kind, Exception? Cause = null)
 {
     /// <summary>The name in the log and in the output of <c>etcd check</c>.</summary>
     public string Name => JsonNamingPolicy.KebabCaseLower.ConvertName(Kind.ToString());
+
+    /// <summary>The name of the guard that has objected, or null.</summary>
+    public string? Guard { get; init; }
 
     /// <summary>Whether the peers must be asked first. Their responses lead to a new inspection.</summary>
     public bool AsksPeers { get; init; }

@@ -20,14 +20,18 @@ internal sealed class AgreementParts
         AppliedIndex applied,
         BootstrapGuard bootstrap,
         TakeoverFence fence,
-        PeerReleases releases)
+        PeerReleases releases,
+        Func<Difference, Task> beforeStoring)
     {
         (_environment, _applied) = (environment, applied);
         var (options, world, files, peers, calls, _, log) = environment;
         MemberState state = environment.State;
         state.Changed += rules => _ = rules.KeepsOwnData && _refusing.TrySetResult();
         Divergent = shared.Divergent;
-        Outcome = new AgreementOutcome(files.MemberId, Divergent, state, options.OnlyReportsDivergence, world, log);
+        Outcome = new AgreementOutcome(files.MemberId, Divergent, state, options.OnlyReportsDivergence, world, log)
+        {
+            BeforeStoring = beforeStoring,
+        };
         TimeSpan timeout = PeerSurvey.TimeoutFor(options.ElectionTimeout);
         Exchange = new FingerprintExchange(files.Membership, shared.Fingerprints, calls, timeout)
         {

@@ -55,13 +55,10 @@ internal sealed partial class EtcdMember
         _peerSynchronizer =
             new PeerSynchronizer(Membership, peers, isolatedUntil: options.ForceNewCluster ? files.CommitIndex : 0);
         Scheduler = new RequestScheduler(
-            world, options.FairScheduling, options.PasswordParallelism, () => Membership.View.Voters().Length, metrics,
-            Tasks);
+            world, Backend.Pace!, options.PasswordParallelism, () => Membership.View.Voters().Length, metrics, Tasks);
         _pending = new PendingRequests(world) { Durations = shared.Durations, Window = Scheduler.Writes };
         AppliedIndex = new AppliedIndex(files.AppliedIndex);
         _walLoop = new WalLoop(files.Wal, files.Snapshots, world, Fault) { Pace = Scheduler.Maintenance };
-        Backend.Pace = Scheduler.Maintenance;
-        Backend.BeforeCommit = _walLoop.EnsureAppliedIsDurable;
         Raft = NewRaftLoop(shared);
         _selfRemoval = new SelfRemoval(Raft, Membership, State, Tasks, world.Clock, log);
         _headStart = new ElectionHeadStart(options, Raft, Connections, world.Clock, log);
@@ -176,7 +173,8 @@ internal sealed partial class EtcdMember
         _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
         _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap);
         _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store) { HasLeader = () => Members.HasLeader };
-        _agreement = new AgreementParts(_environment, shared, AppliedIndex, _bootstrap, _takeover.Fence, Releases);
+        _agreement = new AgreementParts(
+            _environment, shared, AppliedIndex, _bootstrap, _takeover.Fence, Releases, c => _integrity.SecureAsync(c));
         Announcer = new MemberAnnouncer(options, Membership, Proposer, world.Clock, log)
         {
             Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),
@@ -192,13 +190,13 @@ internal sealed partial class EtcdMember
     /// <summary>Starts the timers that act on keys, leases and versions, and so need the member's database.</summary>
     private void StartDuties(SharedParts shared, EntryApplier applier)
     {
-        var (options, world, _, _, _, metrics, log) = _environment;
+        var (options, world, files, _, _, metrics, log) = _environment;
         var versions = new VersionMonitor(_environment, Raft, Announcer, Maintenance, shared.Timing.RequestTimeLimit)
         {
             KeepsV2Keys = () => !options.IgnoresV2Keys && V2.Store.View.HoldsKeys,
         };
         versions.Start();
-        AutoCompactor[] compactors = CompactorFactory.Start(options, Store, Proposer, Tasks, world, log);
+        AutoCompactor[] compactors = CompactorFactory.Start(options, files.Markers, Store, Proposer, Tasks, world, log);
         new RuleMonitor(_environment, _rules, Releases, Raft, Proposer).Start();
         Tasks.Own(new LeaseClock(Lessor, Leases, Tasks, world.ForPolling(world.ExpiryClock), metrics, log));
         new LaggingLeaderMonitor(_environment, Raft, AppliedIndex, Leases, Store).Start();
@@ -247,7 +245,7 @@ internal sealed partial class EtcdMember
             LostData = _lostData,
             Fingerprints = _agreement.Exchange,
             Repair = repair,
-            Rejoins = new RejoinHandler(Members, Raft, options, world, log),
+            Rejoins = new RejoinHandler(Members, Raft, options, files.Markers, world, log),
         };
     }
 }

@@ -29,6 +29,8 @@ internal sealed partial class EtcdMember
             {
                 _environment.Log.Warn("stopped without waiting for all tasks to end", [("tasks", Tasks.Running)]);
             }
+
+            _environment.Files.Markers.Close();
         }
     }
 
@@ -60,7 +62,7 @@ internal sealed partial class EtcdMember
 
         if (_environment.Options.AutoJoin && Removed.IsCompleted && ownsDirectory)
         {
-            new RemovalMark(_environment.World.Disk, _environment.Options, _environment.Log)
+            new RemovalMark(_environment.Files.Markers, _environment.Options, _environment.Log)
                 .Mark(_environment.Files.Wal.Metadata, Membership.View.Members);
         }
     }

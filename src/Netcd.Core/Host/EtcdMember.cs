@@ -60,7 +60,8 @@ internal sealed partial class EtcdMember
     private Takeover _takeover;
     private AgreementParts _agreement;
 
-    private EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, MemberFaults faults)
+    /// <summary>Builds the parts. Only <see cref="MemberStart"/> creates and starts a member.</summary>
+    public EtcdMember(MemberEnvironment environment, CheckpointLoad keyIndex, MemberFaults faults)
     {
         _environment = environment;
         _faults = faults;
@@ -83,48 +84,13 @@ internal sealed partial class EtcdMember
         {
             Applied = AppliedIndex,
         };
-        faults.Explain = _integrity.Explain;
         _directory = new DataDirectoryMonitor(environment, Withdraw)
         {
             OnReturn = () =>
                 Fault(new MemberRestartException(RestartReason.DirectoryReturned, "the data directory is back")),
             CheckOlderFiles = _integrity.CheckFiles,
         };
-        faults.HoldsLastCopy = () => State.HasPublished && _directory.FindLoss() is not null;
         _peerHandler = NewPeerHandler(_integrity.Repair);
-    }
-
-    /// <summary>Opens the files and builds the member; nothing runs before <see cref="Start"/>. A member without data asks the others first.</summary>
-    /// <param name="options">What shapes the member.</param>
-    /// <param name="world">The way out.</param>
-    /// <param name="peers">Carries messages; not started yet.</param>
-    /// <param name="calls">Asks other members.</param>
-    /// <param name="metrics">Takes the member's series.</param>
-    /// <param name="log">Takes its lines.</param>
-    /// <param name="cancellation">Ends the wait for others.</param>
-    /// <exception cref="BootstrapException">Settings, files and cluster contradict each other.</exception>
-    /// <exception cref="IncompatibleClusterException">This server must not run in the cluster of the data.</exception>
-    /// <exception cref="MemberRestartException">The database is damaged, and the next start repairs it.</exception>
-    /// <exception cref="IOException">A file is damaged or the disk fails.</exception>
-    public static async Task<EtcdMember> OpenAsync(MemberOptions options, IWorld world, IPeerTransport peers, IPeerCalls calls, MetricRegistry metrics, ILog log, CancellationToken cancellation = default)
-    {
-        var faults = new MemberFaults();
-        var tasks = new MemberTasks(log, faults.Report);
-        world = new MemberWorld(world, tasks);
-        var keyIndex = new CheckpointLoad(world, MemberFiles.KeyIndexPath(options));
-        BootstrappedMember files =
-            await new MemberBootstrap(options, world, metrics, log, faults.Report).RunAsync(calls, cancellation);
-        try
-        {
-            MemberEnvironment environment = new(options, world, files, peers, calls, metrics, log) { Tasks = tasks };
-            return new EtcdMember(environment, keyIndex, faults);
-        }
-        catch (Netcd.Storage.InvalidDatabaseException e)
-        {
-            files.Wal.Dispose();
-            files.Backend.Discard();
-            throw files.Repairs?.OnUnusable(e, files.CanBeRepaired) ?? RecoveryAdvice.ForDamage(e, options);
-        }
     }
 
     /// <summary>This member.</summary>
@@ -233,8 +199,8 @@ internal sealed partial class EtcdMember
     /// <inheritdoc cref="BootstrapGuard.WasBootstrapped"/>
     internal bool WasBootstrapped => _bootstrap.WasBootstrapped;
 
-    /// <inheritdoc cref="BootstrappedMember.IsRestart"/>
-    internal bool IsRestart => _environment.Files.IsRestart;
+    /// <summary>What the member is built from.</summary>
+    internal MemberEnvironment Environment => _environment;
 
     /// <inheritdoc cref="MemberEnvironment.State"/>
     internal MemberState State => _environment.State;
@@ -251,12 +217,6 @@ internal sealed partial class EtcdMember
     /// <returns>What differs, or null; a member without data has nothing to compare.</returns>
     public Task<string?> CheckCorruptionAsync(CancellationToken cancellation) =>
         _integrity.CheckAtStartAsync(_corruption, cancellation);
-
-    /// <summary>Runs the check of <see cref="SeparateRestore"/>. Call it when this member responds to peers.</summary>
-    /// <exception cref="BootstrapException">The member must not serve clients.</exception>
-    public Task RequireNoRivalAsync(CancellationToken cancellation) =>
-        new SeparateRestore(_environment.World.Disk, _environment.Options)
-            .RequireNoRivalAsync(_environment.Files, _environment.Calls, cancellation);
 
     /// <summary>Says what the member waits for and what an operator can do, while <see cref="IsRepairing"/>.</summary>
     public string DescribeRepair() =>
@@ -294,6 +254,13 @@ internal sealed partial class EtcdMember
 
     /// <summary>Returns a path next to the database. The next start deletes a file that is left there.</summary>
     internal string TemporaryPath(string name) => $"{_environment.Files.SnapshotPath}/tmp-{name}";
+
+    /// <inheritdoc cref="WalLoop.EnsureAppliedIsDurable"/>
+    internal void EnsureAppliedIsDurable() => _walLoop.EnsureAppliedIsDurable();
+
+    /// <summary>Returns the reason for a stop, or null if the process holds the only copy of the data.</summary>
+    internal Exception? Judge(Exception failure) =>
+        State.HasPublished && _directory.FindLoss() is not null ? null : _integrity.Explain(failure);
 
     /// <summary>Asks the host to stop the member.</summary>
     internal void Fault(Exception reason) =>

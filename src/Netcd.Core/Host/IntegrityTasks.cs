@@ -55,7 +55,7 @@ internal sealed class IntegrityTasks
             Divergence = _divergence,
             SaveKeyIndex = () => store.RequestCheckpoint(onlyIfStale: true),
         };
-        _policy = files.Repairs ?? new RepairPolicy(world.Disk, options, log);
+        _policy = files.Repairs ?? new RepairPolicy(world.Disk, files.Markers, options, log);
         Status = new RepairStatus(metrics, world.Clock, log);
         var context = new RepairContext(_policy, Status, peers, divergent, new SourceCheck(peers, divergent, raft));
         _response = new DamageResponse(options, store, HasOtherVoters, raft, environment.State, world, log)
@@ -75,9 +75,9 @@ internal sealed class IntegrityTasks
         _divergenceResponse = new DivergenceResponse(options, files.Backend, _agreement, environment.State, world, log)
         {
             Policy = _policy,
+            Limit = new DivergenceRepairLimit(files.Markers, world.Clock),
             OnCopied = _setAside.OnAdded,
         };
-        _agreement.BeforeStoring = _divergenceResponse.SecureAsync;
     }
 
     /// <summary>How far the member has applied its log.</summary>
@@ -93,7 +93,8 @@ internal sealed class IntegrityTasks
     /// <returns>The reason why the member must not start, or null.</returns>
     public async Task<string?> CheckAtStartAsync(CorruptionChecker checker, CancellationToken cancellation)
     {
-        string? refusal = _environment.Files.IsRestart && await checker.CompareAtStartAsync(cancellation) is { } hashes
+        string? refusal = _environment is { Files.IsRestart: true, Options.InitialCorruptCheck: true }
+            && await checker.CompareAtStartAsync(cancellation) is { } hashes
             ? await _parts.JudgeStartAsync(hashes, cancellation)
             : null;
         if (_divergenceResponse.Restart is { } reason)
@@ -105,8 +106,10 @@ internal sealed class IntegrityTasks
     }
 
     /// <inheritdoc cref="DivergenceRepairLimit.ReadLast"/>
-    public DateTimeOffset? ReadLastRepair() => new DivergenceRepairLimit(
-        _environment.World.Disk, _environment.Options.DataDirectory, _environment.Clock).ReadLast();
+    public DateTimeOffset? ReadLastRepair() => _divergenceResponse.Limit.ReadLast();
+
+    /// <inheritdoc cref="DivergenceResponse.SecureAsync"/>
+    public Task SecureAsync(Difference cause) => _divergenceResponse.SecureAsync(cause);
 
     /// <summary>Turns the failure of a loop that needed damaged data into a repair, or adds advice to it.</summary>
     public Exception Explain(Exception reason) =>

@@ -3,21 +3,13 @@ using Netcd.Primitives;
 namespace Netcd.Core.Host;
 
 /// <summary>Keeps the first failure of a member, which can come before the member exists. Thread-safe.</summary>
-internal sealed class MemberFaults
+/// <param name="judge">Returns the reason that the host sees, or null if no failure may end the process.</param>
+internal sealed class MemberFaults(Func<Exception, Exception?> judge)
 {
     private readonly TaskCompletionSource<Exception> _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes with the first failure.</summary>
     public Task<Exception> First => _first.Task;
-
-    /// <summary>Turns a failure into the reason that the host sees. It is null until the member exists.</summary>
-    public Func<Exception, Exception>? Explain { get; set; }
-
-    /// <summary>
-    /// Returns whether the process holds the only copy of the data, so that no failure may end it. It is null until the
-    /// member exists.
-    /// </summary>
-    public Func<bool>? HoldsLastCopy { get; set; }
 
     /// <summary>Reports a failure.</summary>
     public void Report(Exception reason)
@@ -27,9 +19,9 @@ internal sealed class MemberFaults
         {
             _ = ReportElsewhereAsync(reason);
         }
-        else if (HoldsLastCopy?.Invoke() != true)
+        else if (judge(reason) is { } explained)
         {
-            _first.TrySetResult(Explain?.Invoke(reason) ?? reason);
+            _first.TrySetResult(explained);
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed class SharedParts
         Durations = new RequestDurations(metrics, files.Membership.Release, world.Clock);
         Ids = new RequestIdGenerator(files.MemberId, world.Clock.GetUtcNow());
         RaftMetrics = new RaftMetrics(metrics);
-        Divergent = new DivergentMembers(world.Disk, options.DataDirectory, log);
+        Divergent = new DivergentMembers(files.Markers, log);
         Timing = new RaftLoopOptions
         {
             MemberId = files.MemberId,

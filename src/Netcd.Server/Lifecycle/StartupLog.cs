@@ -1,4 +1,5 @@
 using Netcd.Core.Api;
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Core.State.Membership;
 using Netcd.Primitives.GoText;
@@ -69,7 +70,7 @@ internal static class StartupLog
             ("max-request-bytes", options.Limits.MaxRequestBytes),
             ("max-concurrent-streams", options.Grpc.MaxConcurrentStreams),
             ("pre-vote", raft.PreVote),
-            ("v2-deprecation", ReleaseDefaults.V2Deprecation(options, release)),
+            ("v2-deprecation", ReleaseChoice.V2Stage(options.V2.Deprecation, release)),
             ("initial-corrupt-check", options.Corruption.InitialCheck),
             ("corrupt-check-time-interval", GoDuration.Format(options.Corruption.CheckInterval)),
             ("compact-check-time-enabled", options.Corruption.CompactHashCheck),

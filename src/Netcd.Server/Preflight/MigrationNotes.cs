@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
 using Netcd.Server.Hosting;
 

@@ -1,6 +1,8 @@
+using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Host.Offline;
 using Netcd.Rpc;
 using Netcd.Server.Classic.Standby;
 using Netcd.Server.Discovery;
@@ -104,11 +106,11 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
         Report(preview);
         if (plan is { Kind: StartKind.Bootstrap, AsksPeers: true, Cluster: { } cluster })
         {
-            report.Try(() => CheckBackups(preview.Facts.Options, cluster, hasFinalIds), "--backup-to: ");
+            report.Try(() => CheckBackups(preview, cluster, hasFinalIds), "--backup-to: ");
         }
     }
 
-    private void CheckBackups(MemberOptions member, FormedCluster cluster, bool hasFinalIds)
+    private void CheckBackups(StartPreview preview, FormedCluster cluster, bool hasFinalIds)
     {
         string location = options.Backup.Location;
         if (location.Length == 0 || !hasFinalIds || location.Contains("://", StringComparison.Ordinal))
@@ -119,17 +121,17 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
             return;
         }
 
-        ulong[] recorders = new BackupSurvey(new FolderStore(disk, location), report).Read(cluster.ClusterId);
-        if (EarlierBackup.FindRefusal(member, cluster, recorders, isRunning: cluster.Members.Length > 1) is { } refusal)
+        try
+        {
+            var backups = new BackupSurvey(new FolderStore(disk, location), null, report);
+            AddIf(
+                preview.CheckNewCluster(cluster, backups, clock), FindingKind.Warning,
+                "the backup location has keys of this cluster, so this member starts only while another one runs");
+        }
+        catch (BootstrapException refusal)
         {
             report.Plan = ("refuse", Describe(StartKind.Refuse));
-            report.Add(FindingKind.Error, refusal);
-        }
-        else
-        {
-            AddIf(
-                recorders.Length > 0, FindingKind.Warning,
-                "the backup location has keys of this cluster, so this member starts only while another one runs");
+            report.Add(FindingKind.Error, refusal.Message);
         }
     }
 
@@ -184,8 +186,8 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
             options.Member.TakeOverFrom.Length > 0 && plan.Kind != StartKind.TakeOver, FindingKind.Unchecked,
             "the outcome of --take-over-from, which the surviving members negotiate after their restart");
         AddAll(FindingKind.Warning, plan.Warnings);
-        string[] unknown = new SeparateRestore(disk, preview.Facts.Options)
-            .UnknownUrls(preview.Facts.Database.Membership, RestoreMark.IsRestored(disk, preview.Facts));
+        string[] unknown = new SeparateRestore(preview.Facts.Markers, preview.Facts.Options)
+            .UnknownUrls(preview.Facts.Database.Membership, preview.Facts.IsRestored);
         AddIf(
             unknown.Length > 0 && plan.Kind != StartKind.Refuse, FindingKind.Warning,
             "the data was restored as a cluster of this member alone, so it refuses to serve if another cluster "
@@ -194,11 +196,6 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
         {
             AddAll(FindingKind.Precaution, MigrationNotes.Precautions(preview));
             AddAll(FindingKind.Enables, MigrationNotes.Features(options, preview.Facts.Options));
-        }
-
-        if (plan.Release is { } release && preview.Facts.Log is { } log)
-        {
-            V2ContentCheck.Check(ReleaseDefaults.V2Deprecation(options, release), log.V2);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Netcd.Backup.Catalog;
 using Netcd.Backup.Recording;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Host;
@@ -15,7 +16,6 @@ using Netcd.Server.Grpc;
 using Netcd.Server.Kubernetes;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Metrics;
-using Netcd.Server.Options.Validation;
 using Netcd.Server.Startup.Parts;
 using Netcd.Server.Tls;
 using Netcd.Server.World;
@@ -132,7 +132,6 @@ public sealed class EtcdServer : IAsyncDisposable
             {
                 AuthTokens = AuthTokenSettings.Build(options.Auth, dependencies.ExpiryClock, log),
                 Discovery = InitialClusterSource.Of(options, log),
-                FindRecorders = outputs.Backups is { } backups ? new BackupSurvey(backups.Store, log).WaitAsync : null,
             };
             if (dependencies.Peers is not null)
             {
@@ -140,8 +139,9 @@ public sealed class EtcdServer : IAsyncDisposable
                 settings = settings with { TrustsFirstStart = true, PeerUrlComparer = ExactUrls.Instance };
             }
 
-            EtcdMember member = await EtcdMember.OpenAsync(settings, world, peers.Transport, peers.Calls, metrics, log, cancellation);
-            V2ContentCheck.Check(ReleaseDefaults.V2Deprecation(options, member.Members.Release), member.V2.Store);
+            BackupSurvey? backups = outputs.Backups is { } archive ? new(archive.Store, world, log) : null;
+            EtcdMember member = await MemberStart.OpenAsync(
+                settings, world, peers.Transport, peers.Calls, backups, metrics, log, cancellation);
             AuthTokenSettings.Register(metrics, settings.AuthTokens, () => member.Auth.View.IsEnabled);
             return new EtcdServer(options, member, world, peers, listeners, outputs, dependencies.Events, log, metrics);
         }
@@ -178,47 +178,11 @@ public sealed class EtcdServer : IAsyncDisposable
     /// </exception>
     public async Task StartAsync(CancellationToken cancellation)
     {
-        if (_peers.Http is { } http)
-        {
-            await new RunningOriginalCheck(_options, Member, http, _log).RunAsync(cancellation);
-        }
-
-        await _listeners.Peers.StartAsync(cancellation);
-        foreach (RpcListener listener in _listeners.Peers.Listeners)
-        {
-            StartupLog.PeerTraffic("serving", listener, _log);
-        }
-
-        if (Member.IsRepairing)
-        {
-            await RepairAsync(cancellation);
-        }
-
-        await StartDefragmentation.RunAsync(Member.Backend, _options.Storage.BootstrapDefragThresholdMegabytes, _log);
-        if (_options.Corruption.InitialCheck && await Member.CheckCorruptionAsync(cancellation) is { } difference)
-        {
-            throw new BootstrapException(difference);
-        }
-
-        if (Member.Faulted.IsCompleted)
-        {
-            throw new MemberFaultedException(await Member.Faulted);
-        }
-
-        StartupLog.Member(Member.Members, Member.Maintenance, _log);
-        StartupLog.Release(_options, Member.Membership.Release, _log);
-        Member.Start();
-        Member.Tasks.Run("URL check", stopping =>
-            _address.RunAsync(() => _api.ReachesItselfAsync().WaitAsync(stopping), TimeProvider.System, stopping));
-        _api.OpenConsole(_listeners);
-        StartupLog.NowServing(_options, MemberIds.ToText(Member.MemberId), _log);
-
-        // This entry is applied only when the cluster has a quorum and this member has caught up with it.
-        await PublishAsync(cancellation);
-        await Member.RequireNoRivalAsync(cancellation);
+        var start = new MemberStart(Member) { OpenPeerPortAsync = OpenPeerPortAsync, OnRunning = OnRunning };
+        ThrowIfFaulted(await start.RunAsync(cancellation));
         if (_options.Auth.RootPassword is { } password)
         {
-            await WaitAsync(EnableRootAsync(password(), cancellation), cancellation);
+            ThrowIfFaulted(await start.WaitAsync(EnableRootAsync(password(), cancellation), cancellation));
             _listeners.Peers.Open();
         }
 
@@ -320,14 +284,33 @@ public sealed class EtcdServer : IAsyncDisposable
         await stopped;
     }
 
-    /// <summary>Takes part in Raft and sends clients elsewhere until the member asks for a restart.</summary>
-    private async Task RepairAsync(CancellationToken cancellation)
+    private async Task OpenPeerPortAsync(CancellationToken cancellation)
     {
-        _listeners.Status.BeginRepair(Member.DescribeRepair);
-        _listeners.ClientHttp.Close();
-        _listeners.ConsoleHttp.Close();
-        Member.Start();
-        throw new MemberFaultedException(await Member.Faulted.WaitAsync(cancellation));
+        await _listeners.Peers.StartAsync(cancellation);
+        foreach (RpcListener listener in _listeners.Peers.Listeners)
+        {
+            StartupLog.PeerTraffic("serving", listener, _log);
+        }
+
+        if (Member.IsRepairing)
+        {
+            // Clients are sent elsewhere until the member asks for a restart.
+            _listeners.Status.BeginRepair(Member.DescribeRepair);
+            _listeners.ClientHttp.Close();
+            _listeners.ConsoleHttp.Close();
+            return;
+        }
+
+        StartupLog.Member(Member.Members, Member.Maintenance, _log);
+        StartupLog.Release(_options, Member.Membership.Release, _log);
+    }
+
+    private void OnRunning()
+    {
+        Member.Tasks.Run("URL check", stopping =>
+            _address.RunAsync(() => _api.ReachesItselfAsync().WaitAsync(stopping), TimeProvider.System, stopping));
+        _api.OpenConsole(_listeners);
+        StartupLog.NowServing(_options, MemberIds.ToText(Member.MemberId), _log);
     }
 
     private async Task EnableRootAsync(string password, CancellationToken cancellation)
@@ -336,19 +319,11 @@ public sealed class EtcdServer : IAsyncDisposable
         await RootAccount.EnableAsync(Member.Auth, Member.Members, password, _log, ending.Token);
     }
 
-    /// <summary>A divergent member may never catch up, but must accept clients so that its data can be saved.</summary>
-    private Task PublishAsync(CancellationToken cancellation) => WaitAsync(
-        Task.WhenAny(Member.Announcer.PublishAttributesAsync(cancellation), Member.RefusesKeys).Unwrap(), cancellation);
-
-    private async Task WaitAsync(Task attempt, CancellationToken cancellation)
+    private static void ThrowIfFaulted(Exception? failure)
     {
-        // The attempt cannot be interrupted while it waits for the cluster, so this only stops waiting for it.
-        Task ended = attempt.WaitAsync(cancellation);
-        if (await Task.WhenAny(ended, Member.Faulted) == Member.Faulted)
+        if (failure is not null)
         {
-            throw new MemberFaultedException(await Member.Faulted);
+            throw new MemberFaultedException(failure);
         }
-
-        await ended;
     }
 }

@@ -52,7 +52,28 @@ internal static class WalReader
         return [.. marks.Where((m, i) => m.Index <= state.Commit && segments[i] >= names.FindLastIndex(n => n.FirstIndex <= m.Index))];
     }
 
-    private static void Scan(IDisk disk, string directory, List<WalFileName> names, bool reuseBlocks, Action<WalRecord, int> visit)
+    /// <summary>Returns the owner of a WAL, and whether it has an entry or a snapshot after a term.</summary>
+    /// <remarks>Reading ends at the first such record, so a large WAL costs no more than a small one.</remarks>
+    /// <exception cref="WalException">The WAL is missing, or its beginning is damaged.</exception>
+    public static (WalMetadata Owner, bool IsPast) ReadOrigin(IDisk disk, string directory, ulong term)
+    {
+        (WalMetadata? owner, ulong seen) = (null, 0);
+        List<WalFileName> names = WalFileName.List(disk, directory, NullLog.Instance);
+        Scan(disk, directory, names, reuseBlocks: true, Visit, isDone: () => seen > term);
+        return (owner ?? throw new WalException(WalFailure.UnexpectedEof, "wal: metadata not found"), seen > term);
+
+        void Visit(WalRecord record, int segment) => (owner, seen) = (WalRecordType)record.Type switch
+        {
+            WalRecordType.Metadata => (WalMessages.DecodeMetadata(record.Data.Span), seen),
+            WalRecordType.Entry => (owner, WalMessages.DecodeEntry(record.Data).Term),
+            WalRecordType.Snapshot => (owner, WalMessages.DecodeMark(record.Data.Span).Term),
+            _ => (owner, seen),
+        };
+    }
+
+    private static void Scan(
+        IDisk disk, string directory, List<WalFileName> names, bool reuseBlocks, Action<WalRecord, int> visit,
+        Func<bool>? isDone = null)
     {
         var files = new List<IDiskFile>(names.Count);
         try
@@ -63,7 +84,7 @@ internal static class WalReader
             }
 
             var decoder = new RecordDecoder(files, reuseBlocks);
-            while (decoder.Next(out WalRecord record))
+            while (isDone?.Invoke() != true && decoder.Next(out WalRecord record))
             {
                 visit(record, decoder.Segment);
             }

@@ -154,6 +154,11 @@ internal sealed class MemoryPeers(string url, MemoryNetwork network) : IInProces
     public Task<PeerResult<EncodedLease>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(url, member => member.GetLeaseAsync(request), timeout, cancellation);
 
+    public Task<PeerResult<bool>> IsMemberAsync(
+        string url, Core.State.Membership.ClusterMembership own, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync<bool>(
+            url, h => new(PeerResult<bool>.Of(h != Handler && h.MemberId == own.LocalId)), timeout, cancellation);
+
     public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));

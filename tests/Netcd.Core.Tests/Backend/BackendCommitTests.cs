@@ -52,7 +52,7 @@ public class BackendCommitTests
         Task? forced = null;
         bool? wasCompletedEarly = null;
         fixture.Put("a", "1");
-        fixture.Backend.BeforeCommit = () =>
+        fixture.BeforeCommit = () =>
         {
             if (forced is null)
             {
@@ -79,7 +79,7 @@ public class BackendCommitTests
         var fixture = new StoreFixture();
         Task? forced = null;
         fixture.Put("a", "1");
-        fixture.Backend.BeforeCommit = () =>
+        fixture.BeforeCommit = () =>
         {
             if (forced is not null)
             {

@@ -1,5 +1,4 @@
 using Netcd.Core.MvccTests;
-using Netcd.Core.Runtime.Scheduling;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Core.BackendTests;
@@ -13,8 +12,7 @@ public sealed class SlicedCommitTests
     [InlineData(true, 5, 1_000_000, false)]
     public void Only_large_values_without_a_backlog_are_synced_in_slices(bool isFair, int keys, int size, bool isSliced)
     {
-        using var fixture = new StoreFixture(backlogBytes: 16 << 20);
-        fixture.Backend.Pace = new MaintenancePace(fixture.World.Clock, isFair, fixture.Metrics.Counter("p", "P."));
+        using var fixture = new StoreFixture(backlogBytes: 16 << 20, isFair: isFair);
         (long unsynced, long peak) = (0, 0);
         fixture.Disk.Faults = operation =>
         {

@@ -19,7 +19,7 @@ internal sealed class DirectoryImage
 
     /// <summary>Whether none of etcd's files holds a byte, so that the directory counts as a new member's.</summary>
     public bool IsEmpty => _files.All(static file =>
-        file.Value.Length == 0 || Path.GetFileName(file.Key) is "bootstrap-id" or "page-checksums" or "key-index");
+        file.Value.Length == 0 || Path.GetFileName(file.Key) is "markers" or "page-checksums" or "key-index");
 
     public static DirectoryImage Of(MemoryDisk disk, string directory) => new(Read(disk, directory));
 

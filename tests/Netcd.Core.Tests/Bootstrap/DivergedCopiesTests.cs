@@ -62,6 +62,9 @@ public sealed class DivergedCopiesTests
 
             newer.Stop();
             newer.Start();
+
+            // If a verdict on its keys came first, the member is repaired, and asks for another restart.
+            cluster.RunWithRestarts(TimeSpan.FromSeconds(30));
             cluster.Run(() => newer.IsAnnounced);
         }
 

@@ -18,7 +18,7 @@ public sealed class ReleaseCheckTests
         var check = new ReleaseCheck(At36, Rise, committed: 6);
 
         Assert.Equal(EtcdRelease.Newest.Line, check.Highest);
-        check.Check(EtcdRelease.V36);
+        Assert.Null(check.FindIncompatibility(EtcdRelease.V36));
     }
 
     [Fact]
@@ -26,8 +26,8 @@ public sealed class ReleaseCheckTests
     {
         var check = new ReleaseCheck(At36, Rise, committed: 7);
 
-        Assert.Throws<IncompatibleClusterException>(() => check.Check(EtcdRelease.V36));
-        check.Check(EtcdRelease.Newest);
+        Assert.IsType<IncompatibleClusterException>(check.FindIncompatibility(EtcdRelease.V36));
+        Assert.Null(check.FindIncompatibility(EtcdRelease.Newest));
     }
 
     /// <summary>An entry's data: field 1300, with the request in it.</summary>

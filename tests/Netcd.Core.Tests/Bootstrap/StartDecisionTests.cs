@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Host;
 using Netcd.Core.State.Membership;
 using Netcd.Core.Tests.WholeMember;
 using Netcd.Raft;
@@ -25,7 +26,7 @@ public sealed class StartDecisionTests
     private static readonly FormedCluster New = ClusterFormation.Describe(Options);
     private static readonly FormedCluster Running = New with { SelfId = 7, Remotes = New.Members };
     private static readonly LostDataVerdict Lost = new(New.Identity, HasActed: false, []);
-    private static readonly StartFacts Empty = new(Options);
+    private static readonly StartFacts Empty = For(Options);
     private static readonly StartFacts Used = Empty with { Log = LogOf(New.Identity, 1, 1, 2) };
     private static readonly StartFacts Added = Empty with { Log = LogOf(Running.Identity) };
     private static readonly StartFacts BadWal = Empty with { LogDamage = new(WalFailure.CrcMismatch, "crc") };
@@ -38,25 +39,25 @@ public sealed class StartDecisionTests
     /// <summary>The plan's name, then a question mark if it asks the peers, or a part of its refusal.</summary>
     private static readonly Dictionary<string, StartFacts[]> Rows = new()
     {
-        ["set-aside-removed"] = [new(Joining) { Removal = Lost }],
+        ["set-aside-removed"] = [For(Joining) with { Removal = Lost }],
         ["discard-unused"] = [Empty with { Log = LogOf(New.Identity, 1, 1), LostData = Lost }],
         ["install-database"] = [Empty with { HasReplacement = true }],
         ["set-aside-damaged"] = [BadWal with { Options = Rejoining }, Applied(9) with { Options = Rejoining }],
-        ["rejoin?"] = [new(Rejoining), Added with { Options = Joining }],
+        ["rejoin?"] = [For(Rejoining), Added with { Options = Joining }],
         ["abandon-id"] = [Added with { Options = Joining, Cluster = Running with { SelfId = 8 } }],
         ["bootstrap?"] = [Empty],
-        ["bootstrap"] = [new(Rejoining) { Cluster = New }, Empty with { Log = LogOf(New.Identity) }],
+        ["bootstrap"] = [For(Rejoining) with { Cluster = New }, Empty with { Log = LogOf(New.Identity) }],
         ["import-legacy"] = [Empty with { Cluster = New, HasLegacyKeys = true }],
-        ["join?"] = [new(Existing)],
-        ["join"] = [new(Existing) { Cluster = Running }, Added with { Options = Joining, Cluster = Running }],
+        ["join?"] = [For(Existing)],
+        ["join"] = [For(Existing) with { Cluster = Running }, Added with { Options = Joining, Cluster = Running }],
         ["resume-join"] = [Added with { Options = Existing }, Added with { Options = Rejoining }],
         ["repair"] = [BadDatabase, Used with { Repair = new("page", RepairStep.Check) }],
         ["force-new-cluster"] = [Used with { Options = Forced, LostData = Lost with { HasActed = true } }],
         ["take-over"] = [Used with { Takeover = new([9], TakeoverStage.Won) }],
         ["rebuild"] = [Used with { Log = Used.Log! with { IsRewound = true } }],
         ["restart"] = [Applied(3), Used with { LostData = Lost, Takeover = new([9], TakeoverStage.Fenced) }],
-        ["refuse:exclude each other"] = [new(Forced with { TakeOverFrom = "9" })],
-        ["refuse:was removed"] = [new(Joining with { WalDirectory = "/wal" }) { Removal = Lost }],
+        ["refuse:exclude each other"] = [For(Forced with { TakeOverFrom = "9" })],
+        ["refuse:was removed"] = [For(Joining with { WalDirectory = "/wal" }) with { Removal = Lost }],
         ["refuse:no write-ahead log"] = [Applied(3) with { Log = null }, Empty with { NewestSnapshotName = 3 }],
         ["refuse:already been bootstrapped"] =
             [Empty with { LostData = Lost }, Used with { LostData = Lost with { HasActed = true } }],
@@ -71,7 +72,7 @@ public sealed class StartDecisionTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_facts_lead_to_their_plan(string row) => Assert.All(Rows[row].Select(StartDecision.Decide), plan =>
+    public void The_facts_lead_to_their_plan(string row) => Assert.All(Rows[row].Select(StartGuards.Decide), plan =>
     {
         Assert.Equal(row.Split(':')[0], plan.Name + (plan.AsksPeers ? "?" : ""));
         Assert.Contains(row.Split(':').ElementAtOrDefault(1) ?? "", plan.Cause?.Message ?? "");
@@ -80,7 +81,7 @@ public sealed class StartDecisionTests
     [Fact]
     public void Every_plan_has_a_row() =>
         Assert.Empty(Enum.GetValues<StartKind>()
-            .Except(Rows.Values.Select(static f => StartDecision.Decide(f[0]).Kind)));
+            .Except(Rows.Values.Select(static f => StartGuards.Decide(f[0]).Kind)));
 
     [Theory]
     [InlineData("staging", 10, 20, "unknown members")]
@@ -133,8 +134,10 @@ public sealed class StartDecisionTests
 
         StoredDatabase stored = StoredDatabase.Read(disk, "/data/db", NullLog.Instance);
 
-        Assert.Equal(plan, StartDecision.Decide(Used with { Database = stored }).Name);
+        Assert.Equal(plan, StartGuards.Decide(Used with { Database = stored }).Name);
     }
+
+    private static StartFacts For(MemberOptions options) => new(options, new Markers(new MemoryDisk(), "/data"));
 
     private static StartFacts Applied(ulong index) =>
         Used with { Database = StoredDatabase.Blank with { AppliedIndex = index } };

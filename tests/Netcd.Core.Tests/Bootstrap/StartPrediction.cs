@@ -1,5 +1,6 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Host;
+using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Core.Tests.Bootstrap;

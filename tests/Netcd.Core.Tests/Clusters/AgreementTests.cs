@@ -34,7 +34,7 @@ public sealed class AgreementTests
         Put(cluster, "planted", "again");
         cluster.RunFor(Rounds);
         Assert.Empty(Refusing(cluster));
-        Assert.All(cluster.Members, static member => Assert.False(member.Disk.FileExists("/data/member/divergent")));
+        Assert.All(cluster.Members, static member => Assert.False(member.Markers.Has(Marker.Divergent)));
     }
 
     [Fact]

@@ -108,7 +108,7 @@ public sealed class CorruptionTests
         wrong.Stop();
         wrong.RewriteValue("a", "?");
         wrong.Start();
-        cluster.Run(() => wrong.IsAnnounced);
+        cluster.Run(() => wrong.IsAnnounced || wrong.DifferenceAtStart is not null);
         Assert.Equal("?", wrong.Local("a"));
     }
 

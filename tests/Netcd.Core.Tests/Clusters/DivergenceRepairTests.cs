@@ -112,7 +112,7 @@ public sealed class DivergenceRepairTests
     public void A_crash_as_soon_as_the_verdict_is_stored_leaves_the_database_as_of_the_verdict()
     {
         Spoil("only here");
-        _cluster.Schedule.Run(() => _wrong.Disk.FileExists("/data/member/divergent"), TimeSpan.FromSeconds(10));
+        _cluster.Schedule.Run(() => _wrong.Markers.Has(Marker.Divergent), TimeSpan.FromSeconds(10));
         _wrong.Crash();
         OverwriteAndCompact();
         _wrong.Start();
@@ -134,7 +134,7 @@ public sealed class DivergenceRepairTests
 
         Assert.True(_wrong.Member!.IsRepairing);
         Assert.Null(_wrong.DifferenceAtStart);
-        Assert.True(_wrong.Log.Has("skipping the initial corruption check"));
+        Assert.False(_wrong.Log.Has("starting initial corruption check"));
     }
 
     [Fact]
@@ -301,8 +301,8 @@ public sealed class DivergenceRepairTests
 
     private void AgeLastRepair()
     {
-        var file = new SideFile(_wrong.Disk, "/data", "divergence-repair");
-        string[] lines = file.Read();
+        var file = new MarkerFile(_wrong.Disk, "/data", "divergence-repair");
+        string[] lines = file.Read()!;
         file.Write([$"{DateTimeOffset.Parse(lines[0]).AddHours(-25):O}", .. lines[1..]]);
     }
 

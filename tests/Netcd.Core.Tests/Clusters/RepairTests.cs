@@ -116,7 +116,7 @@ public sealed class RepairTests
         Assert.All(_cluster.Members, static member =>
         {
             Assert.Equal(ValueOf("k39"), member.Local("k39"));
-            Assert.False(member.Disk.FileExists("/data/member/repair"));
+            Assert.False(member.Markers.Has(Marker.Repair));
             Assert.True(member.Log.Has("put its intact file back"));
         });
     }
@@ -294,7 +294,7 @@ public sealed class RepairTests
         _follower.Member.Store.RequestCheckpoint();
         _cluster.Schedule.Run(() => AsksForRestart(_follower), TimeSpan.FromSeconds(30));
 
-        Assert.Equal(RepairStep.FetchOrWait, RepairRecord.Read(_follower.Disk, "/data")!.Step);
+        Assert.Equal(RepairStep.FetchOrWait, RepairRecord.Parse(_follower.Markers[Marker.Repair])!.Step);
     }
 
     [Fact]
@@ -359,7 +359,7 @@ public sealed class RepairTests
         member.RewriteValue("k30", "wrong");
 
         // After a recent repair, the member stays out instead of repairing itself.
-        new Duties.Integrity.DivergenceRepairLimit(member.Disk, "/data", member.Clock).OnRepair();
+        new Duties.Integrity.DivergenceRepairLimit(member.Markers, member.Clock).OnRepair();
         member.Start();
         Pass(10);
         Assert.All(_cluster.Members, other => Assert.True(other.Log.Has($"divergent-member-ids={member.Id:x}")));

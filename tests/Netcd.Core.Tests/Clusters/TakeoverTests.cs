@@ -12,7 +12,6 @@ namespace Netcd.Core.Tests.Clusters;
 /// <summary>The simulator's <c>sites</c> profile covers the takeover without loss under load and crashes.</summary>
 public sealed class TakeoverTests
 {
-    private const string Record = "/data/member/takeover";
     private const string Refusal = "/data/member/takeover-refused";
 
     private TestCluster _cluster = null!;
@@ -77,7 +76,7 @@ public sealed class TakeoverTests
 
         Assert.Null(Fault(_survivors[0]));
         Assert.Contains(reason, ReasonOf(_survivors[0]));
-        Assert.False(_survivors[0].Disk.FileExists(Record));
+        Assert.False(_survivors[0].Markers.Has(Marker.Takeover));
         _ids = "";
         TakeOver([.. _cluster.Members]);
         Assert.Equal(members, _cluster.Leader!.Member!.Membership.View.Members.Length);
@@ -112,8 +111,8 @@ public sealed class TakeoverTests
         Start(members: 4, survivors: 2);
         LoseSite();
         Array.ForEach(_survivors, member => Restart(member));
-        _cluster.Run(() => _survivors.Any(static member => member.Disk.FileExists(Record)));
-        TestMember other = _survivors.Single(static member => !member.Disk.FileExists(Record));
+        _cluster.Run(() => _survivors.Any(static member => member.Markers.Has(Marker.Takeover)));
+        TestMember other = _survivors.Single(static member => !member.Markers.Has(Marker.Takeover));
         other.Kill();
 
         Array.ForEach(_lost, static member => member.Start());
@@ -122,7 +121,7 @@ public sealed class TakeoverTests
         Pass(10);
 
         _cluster.Agree();
-        Assert.All(_survivors, static member => Assert.False(member.Disk.FileExists(Record)));
+        Assert.All(_survivors, static member => Assert.False(member.Markers.Has(Marker.Takeover)));
         Assert.All(_lost, static member => Assert.False(member.Disk.DirectoryExists("/data/removed")));
     }
 
@@ -182,7 +181,7 @@ public sealed class TakeoverTests
         Assert.Null(_cluster.Leader);
         Assert.True(_survivors[0].Log.Has("the takeover is waiting for other members"));
         Assert.True(_survivors[0].Member!.NeedsOperator.IsCompleted);
-        Assert.False(_survivors[0].Disk.FileExists(Record));
+        Assert.False(_survivors[0].Markers.Has(Marker.Takeover));
     }
 
     [Theory]

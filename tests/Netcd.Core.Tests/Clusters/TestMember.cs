@@ -9,7 +9,6 @@ using Netcd.Simulation.World;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Tests.Clusters;
 
@@ -38,6 +37,9 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
 
     public EtcdMember? Member { get; private set; }
 
+    /// <summary>The markers that its disk has now.</summary>
+    public Markers Markers => new(Disk, Options.DataDirectory, Options.WalPath);
+
     public TimeProvider Clock => _world!.Clock;
 
     public string Url => Options.PeerUrls[0];
@@ -46,7 +48,7 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
 
     public bool IsRunning => Member is not null && !_world!.IsKilled;
 
-    public bool IsAnnounced => _announced?.IsCompletedSuccessfully == true;
+    public bool IsAnnounced => _announced?.IsCompletedSuccessfully == true && Member!.State.HasPublished;
 
     /// <summary>Why it could not start; null while it has not failed.</summary>
     public Exception? StartError => _opening?.Exception?.InnerException;
@@ -54,7 +56,7 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
     /// <summary>Whether to run the initial corruption check before the log is replayed, as the server does.</summary>
     public bool ChecksAtStart { get; set; }
 
-    /// <summary>The difference that the last initial corruption check found, or null.</summary>
+    /// <summary>What a guard has objected to after the files were opened, or null.</summary>
     public string? DifferenceAtStart { get; private set; }
 
     public void Start()
@@ -133,11 +135,25 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
     private async Task OpenAsync(SimWorld world)
     {
         var transport = new TestTransport(Url, cluster.Network, world);
+        MemberOptions options = Options with { InitialCorruptCheck = ChecksAtStart };
         EtcdMember member = await StartPrediction.VerifyAsync(
-            Options, Disk, () => EtcdMember.OpenAsync(Options, world, transport, transport, new MetricRegistry(), Log));
-        DifferenceAtStart = ChecksAtStart ? await member.CheckCorruptionAsync(default) : null;
-        Member = member;
-        member.Start();
-        _announced = member.IsRepairing ? null : member.Announcer.PublishAttributesAsync(default);
+            options, Disk, () => MemberStart.OpenAsync(options, world, transport, transport, null, new(), Log));
+        DifferenceAtStart = null;
+        Member = member.IsRepairing ? member : null;
+        _announced = ServeAsync(member, world);
+    }
+
+    private async Task ServeAsync(EtcdMember member, SimWorld world)
+    {
+        try
+        {
+            await new MemberStart(member) { OnRunning = () => Member = member }.RunAsync(default);
+        }
+        catch (BootstrapException refusal)
+        {
+            DifferenceAtStart = refusal.Message;
+        }
+
+        Member = world == _world ? member : Member;
     }
 }

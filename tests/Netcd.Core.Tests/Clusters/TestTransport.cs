@@ -104,6 +104,10 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public Task<PeerResult<PeerHash>> GetHashKvAsync(string to, ulong clusterId, long revision, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => new ValueTask<PeerResult<PeerHash>>(handler.HashKv(revision)));
 
+    public Task<PeerResult<bool>> IsMemberAsync(
+        string url, Core.State.Membership.ClusterMembership own, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync<bool>(url, h => new(PeerResult<bool>.Of(h != Handler && h.MemberId == own.LocalId)));
+
     public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string to, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync<FingerprintAnswer>(to, handler => new(PeerResult<FingerprintAnswer>.Of(

@@ -26,7 +26,7 @@ public class ConcurrentReadTests
         var world = new ThreadWorld { Disk = disk };
         var options = new BackendOptions { Path = "/snap/db", BatchInterval = TimeSpan.FromMilliseconds(5), Bolt = new() { GrowthStep = 1 << 20, ReservedMapSize = 1 << 28 } };
         var faults = new List<Exception>();
-        using var backend = BackendStore.Open(world, options, new MetricRegistry(), NullLog.Instance, faults.Add);
+        using var backend = BackendStore.Open(world, options, new MetricRegistry(), NullLog.Instance, BackendHooks.Standalone(faults.Add));
         var leases = new TestLeases();
         var store = MvccStore.Open(world, backend, new MvccOptions { CompactionPause = TimeSpan.FromMilliseconds(1), CompactionBatchLimit = 500 }, leases, new MetricRegistry(), NullLog.Instance);
         var executor = new KvExecutor(store, leases);

@@ -30,7 +30,8 @@ public sealed class LookupReadAheadTests
             PeerUrls = [],
             ClientUrls = [],
         };
-        var files = new MemberFiles(options, world, new MetricRegistry(), NullLog.Instance, static e => throw e);
+        var hooks = BackendHooks.Standalone(static e => throw e);
+        var files = new MemberFiles(options, world, new MetricRegistry(), NullLog.Instance, hooks);
 
         using BackendStore backend = files.OpenBackend();
 

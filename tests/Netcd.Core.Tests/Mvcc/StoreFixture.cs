@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
 using Netcd.Protocol.Codec;
@@ -19,12 +20,14 @@ internal sealed class StoreFixture : IDisposable
     private readonly BackendOptions _backendOptions;
     private readonly MvccOptions _options;
     private readonly bool _isRecorded;
+    private readonly bool? _isFair;
     private ulong _index;
 
     public StoreFixture(MemoryDisk? disk = null, MvccOptions? options = null, int batchLimit = 10_000, long backlogBytes = 256 << 20, long returnedSpace = 64 << 20, int sliceBytes = 1 << 20,
-        bool isRecorded = true)
+        bool isRecorded = true,
+        bool? isFair = null)
     {
-        _isRecorded = isRecorded;
+        (_isRecorded, _isFair) = (isRecorded, isFair);
         Disk = disk ?? new MemoryDisk();
         Disk.CreateDirectory("/data/member/snap");
         foreach (string directory in new[] { "/", "/data", "/data/member" })
@@ -38,6 +41,8 @@ internal sealed class StoreFixture : IDisposable
     }
 
     public MemoryDisk Disk { get; }
+
+    public Action? BeforeCommit { get; set; }
 
     public StepWorld World { get; private set; } = null!;
 
@@ -149,7 +154,9 @@ internal sealed class StoreFixture : IDisposable
     {
         World = new StepWorld { Disk = Disk };
         Metrics = new MetricRegistry();
-        Backend = BackendStore.Open(World, _backendOptions, Metrics, NullLog.Instance, Faults.Add);
+        MaintenancePace? pace = _isFair is { } isFair ? new(World.Clock, isFair, Metrics) : null;
+        var hooks = new BackendHooks(Faults.Add, () => BeforeCommit?.Invoke(), pace);
+        Backend = BackendStore.Open(World, _backendOptions, Metrics, NullLog.Instance, hooks);
         Leases.Attached.Clear();
         Store = MvccStore.Open(World, Backend, _options, Leases, Metrics, Log);
         if (_isRecorded)

@@ -12,7 +12,7 @@ public sealed class MaintenancePaceTests
     private readonly RequestScheduler _scheduler;
 
     public MaintenancePaceTests() =>
-        _scheduler = new(_world, isFair: true, 1, () => 1, new MetricRegistry(), TestTasks.Create());
+        _scheduler = new(_world, new(_world.Clock, true, new()), 1, () => 1, new MetricRegistry(), TestTasks.Create());
 
     private MaintenancePace Pace => _scheduler.Maintenance;
 

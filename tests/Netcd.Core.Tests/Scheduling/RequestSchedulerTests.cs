@@ -77,7 +77,7 @@ public sealed class RequestSchedulerTests
     {
         var scheduler =
             new RequestScheduler(
-                new StepWorld { ProcessorCount = visible }, true, 1, () => 1, new(), TestTasks.Create());
+                new StepWorld { ProcessorCount = visible }, Pace(true), 1, () => 1, new(), TestTasks.Create());
 
         Assert.Equal(used, scheduler.Hashes.Capacity);
         Assert.Equal(used * Create().Conversions.Capacity, scheduler.Conversions.Capacity);
@@ -176,7 +176,7 @@ public sealed class RequestSchedulerTests
     public void Memory_plan_fits_into_the_heap_and_follows_its_limit()
     {
         var world = new StepWorld { AvailableMemory = Heap };
-        ResourcePool pool = new RequestScheduler(world, true, 1, () => 1, new(), TestTasks.Create()).Uploads;
+        ResourcePool pool = new RequestScheduler(world, Pace(true), 1, () => 1, new(), TestTasks.Create()).Uploads;
         long before = pool.Capacity;
 
         world.AvailableMemory *= 4;
@@ -219,7 +219,9 @@ public sealed class RequestSchedulerTests
     }
 
     private static RequestScheduler Create(bool isFair = true, long heap = Heap) =>
-        new(new StepWorld { AvailableMemory = heap }, isFair, 1, () => 1, new MetricRegistry(), TestTasks.Create());
+        new(new StepWorld { AvailableMemory = heap }, Pace(isFair), 1, () => 1, new(), TestTasks.Create());
+
+    private static MaintenancePace Pace(bool isOn) => new(new StepWorld().Clock, isOn, new MetricRegistry());
 
     private sealed class GoneCalls : ICallInspector
     {

@@ -14,6 +14,6 @@ internal static class TestGates
         Counter unused = metrics.Counter("unused", "Unused.");
         return new GateContext(
             clock, isFair, new(() => maxWaitingBytes), metrics.Histogram("waits", "Waits.", [1]), unused, new(),
-            new(clock, isFair, unused), new(NullLog.Instance, e => failures.Add(Task.FromException(e))));
+            new(clock, isFair, new()), new(NullLog.Instance, e => failures.Add(Task.FromException(e))));
     }
 }

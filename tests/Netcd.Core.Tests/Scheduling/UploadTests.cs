@@ -15,7 +15,7 @@ public sealed class UploadTests
     private readonly List<(string Client, bool MayHaveRun)> _aborted = [];
 
     public UploadTests() =>
-        _scheduler = new RequestScheduler(_world, true, 1, () => 1, new MetricRegistry(), TestTasks.Create());
+        _scheduler = new(_world, new(_world.Clock, true, new()), 1, () => 1, new MetricRegistry(), TestTasks.Create());
 
     [Fact]
     public async Task Slow_upload_loses_its_turn_and_is_charged_only_for_what_has_arrived()

@@ -62,14 +62,11 @@ internal sealed class SimMember
     {
         _world = new SimWorld(_schedule, _disk);
         var alone = new NoPeers();
-        Member = StartPrediction.VerifyAsync(_options, _disk, () => EtcdMember.OpenAsync(
-            _options, Wrap(_world), alone, alone, new MetricRegistry(), NullLog.Instance)).GetAwaiter().GetResult();
+        Member = StartPrediction.VerifyAsync(_options, _disk, () => MemberStart.OpenAsync(
+            _options, Wrap(_world), alone, alone, null, new MetricRegistry(), NullLog.Instance)).GetAwaiter().GetResult();
         Task? announced = null;
-        _schedule.Add(TimeSpan.Zero, () =>
-        {
-            Member.Start();
-            announced = announces ? Member.Announcer.PublishAttributesAsync(default) : Task.CompletedTask;
-        });
+        var start = new MemberStart(Member);
+        _schedule.Add(TimeSpan.Zero, () => announced = announces ? start.RunAsync(default) : start.BeginAsync(default));
         Run(() => announced?.IsCompleted == true);
     }
 

@@ -20,7 +20,7 @@ public sealed class SnapshotTests : IDisposable
     public SnapshotTests()
     {
         var world = new RealWorld(new LocalDisk());
-        _backend = BackendStore.Open(world, new BackendOptions { Path = Path.Combine(_folder, "db") }, new MetricRegistry(), NullLog.Instance, _ => { });
+        _backend = BackendStore.Open(world, new BackendOptions { Path = Path.Combine(_folder, "db") }, new MetricRegistry(), NullLog.Instance, BackendHooks.Standalone(_ => { }));
     }
 
     public void Dispose()

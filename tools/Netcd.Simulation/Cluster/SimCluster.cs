@@ -1,3 +1,5 @@
+using Netcd.Backup.Catalog;
+using Netcd.Backup.Stores;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Host;
 using Netcd.Core.State.Membership;
@@ -77,6 +79,9 @@ internal sealed class SimCluster : ITarget
 
     /// <summary>Where members put their backups.</summary>
     public MemoryDisk BackupDisk { get; } = new();
+
+    /// <summary>The location in which a member looks for earlier backups before it bootstraps, or null.</summary>
+    public IBackupStore? Backups { get; set; }
 
     /// <summary>The links.</summary>
     public SimNetwork Network { get; }
@@ -176,7 +181,9 @@ internal sealed class SimCluster : ITarget
     internal Task<EtcdMember> OpenAsync(SimMachine machine, SimWorld process)
     {
         var peers = new SimPeers(this, machine, process);
-        return EtcdMember.OpenAsync(machine.Options, process, peers, peers, new MetricRegistry(), new MemberLog(machine, this));
+        var log = new MemberLog(machine, this);
+        BackupSurvey? backups = Backups is null ? null : new(Backups, process, log);
+        return MemberStart.OpenAsync(machine.Options, process, peers, peers, backups, new MetricRegistry(), log);
     }
 
     private static string NameOf(int index) => $"n{index}";

@@ -250,18 +250,30 @@ internal sealed partial class SimMachine
                 _cluster.LeaderElected?.Invoke(this);
             }
         };
-        member.Start();
         _ = WatchFaultAsync(member, process);
         _ = WatchRemovalAsync(member, process);
-        if (!member.IsRepairing)
-        {
-            _ = AnnounceAsync(member);
-        }
+        _ = ServeAsync(member, process);
     }
 
-    private async Task AnnounceAsync(EtcdMember member)
+    private async Task ServeAsync(EtcdMember member, SimWorld process)
     {
-        await member.Announcer.PublishAttributesAsync(default);
+        try
+        {
+            if (await new MemberStart(member).RunAsync(default) is not null)
+            {
+                return;
+            }
+        }
+        catch (Exception e) when (e is BootstrapException or IOException)
+        {
+            if (!Disk.IsOff && Member == member)
+            {
+                RefusedToStart(process, e);
+            }
+
+            return;
+        }
+
         (IsServing, _isWiped) = (true, false);
         _cluster.Trace.Line(Name, $"serves at revision {member.Store.CurrentRevision}");
         _cluster.MemberServes?.Invoke(this);

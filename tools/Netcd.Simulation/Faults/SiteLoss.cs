@@ -1,3 +1,4 @@
+using Netcd.Core.Bootstrap;
 using Netcd.Core.State.Membership;
 using Netcd.Simulation.Cluster;
 
@@ -10,8 +11,6 @@ namespace Netcd.Simulation.Faults;
 /// </summary>
 internal sealed class SiteLoss
 {
-    private const string Record = "/data/member/takeover";
-
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
 
     private readonly SimCluster _cluster;
@@ -150,7 +149,8 @@ internal sealed class SiteLoss
         });
     }
 
-    private static bool IsFenced(SimMachine machine) => !machine.Disk.IsOff && machine.Disk.FileExists(Record);
+    private static bool IsFenced(SimMachine machine) =>
+        !machine.Disk.IsOff && new Markers(machine.Disk.Clone(), "/data").Has(Marker.Takeover);
 
     private bool HasRemovedLost(SimMachine machine) =>
         machine.Member is { } member && _lostIds.All(member.Membership.View.IsRemoved);

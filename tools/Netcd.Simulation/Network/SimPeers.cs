@@ -152,6 +152,11 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
     public Task<PeerResult<PeerHash>> GetHashKvAsync(string url, ulong clusterId, long revision, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync<PeerHash>(url, h => new(h.HashKv(revision)), timeout, cancellation);
 
+    public Task<PeerResult<bool>> IsMemberAsync(
+        string url, Core.State.Membership.ClusterMembership own, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync<bool>(
+            url, h => new(PeerResult<bool>.Of(h != Handler && h.MemberId == own.LocalId)), timeout, cancellation);
+
     /// <summary>A member that stands for etcd 3.4 has no fingerprint.</summary>
     public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>

@@ -174,7 +174,7 @@ BUGS = [
     ("takeover-with-worst-log", "the survivor with the shortest log wins", "sites", [
         (CORE + "Duties/Recovery/TakeoverRound.cs", "peer.Member.Id)) > 0)", "peer.Member.Id)) * ($BUG ? -1 : 1) > 0)")]),
     ("takeover-refusal-forgotten", "a restart tries a refused takeover again", "sites", [
-        (CORE + "Duties/Recovery/TakeoverFence.cs", "_refusal = TakeoverRefusal.Read(", "_refusal = $BUG ? null : TakeoverRefusal.Read(")]),
+        (CORE + "Duties/Recovery/TakeoverFence.cs", "_refusal = _markers[", "_refusal = !$BUG && _markers[")]),
     ("takeover-without-fence", "survivors still hear the lost members", "sites", [
         (CORE + "Duties/Recovery/TakeoverFence.cs", "=> !Lost.IsEmpty", "=> !$BUG && !Lost.IsEmpty")]),
     ("takeover-drops-log-end", "the winner drops the entries that it does not know to be committed", "sites", [
@@ -253,8 +253,7 @@ BUGS = [
         (CORE + "Duties/Recovery/RejoinHandler.cs", "await raft.Reads.WaitAsync();", "$BUG && At(lost.PeerUrls) is null ? EtcdError.MemberNotFound : await raft.Reads.WaitAsync();")]),
     ("wiped-member-votes", "a wiped member treats silent peers as proof of a first start", "wiped", [
         (CORE + "Duties/Recovery/LostDataCheck.cs", "if (rule.Permits(responses))", "if ($BUG || rule.Permits(responses))"),
-        (CORE + "Bootstrap/LostDataVerdict.cs", "&& MemberIds.TryParse(member, out ulong memberId)",
-         "&& MemberIds.TryParse(member, out ulong memberId) && !$BUG")]),
+        (CORE + "Bootstrap/StartInspection.cs", "LostData = LostDataVerdict", "LostData = $BUG ? null : LostDataVerdict")]),
     ("lease-expires-at-sick-leader", "a leader that refuses renewals still expires the leases", "stalled-leader", [
         (CORE + "State/Leases/Lessor.Time.cs", "if (seen > now && ", "if (!$BUG && seen > now && "),
         (CORE + "Duties/Leader/ApplyLag.cs", "bool isLate = ", "bool isLate = !$BUG && ")]),

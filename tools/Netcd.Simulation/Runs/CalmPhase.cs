@@ -1,3 +1,4 @@
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.State.Membership;
 using Netcd.Core.State.Mvcc;
@@ -56,7 +57,7 @@ internal sealed class CalmPhase(SimCluster cluster, SimStage stage, Func<Func<bo
         bool IsIntact(SimMachine machine)
         {
             if (machine is not { IsServing: true, Member.Fitness.Damage: null }
-                || machine.Disk.FileExists("/data/member/repair"))
+                || machine.Member.Environment.Files.Markers.Has(Marker.Repair))
             {
                 return false;
             }

@@ -1,6 +1,7 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Host;
 using Netcd.Core.Membership;
+using Netcd.Core.State.Backend;
 using Netcd.Core.State.Membership;
 using Netcd.Raft;
 using Netcd.Simulation.Cluster;
@@ -319,8 +320,11 @@ internal sealed class ReleaseJudge(SimCluster cluster)
     private string? Refusal(SimMachine machine, MemoryDisk files, EtcdRelease release)
     {
         var process = new SimWorld(cluster.Schedule, files);
-        Task<BootstrappedMember> opening = new MemberBootstrap(machine.Options with { Release = release }, process, new MetricRegistry(), NullLog.Instance, static _ => { })
-            .RunAsync(new SimPeers(cluster, machine, process), default);
+        MemberOptions options = machine.Options with { Release = release };
+        var hooks = BackendHooks.Standalone(static _ => { });
+        var stored = new MemberFiles(options, process, new MetricRegistry(), NullLog.Instance, hooks);
+        var peers = new SimPeers(cluster, machine, process);
+        Task opening = new MemberBootstrap(stored, options, process, peers, null, NullLog.Instance).RunAsync(default);
         process.Kill();
         return opening.Exception?.InnerException?.Message;
     }

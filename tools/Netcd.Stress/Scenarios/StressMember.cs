@@ -9,7 +9,6 @@ using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Stress.Scenarios;
 
@@ -40,10 +39,9 @@ internal sealed class StressMember : IDisposable
             ElectionTimeout = TimeSpan.FromMinutes(10),
         };
         var peers = new AbsentPeers();
-        Member = EtcdMember.OpenAsync(options, world, peers, peers, new MetricRegistry(), NullLog.Instance).Result;
+        Member = MemberStart.OpenAsync(options, world, peers, peers, null, new(), NullLog.Instance).Result;
         _faulted = Member.Faulted.ContinueWith(fault => round.Fail(fault.Result), TaskScheduler.Default);
-        Member.Start();
-        round.Await("the member to start", Member.Announcer.PublishAttributesAsync(default).Wait);
+        round.Await("the member to start", new MemberStart(Member).RunAsync(default).Wait);
     }
 
     public EtcdMember Member { get; }

@@ -41,7 +41,7 @@ internal sealed class AgreementOutcome
     /// <summary>
     /// Is awaited in each round in which the member refuses its keys, before the verdict is stored. It must not throw.
     /// </summary>
-    public Func<Difference, Task>? BeforeStoring { get; set; }
+    public required Func<Difference, Task> BeforeStoring { get; init; }
 
     /// <summary>Takes the result of a round.</summary>
     public async Task UpdateAsync(AgreementVerdict verdict, ulong[] compared)
@@ -65,9 +65,9 @@ internal sealed class AgreementOutcome
             }
         }
 
-        if (_state.Status == MemberStatus.Divergent && verdict.Cause is { } cause && BeforeStoring is { } secure)
+        if (_state.Status == MemberStatus.Divergent && verdict.Cause is { } cause)
         {
-            await secure(cause);
+            await BeforeStoring(cause);
         }
 
         if (hasChanged)

@@ -41,7 +41,7 @@ internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> D
         IReadOnlyDictionary<ulong, FingerprintPoint> matches, IReadOnlyCollection<ulong> voters)
     {
         ulong[] agreeing = [.. matches.Keys.Where(id => IsNews(id, matches[id].Index))];
-        bool isMajority = IsMajority(agreeing, voters);
+        bool isMajority = KeyVote.IsMajority(agreeing, voters);
         return this with
         {
             IsConfirmed = IsConfirmed || isMajority,
@@ -63,16 +63,10 @@ internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> D
         IReadOnlyCollection<ulong> confirmed)
     {
         FingerprintPoint own = states[Self];
-        ulong[] differing = [.. states.Keys.Where(id => states[id] != own)];
-        IGrouping<FingerprintPoint, ulong>? majority =
-            states.Keys.GroupBy(id => states[id]).FirstOrDefault(group => IsMajority(group, voters));
-        if (majority is null)
+        var vote = new KeyVote<FingerprintPoint>(states);
+        if (vote.Majority(voters) is not { } majority)
         {
-            // Neither a learner nor a member that a majority has named casts doubt on another member.
-            ulong[] rivals = IsNamed(Self) ? [] : [.. differing.Where(id => voters.Contains(id) && !IsNamed(id))];
-
-            // A voter that was not compared may yet agree with this member, as the last etcd of a migration often does.
-            bool canBeRight = IsMajority(voters.Except(rivals), voters);
+            (ulong[] rivals, bool canBeRight) = vote.Dispute(Self, voters, id => IsNamed(id) || IsNamed(Self));
             return With(Differences, rivals.Select(id => Describe(id, isOutvoted: false, [id]))) with
             {
                 Accusers = Accusers.Union(canBeRight ? rivals.Intersect(confirmed) : rivals),
@@ -89,9 +83,6 @@ internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> D
                 : new(id, isOutvoted, own.Index, others.Max(other => Agreed.GetValueOrDefault(other)),
                     Math.Max(own.Revision, others.Max(other => states[other].Revision)));
     }
-
-    private static bool IsMajority(IEnumerable<ulong> members, IReadOnlyCollection<ulong> voters) =>
-        members.Count(voters.Contains) > voters.Count / 2;
 
     private bool IsNamed(ulong id) => Differences.Any(each => each.Member == id && each.IsOutvoted);
 

@@ -140,8 +140,7 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
     /// <returns>Whether older compactions need no look: all members agree here, or the difference was told.</returns>
     private async Task<bool> CompareAsync(HashKvResult own, List<(Member Peer, PeerResult<PeerHash> Answer)> answers)
     {
-        var byHash = new SortedDictionary<uint, List<ulong>> { [own.Hash] = [membership.LocalId] };
-        int compared = 0;
+        var hashes = new Dictionary<ulong, uint> { [membership.LocalId] = own.Hash };
         foreach ((Member peer, PeerResult<PeerHash> answer) in answers)
         {
             if (!answer.Succeeded || answer.Value!.CompactRevision != own.CompactRevision)
@@ -151,16 +150,11 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
                 continue;
             }
 
-            compared++;
-            if (!byHash.TryGetValue(answer.Value.Hash, out List<ulong>? ids))
-            {
-                byHash[answer.Value.Hash] = ids = [];
-            }
-
-            ids.Add(peer.Id);
+            hashes[peer.Id] = answer.Value.Hash;
         }
 
-        if (byHash.Count == 1)
+        (var vote, int compared) = (new KeyVote<uint>(hashes), hashes.Count - 1);
+        if (vote.Against(membership.LocalId) is [])
         {
             if (compared < answers.Count)
             {
@@ -172,30 +166,24 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
             return true;
         }
 
-        await BlameMinorityAsync(byHash, quorum: ((answers.Count + 1) / 2) + 1, own);
+        ulong[] members = [membership.LocalId, .. answers.Select(static answer => answer.Peer.Id)];
+        await BlameMinorityAsync(hashes, vote.Majority(members), own);
         return true;
     }
 
-    private async Task BlameMinorityAsync(SortedDictionary<uint, List<ulong>> byHash, int quorum, HashKvResult own)
+    private async Task BlameMinorityAsync(Dictionary<ulong, uint> hashes, ulong[]? majority, HashKvResult own)
     {
-        KeyValuePair<uint, List<ulong>>[] majority = [.. byHash.Where(group => group.Value.Count >= quorum)];
-        if (majority.Length == 0)
+        if (majority is null)
         {
             log.Error("Detected compaction hash mismatch but cannot identify the corrupted members, so intentionally set the memberID as 0", [("leader-id", MemberIds.ToText(membership.LocalId)), ("leader-revision", own.HashRevision), ("leader-compact-revision", own.CompactRevision), ("leader-hash", own.Hash)]);
             await RaiseAlarmAsync(0);
             return;
         }
 
-        foreach ((uint hash, List<ulong> ids) in byHash)
+        foreach ((ulong id, uint hash) in hashes.Where(member => !majority.Contains(member.Key)))
         {
-            if (hash != majority[0].Key)
-            {
-                foreach (ulong id in ids)
-                {
-                    log.Error("Detected compaction hash mismatch", [("leader-id", MemberIds.ToText(membership.LocalId)), ("leader-revision", own.HashRevision), ("leader-compact-revision", own.CompactRevision), ("leader-hash", own.Hash), ("minority-group-hash", hash), ("minority-group-member", MemberIds.ToText(id))]);
-                    await RaiseAlarmAsync(id);
-                }
-            }
+            log.Error("Detected compaction hash mismatch", [("leader-id", MemberIds.ToText(membership.LocalId)), ("leader-revision", own.HashRevision), ("leader-compact-revision", own.CompactRevision), ("leader-hash", own.Hash), ("minority-group-hash", hash), ("minority-group-member", MemberIds.ToText(id))]);
+            await RaiseAlarmAsync(id);
         }
     }
 

@@ -221,18 +221,17 @@ internal sealed class DatabaseRepair(
             var answers = await Context.Peers.AskAsync(asksForNewest ? 0 : own.HashRevision, size, cancellation);
             var trusted = answers.Where(peer => !Context.Divergent.Contains(peer.Id)).ToArray();
             var witnesses = trusted.Where(peer => peer.Id != received.Sender || trusted.Length == 1).ToArray();
-            uint[] hashes =
-            [
-                .. witnesses.Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
-                    .Where(peer => !asksForNewest || peer.Answer.Value!.CurrentRevision == own.HashRevision)
-                    .Select(static peer => peer.Answer.Value!.Hash),
-            ];
-            if (hashes.Contains(own.Hash))
+            Dictionary<ulong, uint> hashes = witnesses
+                .Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
+                .Where(peer => !asksForNewest || peer.Answer.Value!.CurrentRevision == own.HashRevision)
+                .ToDictionary(static peer => peer.Id, static peer => peer.Answer.Value!.Hash);
+            hashes[files.MemberId] = own.Hash;
+            if (new KeyVote<uint>(hashes).HasWitness(files.MemberId))
             {
                 return null;
             }
 
-            if (hashes.Length > 0)
+            if (hashes.Count > 1)
             {
                 return await RejectDifferentKeysAsync(received, cancellation);
             }

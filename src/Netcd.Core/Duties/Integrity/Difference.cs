@@ -25,7 +25,7 @@ internal sealed record Difference(ulong Member, bool IsOutvoted, ulong Index, lo
             ? new Difference(member, kind == "outvoted", index, agreed, differed)
             : null;
 
-    /// <summary>Returns the line for <c>member/divergent</c>, which earlier releases ignore.</summary>
+    /// <summary>Returns the line for <see cref="DivergentMembers"/> to store.</summary>
     public string ToLine() =>
         $"{MemberIds.ToText(Member)} {(IsOutvoted ? "outvoted" : "disputed")} {Index} {Agreed} {Differed}";
 }

@@ -90,18 +90,16 @@ internal sealed class DivergenceCheck(
     private async Task<bool> CompareAsync(HashKvResult own, CancellationToken cancellation)
     {
         var answers = await peers.AskAsync(own.HashRevision, store.Backend.Size, cancellation);
-        (ulong Id, uint Hash)[] hashes =
-        [
-            (membership.LocalId, own.Hash),
-            .. answers
-                .Where(peer => peer.Answer.Succeeded && peer.Answer.Value!.CompactRevision == own.CompactRevision)
-                .Select(static peer => (peer.Id, peer.Answer.Value!.Hash)),
-        ];
-        bool isComplete = hashes.Length > answers.Length;
-        var largest = hashes.GroupBy(static member => member.Hash).MaxBy(static group => group.Count())!;
-        string[] differing = largest.Count() == hashes.Length ? []
-            : largest.Count() <= (answers.Length + 1) / 2 ? [DivergentMembers.Unknown]
-            : [.. hashes.Except(largest).Select(static member => MemberIds.ToText(member.Id))];
+        Dictionary<ulong, uint> hashes = answers
+            .Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
+            .ToDictionary(static peer => peer.Id, static peer => peer.Answer.Value!.Hash);
+        bool isComplete = hashes.Count == answers.Length;
+        hashes[membership.LocalId] = own.Hash;
+        var vote = new KeyVote<uint>(hashes);
+        string[] differing = vote.Against(membership.LocalId) is [] ? []
+            : vote.Majority([membership.LocalId, .. answers.Select(static peer => peer.Id)]) is { } majority
+                ? [.. hashes.Keys.Except(majority).Select(MemberIds.ToText)]
+            : [DivergentMembers.Unknown];
 
         Divergent.Update(differing, isComplete);
 
@@ -116,7 +114,7 @@ internal sealed class DivergenceCheck(
                 [
                     ("divergent-member-ids", string.Join(',', differing)),
                     ("revision", own.HashRevision),
-                    ("hashes", string.Join(',', hashes.Select(static m => $"{MemberIds.ToText(m.Id)}={m.Hash}"))),
+                    ("hashes", string.Join(',', hashes.Select(static m => $"{MemberIds.ToText(m.Key)}={m.Value}"))),
                 ]);
         }
 

@@ -19,7 +19,6 @@ internal sealed class DivergenceResponse(
 {
     private static readonly TimeSpan CopyRetryInterval = TimeSpan.FromMinutes(1);
 
-    private readonly DivergenceRepairLimit _limit = new(world.Disk, options.DataDirectory, world.Clock);
     private ulong _deniedIndex;
     private ulong _committedIndex;
     private ulong _copiedIndex;
@@ -28,6 +27,9 @@ internal sealed class DivergenceResponse(
 
     /// <summary>Decides whether the member runs with its database.</summary>
     public required RepairPolicy Policy { get; init; }
+
+    /// <summary>Decides whether the member may be repaired again.</summary>
+    public required DivergenceRepairLimit Limit { get; init; }
 
     /// <summary>Is called after a copy was made.</summary>
     public required Action OnCopied { get; init; }
@@ -71,8 +73,7 @@ internal sealed class DivergenceResponse(
     public async Task<Exception> RunAsync(CancellationToken cancellation)
     {
         // A crash may have come between the verdict and the copy, and the leader's entries are about to arrive.
-        if (_restart is null && Cause is { } stored
-            && await world.RunAsync("check earlier repairs", () => _limit.HasDenied(stored.Index)))
+        if (_restart is null && Cause is { } stored && Limit.HasDenied(stored.Index))
         {
             await CopyAsync(stored.Index, cancellation);
         }
@@ -105,7 +106,7 @@ internal sealed class DivergenceResponse(
             return false;
         }
 
-        if (await world.RunAsync("check earlier repairs", () => _limit.Allows(cause.Index)))
+        if (await world.RunAsync("check earlier repairs", () => Limit.Allows(cause.Index)))
         {
             return true;
         }
@@ -114,7 +115,7 @@ internal sealed class DivergenceResponse(
         log.Error(
             "this member differs again within a day of its repair, so it stays out; check its memory and its disk, and "
             + "run `etcdctl doctor` for the next steps",
-            [("to-repair-it-again", $"delete {_limit.Path}, and restart the member")]);
+            [("to-repair-it-again", $"delete {Limit.Path}, and restart the member")]);
         return false;
     }
 
@@ -122,7 +123,7 @@ internal sealed class DivergenceResponse(
     {
         // In this order, a crash in between allows one repair too many instead of preventing this one.
         MemberRestartException restart = Policy.GiveUpDivergent();
-        _limit.OnRepair();
+        Limit.OnRepair();
         return restart;
     }
 

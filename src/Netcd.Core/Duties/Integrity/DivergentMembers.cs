@@ -1,14 +1,13 @@
 using System.Collections.Immutable;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.State.Membership;
-using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
-/// The members whose keys differed from those of the majority. They are kept in <c>member/divergent</c>, because a
-/// member that restarts with a damaged database cannot repeat the comparison. Thread-safe.
+/// The members whose keys differed from those of the majority. They are kept in a marker, because a member that
+/// restarts with a damaged database cannot repeat the comparison. Thread-safe.
 /// </summary>
 internal sealed class DivergentMembers
 {
@@ -16,17 +15,16 @@ internal sealed class DivergentMembers
     public const string Unknown = "0";
 
     private readonly Lock _gate = new();
-    private readonly SideFile _file;
+    private readonly Markers _markers;
     private readonly ILog _log;
     private string[] _byHash = [];
     private Difference[] _byFingerprint = [];
     private volatile string[] _ids = [];
 
-    public DivergentMembers(IDisk disk, string dataDirectory, ILog log)
+    public DivergentMembers(Markers markers, ILog log)
     {
-        (_file, _log) = (new SideFile(disk, dataDirectory, "divergent"), log);
-        string[] lines = [];
-        Try(() => lines = _file.Read());
+        (_markers, _log) = (markers, log);
+        string[] lines = markers[Marker.Divergent];
         Set([.. lines.Where(static id => MemberIds.TryParse(id, out _))],
             [.. lines.Select(Difference.Parse).OfType<Difference>()]);
     }
@@ -91,15 +89,9 @@ internal sealed class DivergentMembers
     private void Save(string[] byHash, Difference[] byFingerprint)
     {
         Set(byHash, byFingerprint);
-        string[] lines = [.. byHash, .. byFingerprint.Select(static each => each.ToLine())];
-        Try(lines.Length > 0 ? () => _file.Write(lines) : _file.Delete);
-    }
-
-    private void Try(Action access)
-    {
         try
         {
-            access();
+            _markers.Write(Marker.Divergent, [.. byHash, .. byFingerprint.Select(static each => each.ToLine())]);
         }
         catch (IOException e)
         {

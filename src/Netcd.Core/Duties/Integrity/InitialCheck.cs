@@ -23,17 +23,16 @@ internal sealed class InitialCheck(
     {
         (MembershipView view, long revision, Dictionary<ulong, uint> hashes) = compared;
         ulong[] voters = [.. view.Voters()];
-        bool IsMajority(IEnumerable<ulong> ids) => ids.Count(voters.Contains) > voters.Length / 2;
-
-        ulong[] differing = [.. hashes.Keys.Where(id => hashes[id] != hashes[Self])];
-        if (differing.GroupBy(id => hashes[id]).Any(IsMajority))
+        var vote = new KeyVote<uint>(hashes);
+        (ulong[] differing, ulong[]? majority) = (vote.Against(Self), vote.Majority(voters));
+        if (majority?.Contains(Self) == false)
         {
             return await OnOutvotedAsync(revision, differing);
         }
 
-        ulong[] rivals = [.. differing.Where(id => voters.Contains(id) && !divergent.Contains(id))];
-        if (!IsMajority(hashes.Keys.Except(differing)) && rivals.Length > 0
-            && (!IsMajority(voters.Except(rivals))
+        (ulong[] rivals, bool canBeRight) = vote.Dispute(Self, voters, divergent.Contains);
+        if (majority is null && rivals.Length > 0
+            && (!canBeRight
                 || (await Task.WhenAll(rivals.Select(id => ServesAsync(view.Find(id)!, cancellation)))).Contains(true)))
         {
             return Refusal;

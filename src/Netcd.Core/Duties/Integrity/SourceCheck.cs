@@ -1,5 +1,4 @@
 using Netcd.Core.Replication.Consensus;
-using Netcd.Core.Replication.Peers;
 
 namespace Netcd.Core.Duties.Integrity;
 
@@ -27,16 +26,14 @@ internal sealed class SourceCheck(PeerHashes peers, DivergentMembers divergent, 
         // Asked for exactly its compaction revision, a member responds with the hash from before that compaction.
         long revision = own.CurrentRevision == own.CompactRevision ? 0 : own.CurrentRevision;
         var answers = await peers.AskAsync(revision, size, cancellation, id => id != source && !divergent.Contains(id));
-        PeerHash[] hashes =
-        [
-            .. answers.Select(static peer => peer.Answer.Value).OfType<PeerHash>()
-                .Where(hash => hash.CompactRevision == own.CompactRevision)
-                .Where(hash => revision != 0 || hash.CurrentRevision == own.CurrentRevision),
-        ];
-        int agreeing = hashes.Count(hash => hash.Hash == own.Hash);
-        if (hashes.Length > 0)
+        Dictionary<ulong, uint> hashes = answers
+            .Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
+            .Where(peer => revision != 0 || peer.Answer.Value!.CurrentRevision == own.CurrentRevision)
+            .ToDictionary(static peer => peer.Id, static peer => peer.Answer.Value!.Hash);
+        if (hashes.Count > 0)
         {
-            return 1 + agreeing > hashes.Length - agreeing ? SourceVerdict.Trusted : SourceVerdict.Contradicted;
+            hashes[source] = own.Hash;
+            return new KeyVote<uint>(hashes).Supports(source) ? SourceVerdict.Trusted : SourceVerdict.Contradicted;
         }
 
         // A member that responded is only at another revision, and can be a witness in a moment.

@@ -24,7 +24,7 @@ internal sealed class BootstrapGuard : IApplier
     private readonly RaftLoop _raft;
     private readonly AppliedIndex _applied;
     private readonly ILog _log;
-    private readonly SideFile _file;
+    private readonly Markers _markers;
     private readonly WalMetadata _owner;
     private volatile StoredBootstrap? _bootstrap;
 
@@ -37,11 +37,11 @@ internal sealed class BootstrapGuard : IApplier
     {
         BootstrappedMember files = environment.Files;
         (_next, _raft, _applied, _log) = (next, raft, applied, environment.Log);
-        _file = StoredBootstrap.FileIn(environment.World.Disk, environment.Options.DataDirectory);
+        _markers = files.Markers;
         _owner = new WalMetadata(files.MemberId, files.ClusterId);
         _awaitsFirstRequest = files.AppliedTerm <= StoredBootstrap.Term;
         _awaitsHistory = files.HasNoHistory;
-        _bootstrap = _awaitsHistory ? null : StoredBootstrap.Read(_file, _owner);
+        _bootstrap = _awaitsHistory ? null : StoredBootstrap.Read(_markers, _owner);
         BeganEmpty = files.SnapshotIndex == 0 || _bootstrap is { BeganEmpty: true };
         WasBootstrapped = BeganEmpty && files is { HasNoHistory: true, CommitIndex: > 0 };
         if (!_awaitsHistory)
@@ -90,7 +90,6 @@ internal sealed class BootstrapGuard : IApplier
                     ("remote-peer-id", MemberIds.ToText(from)),
                     ("remote-bootstrap-id", MemberIds.ToText(id)),
                     ("local-bootstrap-id", MemberIds.ToText(Id)),
-                    ("path", _file.Path),
                 ]);
         }
 
@@ -183,12 +182,12 @@ internal sealed class BootstrapGuard : IApplier
         {
             try
             {
-                bootstrap.Write(_file, _owner);
+                bootstrap.Write(_markers, _owner);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 // The next start finds the ID in the WAL or learns it from the leader.
-                _log.Warn("failed to store the bootstrap ID", [("path", _file.Path), ("error", e.Message)]);
+                _log.Warn("failed to store the bootstrap ID", [("error", e.Message)]);
             }
         });
     }

@@ -164,7 +164,7 @@ internal sealed class LostDataCheck
             PeerMembers?[] responses = await survey.MembersAsync(rule.Others, ResponseTimeout, Stopping);
             if (responses.FirstOrDefault(response => ProvesLoss(rule, response)) is { } proof)
             {
-                throw Condemn(proof);
+                throw new BootstrapException(Condemn(proof)) { Guard = "first-start" };
             }
 
             if (isLast)
@@ -211,7 +211,7 @@ internal sealed class LostDataCheck
         if (View.Joined == 1 && response is { Members.Length: > 1 }
             && (rule.ProvesEarlierStart(response) || rule.ProvesRemoval(response)))
         {
-            throw Condemn(response);
+            throw new BootstrapException(Condemn(response)) { Guard = "stranger" };
         }
 
         lock (_lock)
@@ -235,7 +235,7 @@ internal sealed class LostDataCheck
     }
 
     /// <summary>Stores the verdict and returns the error that stops the member.</summary>
-    private BootstrapException Condemn(PeerMembers proof)
+    private string Condemn(PeerMembers proof)
     {
         bool hasActed;
         lock (_lock)
@@ -248,20 +248,17 @@ internal sealed class LostDataCheck
         if (!_bootstrap.BeganEmpty && !hasActed)
         {
             // Nothing is stored, because the restored directory is valid as soon as the old members are gone.
-            return new BootstrapException(
-                $"member {MemberIds.ToText(Files.MemberId)} has already been bootstrapped: its data was restored from "
-                + $"a snapshot, but members of the old cluster still run at {string.Join(',', urls)}. Restore all "
-                + "members before you start any, or replace this member (`etcdctl member replace`)");
+            return $"member {MemberIds.ToText(Files.MemberId)} has already been bootstrapped: its data was restored "
+                + $"from a snapshot, but members of the old cluster still run at {string.Join(',', urls)}. Restore all "
+                + "members before you start any, or replace this member (`etcdctl member replace`)";
         }
 
         Stopping.ThrowIfCancellationRequested();
-        SideFile file = LostDataVerdict.FileIn(_environment.World.Disk, Options.DataDirectory);
         var verdict = new LostDataVerdict(new WalMetadata(Files.MemberId, Files.ClusterId), hasActed, urls);
-        verdict.Write(file);
+        Files.Markers.Write(Marker.LostData, verdict.ToLines());
         return Options.AutoJoin && !hasActed
-            ? new BootstrapException(
-                $"this member has no data, and its cluster already runs at {string.Join(',', urls)}. Start it again "
-                + "and it joins as a new member")
-            : verdict.ToException(Options);
+            ? $"this member has no data, and its cluster already runs at {string.Join(',', urls)}. Start it again "
+                + "and it joins as a new member"
+            : verdict.Explain(Options);
     }
 }

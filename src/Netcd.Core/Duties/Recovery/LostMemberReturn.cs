@@ -48,7 +48,7 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
         TakeoverReport? takeover = lists.Select(static list => list?.Takeover)
             .Where(report => report is { IsFenced: true } && report.Lost.Contains(files.MemberId))
             .MaxBy(static report => report!.WonAt);
-        var data = new RemovalMark(environment.World.Disk, options, log);
+        var data = new RemovalMark(files.Markers, options, log);
         if (!_hasRecorded)
         {
             data.Keep(DescribeRisk(takeover));

@@ -5,15 +5,14 @@ using Netcd.Core.Runtime.World;
 namespace Netcd.Core.Duties.Recovery;
 
 /// <summary>
-/// The peer URLs of the members that this member has begun to replace, stored in <c>member/pending-rejoins</c>. Between
-/// the removal and the addition, nothing else proves that such an address belonged to a member. Thread-safe.
+/// The peer URLs of the members that this member has begun to replace. Between the removal and the addition, nothing
+/// else proves that such an address belonged to a member. Thread-safe.
 /// </summary>
-internal sealed class PendingRejoins(IWorld world, string dataDirectory)
+internal sealed class PendingRejoins(IWorld world, Markers markers)
 {
     // An abandoned replacement must not keep its address open forever.
     private const long LifetimeSeconds = 3600;
 
-    private readonly SideFile _file = new(world.Disk, dataDirectory, "pending-rejoins");
     private readonly Lock _lock = new();
 
     private long Now => world.Clock.GetUtcNow().ToUnixTimeSeconds();
@@ -24,7 +23,7 @@ internal sealed class PendingRejoins(IWorld world, string dataDirectory)
         lock (_lock)
         {
             string added = FormattableString.Invariant($"{Now} {Key(urls)}");
-            _file.Write([.. Read().Where(line => !IsOf(line, urls)), added]);
+            markers.Write(Marker.PendingRejoins, [.. Read().Where(line => !IsOf(line, urls)), added]);
         }
     }
 
@@ -38,7 +37,7 @@ internal sealed class PendingRejoins(IWorld world, string dataDirectory)
         {
             if (Contains(urls))
             {
-                _file.Write([.. Read().Where(line => !IsOf(line, urls))]);
+                markers.Write(Marker.PendingRejoins, [.. Read().Where(line => !IsOf(line, urls))]);
             }
         }
     }
@@ -47,7 +46,7 @@ internal sealed class PendingRejoins(IWorld world, string dataDirectory)
 
     private static bool IsOf(string line, IEnumerable<string> urls) => line.Split(' ', 2)[^1] == Key(urls);
 
-    private IEnumerable<string> Read() => _file.Read().Where(line =>
+    private IEnumerable<string> Read() => markers[Marker.PendingRejoins].Where(line =>
         long.TryParse(line.Split(' ')[0], CultureInfo.InvariantCulture, out long began)
         && Now - began < LifetimeSeconds);
 }

@@ -14,9 +14,10 @@ namespace Netcd.Core.Duties.Recovery;
 /// <c>--auto-rejoin</c> at the members that still have their data: removes a member that has lost its own, and adds a learner at its URLs. A request may be
 /// repeated after any step. Thread-safe.
 /// </summary>
-internal sealed class RejoinHandler(ClusterApi cluster, RaftLoop raft, MemberOptions options, IWorld world, ILog log)
+internal sealed class RejoinHandler(
+    ClusterApi cluster, RaftLoop raft, MemberOptions options, Markers markers, IWorld world, ILog log)
 {
-    private readonly PendingRejoins _pending = new(world, options.DataDirectory);
+    private readonly PendingRejoins _pending = new(world, markers);
 
     /// <summary>Replaces a member.</summary>
     /// <param name="lost">Its peer URLs, and its old id, so that a late request cannot remove its successor.</param>

@@ -40,7 +40,6 @@ internal sealed class Takeover
     private readonly (ulong Term, ulong Index) _last;
     private readonly Entry[] _changes = [];
     private readonly TaskCompletionSource _needsOperator = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly SideFile _wonAtFile;
     private readonly ulong _wonAt;
     private volatile TakeoverPlan? _plan;
     private volatile bool _isWithdrawing;
@@ -51,8 +50,8 @@ internal sealed class Takeover
     {
         (_environment, _applied, _snapshots, _store) = (environment, applied, snapshots, store);
         Fence = new TakeoverFence(environment);
-        _wonAtFile = new SideFile(environment.World.Disk, environment.Options.DataDirectory, "takeover-index");
-        _ = ulong.TryParse(_wonAtFile.Read().FirstOrDefault(), CultureInfo.InvariantCulture, out _wonAt);
+        _ = ulong.TryParse(
+            Files.Markers[Marker.TakeoverIndex].FirstOrDefault(), CultureInfo.InvariantCulture, out _wonAt);
         MemoryStorage log = Files.Log;
         log.Term(log.LastIndex, out ulong term);
         (_last, _hasNoHistory) = ((term, log.LastIndex), Files.HasNoHistory);
@@ -228,7 +227,7 @@ internal sealed class Takeover
         else if (isElected && round.AreAllFenced)
         {
             await _environment.World.RunAsync(
-                "takeover", () => _wonAtFile.Write([_last.Index.ToString(CultureInfo.InvariantCulture)]));
+                "takeover", () => Files.Markers.Write(Marker.TakeoverIndex, $"{_last.Index}"));
             await Fence.RecordAsync(plan.IsComplete ? TakeoverStage.Won : TakeoverStage.WonWithLoss);
             Log.Warn(
                 plan.IsComplete

@@ -16,7 +16,7 @@ namespace Netcd.Core.Duties.Recovery;
 internal sealed class TakeoverFence
 {
     private readonly MemberEnvironment _environment;
-    private readonly SideFile _refusalFile;
+    private readonly Markers _markers;
     private readonly ImmutableSortedSet<ulong> _named;
     private volatile TakeoverRecord _record;
     private volatile TakeoverRefusal? _refusal;
@@ -29,11 +29,11 @@ internal sealed class TakeoverFence
     {
         (_environment, _record) = (environment, environment.Files.Takeover);
         MemberOptions options = environment.Options;
-        _refusalFile = new SideFile(environment.World.Disk, options.DataDirectory, "takeover-refused");
-        _refusal = TakeoverRefusal.Read(_refusalFile, options);
+        _markers = environment.Files.Markers;
+        _refusal = _markers[Marker.TakeoverRefused] is [var request, var reason] ? new(request, reason) : null;
         if (options.TakeOverFrom.Length > 0 && _refusal?.Request != TakeoverRefusal.RequestOf(options))
         {
-            _refusalFile.Delete();
+            _markers.Delete(Marker.TakeoverRefused);
             _refusal = null;
         }
 
@@ -58,7 +58,7 @@ internal sealed class TakeoverFence
     public TakeoverRefusal? Refusal => _refusal;
 
     /// <summary>The file that the operator deletes to ask for the same takeover again.</summary>
-    public string RefusalPath => _refusalFile.Path;
+    public string RefusalPath => _markers.PathOf(Marker.TakeoverRefused);
 
     /// <summary>Whether the member must serve neither clients nor members, because its revision will jump.</summary>
     public bool IsIsolated { get; }
@@ -91,12 +91,12 @@ internal sealed class TakeoverFence
     public async Task RefuseAsync(string reason)
     {
         var refusal = new TakeoverRefusal(TakeoverRefusal.RequestOf(_environment.Options), reason);
-        await RunAsync(() => refusal.Write(_refusalFile));
+        await RunAsync(() => _markers.Write(Marker.TakeoverRefused, refusal.Request, reason));
         (_refusal, _lost) = (refusal, Recorded);
     }
 
     /// <summary>Deletes the refusal, so that the same settings are a new request at a later start.</summary>
-    public Task ForgetRefusalAsync() => RunAsync(_refusalFile.Delete);
+    public Task ForgetRefusalAsync() => RunAsync(() => _markers.Delete(Marker.TakeoverRefused));
 
     /// <summary>Returns to the old configuration. Members that earlier takeovers have removed stay ignored.</summary>
     public async Task LiftAsync()
@@ -109,8 +109,7 @@ internal sealed class TakeoverFence
 
     private async Task WriteAsync(TakeoverRecord record)
     {
-        SideFile file = TakeoverRecord.FileIn(_environment.World.Disk, _environment.Options.DataDirectory);
-        await RunAsync(record.Lost.IsEmpty ? file.Delete : () => record.Write(file));
+        await RunAsync(() => record.Write(_markers));
         _record = record;
     }
 

@@ -18,15 +18,4 @@ internal sealed record TakeoverRefusal(string Request, string Reason)
             ? MemberIds.ToList(ids)
             : options.TakeOverFrom.ReplaceLineEndings(" "))
         + (options.TakeOverAcceptsLoss ? ";accept-loss" : ";");
-
-    /// <summary>Reads the file, or returns null if there is none. A damaged one refuses the current settings.</summary>
-    public static TakeoverRefusal? Read(SideFile file, MemberOptions options) => file.Read() switch
-    {
-        [] => null,
-        [var request, var reason] => new(request, reason),
-        _ => new(RequestOf(options), "the record of an earlier refusal is damaged"),
-    };
-
-    /// <summary>Writes the file durably.</summary>
-    public void Write(SideFile file) => file.Write([Request, Reason.ReplaceLineEndings(" ")]);
 }

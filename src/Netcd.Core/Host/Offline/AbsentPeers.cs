@@ -79,6 +79,10 @@ internal class AbsentPeers : IPeerTransport, IPeerCalls
     /// <inheritdoc/>
     public Task<PeerResult<EncodedLease>> GetLeaseAsync(string url, LeaseTimeToLiveRequest request, TimeSpan timeout, CancellationToken cancellation) => NoAnswer<EncodedLease>();
 
+    public Task<PeerResult<bool>> IsMemberAsync(
+        string url, State.Membership.ClusterMembership own, TimeSpan timeout, CancellationToken cancellation) =>
+        NoAnswer<bool>();
+
     public Task<PeerResult<FingerprintAnswer>> GetFingerprintAsync(
         string url, FingerprintQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         Task.FromResult(PeerResult<FingerprintAnswer>.Of(FingerprintAnswer.Unsupported));

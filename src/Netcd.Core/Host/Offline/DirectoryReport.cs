@@ -140,7 +140,8 @@ internal sealed record DirectoryReport
             if (isBehind && !disk.FileExists(SnapshotDirectory.DatabasePath(snap, report.SnapshotIndex)))
             {
                 var database = StoredDatabase.Read(disk, OfflineDatabase.PathIn(dataDirectory), log);
-                string remedy = new ReplayStart(disk, dataDirectory, wal).Find(marks, database) is null
+                var replay = new ReplayStart(disk, snap, wal, new Markers(disk, dataDirectory, wal));
+                string remedy = replay.Find(marks, database) is null
                     ? ""
                     : "; the WAL has the missing entries, so start the member once to replay them";
                 problems.Add(

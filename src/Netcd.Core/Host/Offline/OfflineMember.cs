@@ -22,7 +22,7 @@ internal static class OfflineMember
         EtcdMember member = Open(world, options, log);
         try
         {
-            member.Start();
+            new MemberStart(member).BeginAsync(default).GetAwaiter().GetResult();
             (ulong Applied, long Since) progress = (0, world.Clock.GetTimestamp());
             world.Run(() =>
             {
@@ -52,7 +52,8 @@ internal static class OfflineMember
         try
         {
             options = options with { TrustsFirstStart = true, RepairsDatabase = false, ScrubInterval = TimeSpan.Zero };
-            return EtcdMember.OpenAsync(options, world, peers, peers, new MetricRegistry(), log, patience.Token).GetAwaiter().GetResult();
+            return MemberStart.OpenAsync(options, world, peers, peers, null, new MetricRegistry(), log, patience.Token)
+                .GetAwaiter().GetResult();
         }
         catch (Exception e) when (e is BootstrapException or IncompatibleClusterException)
         {

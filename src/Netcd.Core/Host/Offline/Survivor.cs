@@ -67,7 +67,7 @@ internal sealed record Survivor(string Directory)
             .. aside.List(survivor.Identity).Where(static item => item.State != SetAsideState.Redundant)
                 .Select(item => Describe(disk, item)),
         ];
-        if (RemovalMark.IsIn(disk, directory))
+        if (new Markers(disk, directory) is var markers && (markers.Has(Marker.Removed) || markers.Has(Marker.Keep)))
         {
             doubts.Add($"{directory} records that the other members have continued without it.");
         }
@@ -107,11 +107,12 @@ internal sealed record Survivor(string Directory)
         Entry[] changes = [.. content.Entries.Where(entry => entry.Type == (int)EntryType.ConfChange && entry.Index > report.ConsistentIndex)
             .Select(static entry => new Entry { Type = EntryType.ConfChange, Index = entry.Index, Data = entry.Data })];
         ulong self = content.Metadata.NodeId;
-        bool isImpostor = LostDataVerdict.Read(LostDataVerdict.FileIn(disk, directory)) is { HasActed: true };
+        var markers = new Markers(disk, directory);
+        bool isImpostor = LostDataVerdict.Parse(markers[Marker.LostData]) is { HasActed: true };
         return new Survivor(directory)
         {
             Problem = isImpostor ? "its member lost its data and was restarted with an empty directory" : "",
-            BootstrapId = BootstrapIdOf(disk, directory, content, start),
+            BootstrapId = BootstrapIdOf(markers, content, start),
             Removed = new LogConfiguration(stored, changes).HasLeft(self) ? members.Removed.Add(self) : members.Removed,
             Identity = content.Metadata,
             Members = members.Members,
@@ -130,11 +131,11 @@ internal sealed record Survivor(string Directory)
             + $"{ShellText.Path(OfflineDatabase.PathIn(Directory))} --skip-hash-check`",
     };
 
-    private static ulong BootstrapIdOf(IDisk disk, string directory, WalContent content, WalSnapshotMark start)
+    private static ulong BootstrapIdOf(Markers markers, WalContent content, WalSnapshotMark start)
     {
         WalEntry first = content.Entries.FirstOrDefault(static e => StoredBootstrap.IsRequest(e.Term, e.Data.Span));
         return start.Term <= StoredBootstrap.Term && first.Index > 0 && first.Index <= content.State.Commit
             ? StoredBootstrap.IdOf(first.Data.Span)
-            : StoredBootstrap.Read(StoredBootstrap.FileIn(disk, directory), content.Metadata)?.Id ?? 0;
+            : StoredBootstrap.Read(markers, content.Metadata)?.Id ?? 0;
     }
 }

@@ -12,6 +12,10 @@ internal interface IPeerCalls
     /// <summary>GET /members.</summary>
     Task<PeerResult<PeerMembers>> GetMembersAsync(string url, TimeSpan timeout, CancellationToken cancellation);
 
+    /// <summary>Asks whether another process is the local member. Call it only if that process lists the ID.</summary>
+    Task<PeerResult<bool>> IsMemberAsync(
+        string url, State.Membership.ClusterMembership own, TimeSpan timeout, CancellationToken cancellation);
+
     /// <summary>GET /version.</summary>
     Task<PeerResult<PeerVersions>> GetVersionsAsync(string url, TimeSpan timeout, CancellationToken cancellation);
 

@@ -10,8 +10,8 @@ namespace Netcd.Core.Runtime.Scheduling;
 /// </remarks>
 /// <param name="clock">Measures how long the member stays busy.</param>
 /// <param name="isOn">False to never pause.</param>
-/// <param name="pauses">Counts the pauses.</param>
-internal sealed class MaintenancePace(TimeProvider clock, bool isOn, Counter pauses)
+/// <param name="metrics">Takes the count of the pauses.</param>
+internal sealed class MaintenancePace(TimeProvider clock, bool isOn, MetricRegistry metrics)
 {
     private const int PauseFactor = 9;
 
@@ -22,6 +22,9 @@ internal sealed class MaintenancePace(TimeProvider clock, bool isOn, Counter pau
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(30);
     private static readonly TimeSpan MaxBusyTime = TimeSpan.FromSeconds(1);
+
+    private readonly Counter _pauses = metrics.Counter(
+        "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited.");
 
     private readonly Lock _lock = new();
     private readonly long _created = clock.GetTimestamp();
@@ -75,7 +78,7 @@ internal sealed class MaintenancePace(TimeProvider clock, bool isOn, Counter pau
             return TimeSpan.Zero;
         }
 
-        pauses.Add();
+        _pauses.Add();
         return Max(MinPause, Min(slice * PauseFactor, Min(busy, MaxPause)));
     }
 

@@ -25,15 +25,16 @@ internal sealed class RequestScheduler
 
     /// <summary>Creates the queues and registers their metrics.</summary>
     /// <param name="world">Provides the clock, the memory limit and the number of processors.</param>
-    /// <param name="isFair">False to keep only the bounds on memory.</param>
+    /// <param name="pace">The pace of maintenance. If it is off, only the bounds on memory are kept.</param>
     /// <param name="passwordThreads">The number of passwords that are checked at the same time.</param>
     /// <param name="voters">Returns the number of voters, which share the capacity for writes.</param>
     /// <param name="metrics">The registry for the metrics.</param>
     /// <param name="tasks">Runs the workers of the queues.</param>
     public RequestScheduler(
-        IWorld world, bool isFair, int passwordThreads, Func<int> voters, MetricRegistry metrics, MemberTasks tasks)
+        IWorld world, MaintenancePace pace, int passwordThreads, Func<int> voters, MetricRegistry metrics,
+        MemberTasks tasks)
     {
-        (World, IsFair) = (world, isFair);
+        (World, IsFair, Maintenance) = (world, pace.IsOn, pace);
         int processors = Math.Min(world.ProcessorCount, MaxProcessors);
         var waiting = new QueueMemory(Share(MemoryPlan.Queues));
         MetricFamilyOf<Histogram> waits = metrics.Histograms(
@@ -45,8 +46,6 @@ internal sealed class RequestScheduler
             "netcd_queue_refused_requests_total",
             "Total number of requests rejected because their queue was full.",
             "queue");
-        Maintenance = new MaintenancePace(world.Clock, isFair, metrics.Counter(
-            "netcd_maintenance_pauses_total", "Total number of pauses that maintenance made because requests waited."));
         Writes = new WriteWindow(ContextOf("writes"), Share(MemoryPlan.Proposals), voters);
         Work = new HeavyWork(ContextOf("cpu"), processors);
         Logins = new ResourcePool(ContextOf("logins"), () => 2 * passwordThreads) { HasSpare = false };
@@ -87,7 +86,7 @@ internal sealed class RequestScheduler
         Func<long> Share(MemoryShare share) => () => world.BytesOf(share);
 
         GateContext ContextOf(string queue) =>
-            new(world.Clock, isFair, waiting, waits.With(queue), refusals.With(queue), Totals, Maintenance, tasks);
+            new(world.Clock, IsFair, waiting, waits.With(queue), refusals.With(queue), Totals, Maintenance, tasks);
     }
 
     public IWorld World { get; }

@@ -40,6 +40,16 @@ internal static class TaskWaiting
         return true;
     }
 
+    /// <summary>Waits until a task or its alternative has ended, and passes on the exception of the task.</summary>
+    public static async Task WaitOrAsync(this Task task, Task alternative)
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = ForwardAsync(task, ended);
+        _ = ForwardAsync(alternative, ended);
+        await ended.Task;
+        await (task.IsCompleted ? task : alternative);
+    }
+
     /// <summary>Waits for any length of time. A single timer cannot wait longer than 49 days.</summary>
     public static async Task DelayAsync(this TimeProvider clock, TimeSpan time, CancellationToken cancellation)
     {

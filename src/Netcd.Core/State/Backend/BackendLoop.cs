@@ -26,10 +26,10 @@ internal sealed class BackendLoop
         DatabaseFile file,
         BufferedState buffered,
         Committer committer,
-        Action<Exception> onFault)
+        BackendHooks hooks)
     {
-        (_clock, _file, _buffered, _committer) = (world.Clock, file, buffered, committer);
-        _loop = world.CreateLoop("backend", Turn, onFault, LoopWaits.Long);
+        (_clock, _file, _buffered, _committer, Pace) = (world.Clock, file, buffered, committer, hooks.Pace);
+        _loop = world.CreateLoop("backend", Turn, hooks.OnFault, LoopWaits.Long);
         Trigger = new CommitTrigger(world, options, _loop);
         _jobTimer = _clock.CreateTimer(_ => OnJobDue(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -37,8 +37,8 @@ internal sealed class BackendLoop
     /// <summary>Decides when the loop commits.</summary>
     public CommitTrigger Trigger { get; }
 
-    /// <summary>Slows jobs and the readers of images down while requests wait, unless it is null.</summary>
-    public MaintenancePace? Pace { get; set; }
+    /// <inheritdoc cref="BackendHooks.Pace"/>
+    public MaintenancePace? Pace { get; }
 
     /// <inheritdoc cref="BackendRequests.IsClosed"/>
     public bool IsClosed => _requests.IsClosed;

@@ -24,7 +24,7 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     private bool _isEntryUrgent;
 
     private BackendStore(
-        IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault)
+        IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, BackendHooks hooks)
     {
         _world = world;
         _options = options;
@@ -32,11 +32,11 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
         _metrics = new BackendMetrics(metrics);
         _space = new SpaceReturn(options, world, log, RequestCommit);
         _buffered = new BufferedState(new CommittedPages(_file.Database.BeginRead(), _metrics.OpenReads));
-        _committer = new Committer(world, options, _file, _buffered, _space, _metrics);
+        _committer = new Committer(world, options, _file, _buffered, _space, _metrics, hooks.BeforeCommit);
         _committer.LoadAppliedPosition();
         metrics.GaugeFrom("etcd_mvcc_db_total_size_in_bytes", "Total size of the underlying database physically allocated in bytes.", () => Size);
         metrics.GaugeFrom("etcd_mvcc_db_total_size_in_use_in_bytes", "Total size of the underlying database logically in use in bytes.", () => SizeInUse);
-        _loop = new BackendLoop(world, options, _file, _buffered, _committer, onFault);
+        _loop = new BackendLoop(world, options, _file, _buffered, _committer, hooks);
         _defragmenter = new Defragmenter(
             _loop, () => new DefragmentJob(_file, _buffered, _committer, options, world, _metrics, log));
     }
@@ -99,11 +99,8 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     /// <inheritdoc cref="DatabaseFile.Damage"/>
     internal DatabaseDamage Damage => _file.Damage;
 
-    /// <inheritdoc cref="Committer.BeforeCommit"/>
-    internal Action? BeforeCommit { set => _committer.BeforeCommit = value; }
-
     /// <inheritdoc cref="BackendLoop.Pace"/>
-    internal MaintenancePace? Pace { get => _loop.Pace; set => _loop.Pace = value; }
+    internal MaintenancePace? Pace => _loop.Pace;
 
     /// <inheritdoc cref="Committer.CommitTime"/>
     internal TimeSpan CommitTime => _committer.CommitTime;
@@ -116,10 +113,10 @@ internal sealed class BackendStore : IBackendWriter, IBackendReader, IDisposable
     /// <param name="options">The settings.</param>
     /// <param name="metrics">The registry for the backend's metrics.</param>
     /// <param name="log">The log.</param>
-    /// <param name="onFault">Called once, on the backend loop, if the disk fails. The member must then stop.</param>
+    /// <param name="hooks">Connects the backend to its member.</param>
     /// <exception cref="IOException">The file cannot be opened, is locked, or is not a valid database.</exception>
-    public static BackendStore Open(IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, Action<Exception> onFault) =>
-        new(world, options, metrics, log, onFault);
+    public static BackendStore Open(IWorld world, BackendOptions options, MetricRegistry metrics, ILog log, BackendHooks hooks) =>
+        new(world, options, metrics, log, hooks);
 
     /// <summary>Acquires the current snapshot. The caller must release it exactly once.</summary>
     /// <exception cref="ObjectDisposedException">The backend is stopped.</exception>

@@ -17,16 +17,14 @@ internal sealed class Committer(
     DatabaseFile file,
     BufferedState buffered,
     SpaceReturn space,
-    BackendMetrics metrics)
+    BackendMetrics metrics,
+    Action beforeCommit)
 {
     private ulong _durableIndex;
     private long _startedAt = long.MinValue;
 
     /// <summary>Raised when a commit has taken the buffer, and new writes go to an empty one.</summary>
     public event Action? Frozen;
-
-    /// <summary>Runs before each commit, and blocks until the WAL holds everything that was applied.</summary>
-    public Action? BeforeCommit { get; set; }
 
     /// <summary>The writes of the backend loop's jobs, which go into the next commit together.</summary>
     public JobWrites JobWrites { get; private set; } = new();
@@ -61,7 +59,7 @@ internal sealed class Committer(
         }
 
         Frozen?.Invoke();
-        BeforeCommit?.Invoke();
+        beforeCommit();
         long start = world.Clock.GetTimestamp();
         Volatile.Write(ref _startedAt, start);
         JobWrites jobWrites = JobWrites;

@@ -17,10 +17,4 @@ internal static class ReleaseDefaults
     public static bool FallsBackToProxy(EtcdOptions options) =>
         options.Cluster is { DiscoveryUrl.Length: > 0, DiscoveryFallback: var fallback }
         && (fallback == Auto ? !Expected(options).IsSince(EtcdRelease.V36.Line) : fallback == "proxy");
-
-    /// <summary><c>--v2-deprecation</c>.</summary>
-    public static string V2Deprecation(EtcdOptions options, EtcdRelease release) =>
-        options.V2.Deprecation is not (Auto or "not-yet") ? options.V2.Deprecation
-        : release.IsSince(EtcdRelease.V36.Line) ? "write-only"
-        : "not-yet";
 }

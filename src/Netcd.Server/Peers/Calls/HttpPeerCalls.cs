@@ -6,6 +6,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
+using Netcd.Core.Membership;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.State.Membership;
 using Netcd.Primitives;
@@ -42,6 +43,24 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                         Takeover = answer.Takeover,
                     })
                 : answer.Unexpected<PeerMembers>());
+
+    /// <summary>
+    /// etcd has no peer endpoint that returns a member's ID. But a member has a stream for every member that it lists
+    /// except itself. The request names no recipient, so every other member rejects it without touching its streams.
+    /// </summary>
+    public Task<PeerResult<bool>> IsMemberAsync(
+        string url, ClusterMembership own, TimeSpan timeout, CancellationToken cancellation) =>
+        AskAsync(
+            url, $"/raft/stream/message/{own.LocalId:x}", HttpMethod.Get, null, timeout, cancellation,
+            answer => PeerResult<bool>.Of(
+                answer.Status == HttpStatusCode.NotFound && answer.ClusterId == MemberIds.ToText(own.ClusterId)),
+            own.ClusterId,
+            headers:
+            [
+                (PeerHeaders.ServerVersion, own.Release.ToString()),
+                (PeerHeaders.MinClusterVersion, EtcdVersion.MinCluster.ToString()),
+                (PeerHeaders.Instance, http.InstanceId),
+            ]);
 
     /// <inheritdoc/>
     public Task<PeerResult<PeerVersions>> GetVersionsAsync(string url, TimeSpan timeout, CancellationToken cancellation) =>
@@ -157,7 +176,7 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
 
     private async Task<PeerResult<T>> AskAsync<T>(
         string url, string path, HttpMethod method, HttpContent? content, TimeSpan timeout, CancellationToken cancellation, Func<PeerCallResponse, PeerResult<T>> read, ulong? clusterId = null,
-        string? token = null)
+        string? token = null, (string Name, string Value)[]? headers = null)
     {
         using var limit = new CancellationTokenSource(timeout, http.Options.Clock);
         using CancellationTokenRegistration cancelled = cancellation.UnsafeRegister(static limit => ((CancellationTokenSource)limit!).Cancel(), limit);
@@ -165,6 +184,7 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
         {
             using HttpRequestMessage request = PeerHttpClient.Request(method, url, path);
             request.Content = content;
+            Array.ForEach(headers ?? [], header => request.Headers.Add(header.Name, header.Value));
             if (clusterId is { } id)
             {
                 request.Headers.TryAddWithoutValidation(PeerHeaders.ClusterId, MemberIds.ToText(id));

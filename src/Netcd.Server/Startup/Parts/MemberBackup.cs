@@ -13,12 +13,11 @@ namespace Netcd.Server.Startup.Parts;
 /// <summary>Builds a member's recorder, or reports that the member had one and has lost its setting.</summary>
 internal sealed class MemberBackup(EtcdOptions options, IWorld world, MetricRegistry metrics, ILog log)
 {
-    private readonly SideFile _mark = new(world.Disk, options.DataDir, "had-backup");
-
     /// <summary>Returns the recorder, or null if there is no archive. Blocks.</summary>
     public BackupRecorder? Build(EtcdMember member, BackupArchive? archive)
     {
-        bool isRemoved = archive is null && world.Disk.FileExists(_mark.Path);
+        Markers markers = member.Environment.Files.Markers;
+        bool isRemoved = archive is null && markers.Has(Marker.HadBackup);
         metrics.Gauge(
             "netcd_backup_setting_removed",
             "1 if the member had a continuous backup and now runs without --backup-to, otherwise 0.")
@@ -27,7 +26,7 @@ internal sealed class MemberBackup(EtcdOptions options, IWorld world, MetricRegi
         {
             log.Warn(
                 "this member had a continuous backup, but --backup-to is no longer set",
-                [("if-that-is-intended", $"delete {_mark.Path}, and restart the member")]);
+                [("if-that-is-intended", $"delete {markers.PathOf(Marker.HadBackup)}, and restart the member")]);
         }
 
         ContinuousBackupOptions backup = options.Backup;
@@ -37,18 +36,16 @@ internal sealed class MemberBackup(EtcdOptions options, IWorld world, MetricRegi
             ReadKey = () => BackupKey.Read(world.Disk, backup.KeyFile),
             OpenStore = () => BackupLocation.Open(
                 backup.Location, Environment.GetEnvironmentVariable, world.Disk, TimeProvider.System),
-            OnCopySaved = Mark,
+            OnCopySaved = () => Mark(markers),
         };
     }
 
-    private void Mark()
+    private void Mark(Markers markers)
     {
         try
         {
-            if (!world.Disk.FileExists(_mark.Path))
-            {
-                _mark.Write(["This member has had a continuous backup, so it warns if --backup-to is removed."]);
-            }
+            markers.Write(
+                Marker.HadBackup, "This member has had a continuous backup, so it warns if --backup-to is removed.");
         }
         catch (IOException e)
         {

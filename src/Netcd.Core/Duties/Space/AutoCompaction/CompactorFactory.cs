@@ -15,7 +15,8 @@ internal static class CompactorFactory
 {
     /// <summary>Running compactors; none when automatic compaction is off.</summary>
     public static AutoCompactor[] Start(
-        MemberOptions options, MvccStore store, Proposer proposer, MemberTasks tasks, IWorld world, ILog log)
+        MemberOptions options, Markers markers, MvccStore store, Proposer proposer, MemberTasks tasks, IWorld world,
+        ILog log)
     {
         TimeProvider clock = world.ExpiryClock;
         AutoCompactor? byRetention = options switch
@@ -26,7 +27,7 @@ internal static class CompactorFactory
         };
         AutoCompactor? resumed = byRetention is PeriodicCompactor
             ? new ResumedCompactor(
-                options.AutoCompactionPeriod, new SideFile(world.Disk, options.DataDirectory, "revision-times"), clock,
+                options.AutoCompactionPeriod, markers, clock,
                 () => (store.CompactedRevision, store.CurrentRevision), CompactAsync, log)
             {
                 Tasks = tasks,

@@ -7,14 +7,14 @@ namespace Netcd.Core.Duties.Space.AutoCompaction;
 
 /// <summary>
 /// Continues periodic compaction after a restart, while <see cref="PeriodicCompactor"/> waits for its first period. It
-/// records in a file when each revision existed, and compacts to the records of earlier runs as they expire.
+/// records in a marker when each revision existed, and compacts to the records of earlier runs as they expire.
 /// </summary>
 /// <remarks>
-/// Only running time counts, so that stopping a server protects its history. The file says until when the member ran,
+/// Only running time counts, so that stopping a server protects its history. The marker says until when the member ran,
 /// and the next start moves all records forward by the time since then.
 /// </remarks>
 internal sealed class ResumedCompactor(
-    TimeSpan period, SideFile file, TimeProvider clock, Func<(long Compacted, long Current)> revisions,
+    TimeSpan period, Markers markers, TimeProvider clock, Func<(long Compacted, long Current)> revisions,
     Func<long, CancellationToken, ValueTask<EtcdError>> compact, ILog log)
     : AutoCompactor(clock, TimeSpan.FromTicks(Math.Min(period.Ticks / 10, 10 * TimeSpan.TicksPerSecond)), compact, log)
 {
@@ -36,7 +36,7 @@ internal sealed class ResumedCompactor(
     {
         _start = (Clock.GetUtcNow().ToUnixTimeMilliseconds(), Clock.GetTimestamp());
         _savedAt = Now;
-        UseFile(Load);
+        Load();
         _inherited = [.. _records];
         base.Start();
     }
@@ -65,7 +65,7 @@ internal sealed class ResumedCompactor(
         }
 
         _savedAt = Now;
-        UseFile(() => file.Write([.. _records.Select(static r => $"{r.At} {r.Revision}"), $"{RanUntil} {_savedAt}"]));
+        Save();
     }
 
     protected override LogField Describe() => ("compact-period", period);
@@ -77,7 +77,7 @@ internal sealed class ResumedCompactor(
     {
         List<(long At, long Revision)> stored = [];
         long ranUntil = long.MinValue;
-        foreach (string line in file.Read())
+        foreach (string line in markers[Marker.RevisionTimes])
         {
             if (line.Split(' ') is not [var first, var second]
                 || !long.TryParse(second, CultureInfo.InvariantCulture, out long number))
@@ -100,17 +100,16 @@ internal sealed class ResumedCompactor(
             .Select(record => (_start.Date - (ranUntil - record.At), record.Revision)));
     }
 
-    private void UseFile(Action use)
+    private void Save()
     {
         try
         {
-            use();
+            IEnumerable<string> lines = _records.Select(static record => $"{record.At} {record.Revision}");
+            markers.Write(Marker.RevisionTimes, lines.Append($"{RanUntil} {_savedAt}"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Log.Warn(
-                "failed to keep the times of revisions; a restart postpones compaction",
-                [("path", file.Path), ("error", e.Message)]);
+            Log.Warn("failed to keep the times of revisions; a restart postpones compaction", [("error", e.Message)]);
         }
     }
 }

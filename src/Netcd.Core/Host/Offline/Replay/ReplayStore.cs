@@ -42,7 +42,7 @@ internal sealed class ReplayStore : IDisposable
     {
         (_world, var metrics, ILog log) = (world, new MetricRegistry(), NullLog.Instance);
         var file = new BackendOptions { Path = path, BacklogBytes = 8 << 20, Bolt = new BoltOptions { NoSync = true } };
-        _backend = BackendStore.Open(world, file, metrics, log, fault => _fault = fault);
+        _backend = BackendStore.Open(world, file, metrics, log, BackendHooks.Standalone(e => _fault = e));
         try
         {
             var tasks = new MemberTasks(log, fault => _fault = fault);

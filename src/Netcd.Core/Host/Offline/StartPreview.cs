@@ -1,3 +1,4 @@
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Bootstrap.Legacy;
 using Netcd.Core.Membership;
 using Netcd.Core.State.Backend;
@@ -8,7 +9,7 @@ using Netcd.Storage.Disk;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Core.Bootstrap;
+namespace Netcd.Core.Host.Offline;
 
 /// <summary>A dry run of a start, which inspects and decides without taking a lock.</summary>
 internal sealed class StartPreview
@@ -29,12 +30,12 @@ internal sealed class StartPreview
         {
             // A record that a running member is writing looks like damage.
             Facts = inspection.Run(IsInUse ? AssumeCurrentDatabase : ReadWholeDatabase);
-            Plan = StartDecision.Decide(Facts);
+            Plan = StartGuards.Decide(Facts);
         }
         while (IsInUse && Plan.Cause is not null && ++attempt < Attempts);
 
         if (Plan.Kind == StartKind.DiscardUnused
-            && StartDecision.Decide(Facts with { Log = null, Database = StoredDatabase.Blank }) is var next
+            && StartGuards.Decide(Facts with { Log = null, Database = StoredDatabase.Blank }) is var next
             && next.Kind == StartKind.Refuse)
         {
             Plan = next;
@@ -81,6 +82,20 @@ internal sealed class StartPreview
 
     /// <summary>Damage in keys that a start may not read, because it has a saved key index.</summary>
     public string? LatentDamage { get; private set; }
+
+    /// <summary>Runs the guards of a new cluster, assuming that its other initial members are running.</summary>
+    /// <returns>Whether the member starts only on that assumption.</returns>
+    /// <exception cref="BootstrapException">A guard has objected.</exception>
+    public bool CheckNewCluster(FormedCluster cluster, IEarlierBackups backups, TimeProvider clock)
+    {
+        var check = new NewClusterCheck(_options, cluster, new AbsentPeers(), clock, NullLog.Instance, default)
+        {
+            Backups = backups,
+            AssumesPeers = true,
+        };
+        StartGuards.RunAsync(check).GetAwaiter().GetResult();
+        return check.IsLate;
+    }
 
     private StoredDatabase AssumeCurrentDatabase()
     {

@@ -3,20 +3,20 @@ using Netcd.Storage.Disk;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>A small text file in the <c>member</c> directory, which upstream etcd ignores.</summary>
-internal sealed class SideFile(IDisk disk, string dataDirectory, string name)
+/// <summary>A small text file in the <c>member</c> directory. Only <see cref="Markers"/> uses it.</summary>
+internal sealed class MarkerFile(IDisk disk, string dataDirectory, string name)
 {
-    private const int MaxBytes = 64 << 10;
+    private const int MaxBytes = 1 << 20;
 
     /// <summary>The path of the file.</summary>
     public string Path { get; } = $"{dataDirectory}/member/{name}";
 
-    /// <summary>Returns the lines of the file, or none if it does not exist.</summary>
-    public string[] Read()
+    /// <summary>Returns the lines of the file, or null if it does not exist.</summary>
+    public string[]? Read()
     {
         if (!disk.FileExists(Path))
         {
-            return [];
+            return null;
         }
 
         using IDiskFile file = disk.Open(Path, OpenMode.Read);
@@ -25,9 +25,15 @@ internal sealed class SideFile(IDisk disk, string dataDirectory, string name)
         return Encoding.UTF8.GetString(content).Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>Replaces the file atomically and durably.</summary>
-    public void Write(IEnumerable<string> lines)
+    /// <summary>Replaces the file atomically and durably. Without lines, it deletes the file.</summary>
+    public void Write(string[] lines)
     {
+        if (lines.Length == 0)
+        {
+            Delete();
+            return;
+        }
+
         string temporary = Path + ".tmp";
         disk.Delete(temporary);
         using (IDiskFile file = disk.Open(temporary, OpenMode.CreateNew))

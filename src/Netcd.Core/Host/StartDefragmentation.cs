@@ -1,7 +1,7 @@
 using Netcd.Core.State.Backend;
 using Netcd.Telemetry.Logging;
 
-namespace Netcd.Server.Startup.Parts;
+namespace Netcd.Core.Host;
 
 /// <summary>Defragments the database at startup if that frees enough space.</summary>
 internal static class StartDefragmentation

@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Bootstrap;
+
+/// <summary>The guards of a member that is about to bootstrap a cluster. Each returns its refusal or null.</summary>
+internal sealed class NewClusterCheck(
+    MemberOptions options, FormedCluster cluster, IPeerCalls calls, TimeProvider clock, ILog log,
+    CancellationToken cancellation)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    private readonly ClusterFormation _peers = new(options, calls, clock, log);
+    private readonly ImmutableArray<Member> _others = cluster.Members.RemoveAll(member => member.Id == cluster.SelfId);
+
+    /// <summary>The member's backup location, or null if it has none.</summary>
+    public required IEarlierBackups? Backups { get; init; }
+
+    /// <summary>Whether the other initial members count as running, because a dry run cannot ask them.</summary>
+    public bool AssumesPeers { get; init; }
+
+    /// <summary>Whether the member may start only because its cluster runs.</summary>
+    public bool IsLate { get; private set; }
+
+    // Members that a discovery service has brought together are all new.
+    private Task<PeerMembers?> Running => field ??= _peers.AskAsync(
+        options.Discovery is null ? ClusterFormation.OtherUrls(_others, cluster.SelfId) : [], Timeout, cancellation);
+
+    public async Task<string?> AlreadyBootstrappedAsync() =>
+        await Running is { } running
+        && await _peers.HasStartedBeforeAsync(running, _others, cluster.SelfId, Timeout, cancellation)
+            ? RecoveryAdvice.AlreadyBootstrapped(cluster.SelfId)
+            : null;
+
+    public async Task<string?> AwaitedAsJoinerAsync() =>
+        await Running is { } running && running.Members.FirstOrDefault(member => member.Id != cluster.SelfId
+            && !member.IsStarted && (member.IsLearner || running.ClusterId == cluster.ClusterId)
+            && options.PeerUrlComparer.AreSame(member.PeerUrls, cluster.Members.Except(_others).Single().PeerUrls))
+            is { } added
+            ? $"a running cluster is waiting for member {MemberIds.ToText(added.Id)} at this address, but this "
+                + "member is set to bootstrap a new cluster. Start it with --initial-cluster-state=existing"
+            : null;
+
+    public async Task<string?> EarlierBackupAsync()
+    {
+        if (Backups is null
+            || await Backups.FindRecordersAsync(cluster.ClusterId, cancellation) is not [_, ..] recorders)
+        {
+            return null;
+        }
+
+        // The others may have formed the cluster only just now, so they are asked after the listing.
+        PeerMembers?[] responses = await new PeerSurvey(calls, log)
+            .MembersAsync(_others, PeerSurvey.TimeoutFor(options.ElectionTimeout), cancellation);
+        IsLate = !recorders.Contains(cluster.SelfId) && responses.Any(other =>
+            AssumesPeers || (other is { Standing: not PeerStanding.Empty } && other.ClusterId == cluster.ClusterId));
+        return IsLate ? null
+            : $"refusing to bootstrap an empty cluster: {options.DataDirectory} has no data, but the backup location "
+                + $"has keys of cluster {cluster.ClusterId:x}. Check that the volume is mounted"
+                + (_others.IsEmpty ? "" : ", and start any members that still have their data first")
+                + $". If all data is lost, run `etcdutl restore {options.BackupArguments} "
+                + $"{RecoveryAdvice.RestoreFlags(options)}`. For a new cluster, set another --initial-cluster-token "
+                + "or --backup-to";
+    }
+}
