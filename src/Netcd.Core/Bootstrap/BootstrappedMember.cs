@@ -12,10 +12,10 @@ namespace Netcd.Core.Bootstrap;
 internal sealed record BootstrappedMember
 {
     /// <summary>This member.</summary>
-    public required ulong MemberId { get; init; }
+    public ulong MemberId => Wal.Metadata.NodeId;
 
     /// <summary>Its cluster.</summary>
-    public required ulong ClusterId { get; init; }
+    public ulong ClusterId => Wal.Metadata.ClusterId;
 
     /// <summary>Open for appending.</summary>
     public required WriteAheadLog Wal { get; init; }
@@ -45,16 +45,16 @@ internal sealed record BootstrappedMember
     public required MemoryStorage Log { get; init; }
 
     /// <summary>The index of the snapshot after which the log begins, or 0 if there is none.</summary>
-    public required ulong SnapshotIndex { get; init; }
+    public ulong SnapshotIndex { get; init; }
 
     /// <summary>Term of the snapshot, 0 when there is none.</summary>
-    public required ulong SnapshotTerm { get; init; }
+    public ulong SnapshotTerm { get; init; }
 
     /// <summary>Index of the last entry that this state holds: that of the snapshot, or a later one when the database takes its place.</summary>
-    public required ulong AppliedIndex { get; init; }
+    public ulong AppliedIndex { get; init; }
 
     /// <summary>Term of that entry, 0 when there is none.</summary>
-    public required ulong AppliedTerm { get; init; }
+    public ulong AppliedTerm { get; init; }
 
     /// <summary>The Raft configuration at that entry.</summary>
     public required ConfState ConfState { get; init; }

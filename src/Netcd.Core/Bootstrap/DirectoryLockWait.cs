@@ -9,7 +9,7 @@ namespace Netcd.Core.Bootstrap;
 /// Waits while another process uses a member's files, as etcd does. After a quick restart, the previous process may
 /// still be shutting down.
 /// </summary>
-internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IWorld world, ILog log)
+internal sealed class DirectoryLockWait(MemberOptions options, IWorld world, ILog log)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
@@ -20,13 +20,13 @@ internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IW
     public async Task RunAsync(CancellationToken cancellation)
     {
         long began = world.Clock.GetTimestamp();
-        long reported = 0;
+        (long reported, TimeSpan patience) = (0, options.DirectoryPatience);
         while (FindLocked() is { } locked)
         {
             string user = world.Disk.DescribeUser(locked) ?? "an unknown process";
             if (patience != Timeout.InfiniteTimeSpan && world.Clock.GetElapsedTime(began) >= patience)
             {
-                throw new BootstrapException($"the data directory {files.DataDirectory} is in use by {user}: stop it, or use another directory")
+                throw new BootstrapException($"the data directory {options.DataDirectory} is in use by {user}: stop it, or use another directory")
                 {
                     Guard = "directory-in-use",
                 };
@@ -37,7 +37,7 @@ internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IW
                 // etcd's words, which it prints after ten seconds.
                 log.Warn("db file is flocked by another process, or taking too long", [
                     ("path", locked),
-                    ("data-dir", files.DataDirectory),
+                    ("data-dir", options.DataDirectory),
                     ("used-by", user),
                     ("took", world.Clock.GetElapsedTime(began))]);
                 reported = world.Clock.GetTimestamp();
@@ -56,15 +56,16 @@ internal sealed class DirectoryLockWait(MemberFiles files, TimeSpan patience, IW
 
     private string? FindLocked()
     {
-        if (WriteAheadLog.FindLocked(world.Disk, files.WalPath) is { } segment)
+        if (WriteAheadLog.FindLocked(world.Disk, options.WalPath) is { } segment)
         {
             return segment;
         }
 
         // A damaged database is not opened again, and a reader from before a restart in this process may still hold it.
-        return IsLocked(world.Disk, files.DatabasePath)
-            && RepairRecord.Parse(files.ReadMarkers()[Marker.Repair]) is null or { Step: RepairStep.Check }
-                ? files.DatabasePath
+        return IsLocked(world.Disk, options.DatabasePath)
+            && RepairRecord.Parse(new Markers(world.Disk, options.DataDirectory, options.WalPath)[Marker.Repair])
+                is null or { Step: RepairStep.Check }
+                ? options.DatabasePath
                 : null;
     }
 }

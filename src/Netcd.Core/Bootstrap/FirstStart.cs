@@ -31,27 +31,27 @@ internal sealed class FirstStart(MemberFiles files, Markers markers, MemberOptio
             markers.Write(Marker.LostData, (verdict with { HasActed = false }).ToLines());
         }
 
-        return WriteAheadLog.Create(disk, files.WalPath, cluster.Identity, files.WalOptions, log);
+        return WriteAheadLog.Create(disk, options.WalPath, cluster.Identity, files.WalOptions, log);
     }
 
     /// <summary>Deletes the files of a first start that never took part in its cluster.</summary>
     public void Discard()
     {
-        log.Info("discarding files from an initial startup that never took part in Raft", [("path", files.WalPath)]);
+        log.Info("discarding files from an initial startup that never took part in Raft", [("path", options.WalPath)]);
 
         // A database without its WAL would be refused after a crash, so the database goes first.
-        if (disk.FileExists(files.DatabasePath))
+        if (disk.FileExists(options.DatabasePath))
         {
-            disk.Delete(files.DatabasePath);
-            disk.SyncDirectory(files.SnapshotPath);
+            disk.Delete(options.DatabasePath);
+            disk.SyncDirectory(options.SnapshotPath);
         }
 
-        foreach (string name in disk.List(files.WalPath).Reverse().Where(static n => Path.GetExtension(n) == ".wal"))
+        foreach (string name in disk.List(options.WalPath).Reverse().Where(static n => Path.GetExtension(n) == ".wal"))
         {
-            disk.Delete($"{files.WalPath}/{name}");
+            disk.Delete($"{options.WalPath}/{name}");
         }
 
-        disk.SyncDirectory(files.WalPath);
+        disk.SyncDirectory(options.WalPath);
     }
 
     /// <summary>
@@ -116,21 +116,15 @@ internal sealed class FirstStart(MemberFiles files, Markers markers, MemberOptio
         log.Info("starting local member", [("local-member-id", MemberIds.ToText(wal.Metadata.NodeId)), ("cluster-id", MemberIds.ToText(wal.Metadata.ClusterId))]);
         return new BootstrappedMember
         {
-            MemberId = wal.Metadata.NodeId,
-            ClusterId = wal.Metadata.ClusterId,
             Wal = wal,
             Markers = markers,
-            WalPath = files.WalPath,
+            WalPath = options.WalPath,
             Snapshots = files.Snapshots,
-            SnapshotPath = files.SnapshotPath,
+            SnapshotPath = options.SnapshotPath,
             Backend = files.OpenBackend(),
             V2 = v2,
             Membership = membership,
             Log = raftLog,
-            SnapshotIndex = 0,
-            SnapshotTerm = 0,
-            AppliedIndex = 0,
-            AppliedTerm = 0,
             ConfState = new ConfState(),
             Remotes = remotes,
             CommitIndex = raftLog.LastIndex,

@@ -19,6 +19,16 @@ internal sealed record LostDataVerdict(WalMetadata Owner, bool HasActed, string[
             ? new LostDataVerdict(new WalMetadata(memberId, clusterId), state == Acted, urls)
             : null;
 
+    /// <summary>Records a removal, so that <c>--auto-join</c> gives a member that knows another one a new ID.</summary>
+    public static void MarkRemoved(
+        Markers markers, WalMetadata owner, IEnumerable<Member> members, MemberOptions options)
+    {
+        if (members.SelectMany(static member => member.PeerUrls).Except(options.PeerUrls).ToArray() is [_, ..] urls)
+        {
+            markers.Write(Marker.Removed, new LostDataVerdict(owner, HasActed: false, urls).ToLines());
+        }
+    }
+
     public string[] ToLines() =>
         [MemberIds.ToText(Owner.ClusterId), MemberIds.ToText(Owner.NodeId), HasActed ? Acted : "held", .. PeerUrls];
 

@@ -15,51 +15,19 @@ using Netcd.Telemetry.Metrics;
 namespace Netcd.Core.Bootstrap;
 
 /// <summary>Where the files of a member are, and how each is opened.</summary>
-internal sealed class MemberFiles
+internal sealed class MemberFiles(
+    MemberOptions options, IWorld world, MetricRegistry metrics, ILog log, BackendHooks hooks)
 {
-    private readonly MemberOptions _options;
-    private readonly IWorld _world;
-    private readonly MetricRegistry _metrics;
-    private readonly ILog _log;
-    private readonly BackendHooks _hooks;
+    public SnapshotDirectory Snapshots { get; } =
+        new(world.Disk, options.SnapshotPath, world.Clock, log, new SnapshotMetrics(metrics));
 
-    /// <summary>Touches nothing.</summary>
-    public MemberFiles(MemberOptions options, IWorld world, MetricRegistry metrics, ILog log, BackendHooks hooks)
+    public WalOptions WalOptions { get; } = new()
     {
-        _options = options;
-        _world = world;
-        _metrics = metrics;
-        _log = log;
-        _hooks = hooks;
-        WalPath = options.WalPath;
-        SnapshotPath = options.SnapshotPath;
-        Snapshots = new SnapshotDirectory(world.Disk, SnapshotPath, world.Clock, log, new SnapshotMetrics(metrics));
-        WalOptions = new WalOptions
-        {
-            Clock = world.Clock,
-            UnsafeNoSync = options.UnsafeNoFsync,
-            SegmentBytes = options.WalSegmentBytes,
-            Metrics = new WalMetrics(metrics),
-        };
-    }
-
-    /// <summary>The data directory.</summary>
-    public string DataDirectory => _options.DataDirectory;
-
-    /// <summary>The directory of the write-ahead log.</summary>
-    public string WalPath { get; }
-
-    /// <summary>The directory of snapshots and database.</summary>
-    public string SnapshotPath { get; }
-
-    /// <summary>The database.</summary>
-    public string DatabasePath => SnapshotPath + "/db";
-
-    /// <summary>The snapshots.</summary>
-    public SnapshotDirectory Snapshots { get; }
-
-    /// <summary>Settings of the log.</summary>
-    public WalOptions WalOptions { get; }
+        Clock = world.Clock,
+        UnsafeNoSync = options.UnsafeNoFsync,
+        SegmentBytes = options.WalSegmentBytes,
+        Metrics = new WalMetrics(metrics),
+    };
 
     /// <summary>Where the key index is saved.</summary>
     public static string KeyIndexPath(MemberOptions options) => options.DataDirectory + "/member/key-index";
@@ -73,15 +41,12 @@ internal sealed class MemberFiles
     /// <summary>Where the page checksums of a received database are kept until it is installed.</summary>
     public static string ReceivedChecksumPath(MemberOptions options) => ChecksumPath(options) + ".received";
 
-    /// <inheritdoc cref="Markers(IDisk, string, string?)"/>
-    public Markers ReadMarkers() => new(_world.Disk, DataDirectory, WalPath);
-
     /// <summary>Opens the inspected WAL for appending, and removes what unfinished writes have left.</summary>
-    public WriteAheadLog OpenWal(InspectedLog log)
+    public WriteAheadLog OpenWal(InspectedLog stored)
     {
-        WriteAheadLog wal = WriteAheadLog.Open(_world.Disk, WalPath, log.Wal, WalOptions, _log);
+        WriteAheadLog wal = WriteAheadLog.Open(world.Disk, options.WalPath, stored.Wal, WalOptions, log);
         Prepare();
-        Snapshots.TidyUp(log.Search);
+        Snapshots.TidyUp(stored.Search);
         return wal;
     }
 
@@ -89,15 +54,15 @@ internal sealed class MemberFiles
     public BackendStore OpenPlaceholder()
     {
         var bolt = new BoltOptions { NoSync = true, GrowthStep = 0 };
-        var options = new BackendOptions { Path = SnapshotPath + "/tmp-repair", Bolt = bolt };
-        return BackendStore.Open(_world, options, _metrics, _log, _hooks);
+        var settings = new BackendOptions { Path = options.SnapshotPath + "/tmp-repair", Bolt = bolt };
+        return BackendStore.Open(world, settings, metrics, log, hooks);
     }
 
     /// <summary>Makes the directories, and removes what unfinished writes left in them.</summary>
     public void Prepare()
     {
-        _world.Disk.CreateDurableDirectory(_options.DataDirectory);
-        _world.Disk.CreateDurableDirectory(SnapshotPath);
+        world.Disk.CreateDurableDirectory(options.DataDirectory);
+        world.Disk.CreateDurableDirectory(options.SnapshotPath);
         Snapshots.RemoveTemporary();
     }
 
@@ -115,44 +80,44 @@ internal sealed class MemberFiles
 
     /// <summary>The membership on top of a v2 store.</summary>
     public ClusterMembership NewMembership(WalMetadata identity, EtcdRelease release, V2Store v2) =>
-        new(identity.NodeId, identity.ClusterId, release, v2, _log) { MaxLearners = _options.MaxLearners };
+        new(identity.NodeId, identity.ClusterId, release, v2, log) { MaxLearners = options.MaxLearners };
 
     /// <summary>Opens the database, or makes it.</summary>
     public BackendStore OpenBackend()
     {
-        long started = _world.Clock.GetTimestamp();
-        var options = new BackendOptions
+        long started = world.Clock.GetTimestamp();
+        var settings = new BackendOptions
         {
-            Path = DatabasePath,
-            ChecksumPath = ChecksumPath(_options),
-            ReceivedChecksumPath = ReceivedChecksumPath(_options),
-            BatchInterval = _options.BackendBatchInterval,
-            CommitsSettingsAtOnce = _options.CommitsSettingsAtOnce,
+            Path = options.DatabasePath,
+            ChecksumPath = ChecksumPath(options),
+            ReceivedChecksumPath = ReceivedChecksumPath(options),
+            BatchInterval = options.BackendBatchInterval,
+            CommitsSettingsAtOnce = options.CommitsSettingsAtOnce,
             BeforeReplacing = (current, received) =>
-                new DivergentCopies(_world.Disk, DataDirectory).SaveIfContradicted(current, received, _log),
-            BatchLimit = _options.BackendBatchLimit,
+                new DivergentCopies(world.Disk, options.DataDirectory).SaveIfContradicted(current, received, log),
+            BatchLimit = options.BackendBatchLimit,
             Bolt = new BoltOptions
             {
-                NoSync = _options.UnsafeNoFsync,
-                Clock = _world.Clock,
+                NoSync = options.UnsafeNoFsync,
+                Clock = world.Clock,
 
                 // Read-ahead only evicts useful pages once the file does not fit beside the heap.
-                LargeSize = Math.Min(new BoltOptions().LargeSize, _world.AvailableMemory / 2),
+                LargeSize = Math.Min(new BoltOptions().LargeSize, world.AvailableMemory / 2),
             },
         };
-        options = options with { BacklogBytes = _world.BytesOf(MemoryPlan.DatabaseBacklog, options.BacklogBytes) };
-        if (_world.Buggify(BuggifyPoint.SmallBackendBuffer))
+        settings = settings with { BacklogBytes = world.BytesOf(MemoryPlan.DatabaseBacklog, settings.BacklogBytes) };
+        if (world.Buggify(BuggifyPoint.SmallBackendBuffer))
         {
-            options = options with { BacklogBytes = 256 };
+            settings = settings with { BacklogBytes = 256 };
         }
 
-        if (_world.Buggify(BuggifyPoint.SmallSlices))
+        if (world.Buggify(BuggifyPoint.SmallSlices))
         {
-            options = options with { SliceBytes = 128 };
+            settings = settings with { SliceBytes = 128 };
         }
 
-        BackendStore backend = BackendStore.Open(_world, options, _metrics, _log, _hooks);
-        _log.Info("opened backend db", [("path", options.Path), ("took", _world.Clock.GetElapsedTime(started))]);
+        BackendStore backend = BackendStore.Open(world, settings, metrics, log, hooks);
+        log.Info("opened backend db", [("path", settings.Path), ("took", world.Clock.GetElapsedTime(started))]);
         try
         {
             AddAuthRevision(backend);

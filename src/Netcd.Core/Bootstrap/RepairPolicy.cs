@@ -183,16 +183,16 @@ internal sealed class RepairPolicy(IDisk disk, Markers markers, MemberOptions op
     {
         bool isDivergent = _found is { IsOfDivergence: true };
         var setAside = new SetAsideData(disk, options.DataDirectory, log);
-        string aside = !disk.FileExists(files.DatabasePath) ? ""
-            : isDivergent ? setAside.MoveDivergent(files.DatabasePath)
-            : setAside.MoveDamaged(files.DatabasePath);
+        string aside = !disk.FileExists(options.DatabasePath) ? ""
+            : isDivergent ? setAside.MoveDivergent(options.DatabasePath)
+            : setAside.MoveDamaged(options.DatabasePath);
         if (isDivergent && aside.Length > 0)
         {
             new DivergentWrites(disk, log).Export(aside, files.Snapshots.DatabasePath(index));
         }
 
-        disk.Rename(files.Snapshots.DatabasePath(index), files.DatabasePath);
-        disk.SyncDirectory(files.SnapshotPath);
+        disk.Rename(files.Snapshots.DatabasePath(index), options.DatabasePath);
+        disk.SyncDirectory(options.SnapshotPath);
         if (disk.FileExists(MemberFiles.ReceivedChecksumPath(options)))
         {
             disk.Rename(MemberFiles.ReceivedChecksumPath(options), MemberFiles.ChecksumPath(options));

@@ -38,7 +38,7 @@ internal sealed class Restart(
             log.Warn(
                 "the database is missing or older than the last snapshot, so the WAL is replayed from an earlier "
                 + "entry; check that the storage honors fsync",
-                [("path", files.DatabasePath), ("applied-index", facts.Database.AppliedIndex)]);
+                [("path", facts.Options.DatabasePath), ("applied-index", facts.Database.AppliedIndex)]);
         }
 
         WriteAheadLog wal = files.OpenWal(_stored);
@@ -167,13 +167,11 @@ internal sealed class Restart(
             ("commit-index", commit)]);
         return new BootstrappedMember
         {
-            MemberId = content.Metadata.NodeId,
-            ClusterId = content.Metadata.ClusterId,
             Wal = wal,
             Markers = facts.Markers,
-            WalPath = files.WalPath,
+            WalPath = facts.Options.WalPath,
             Snapshots = files.Snapshots,
-            SnapshotPath = files.SnapshotPath,
+            SnapshotPath = facts.Options.SnapshotPath,
             Backend = backend,
             V2 = v2,
             Membership = membership,

@@ -58,10 +58,6 @@ internal sealed class AgreementParts
     /// <summary>Completes when the member first refuses its keys.</summary>
     public Task Refusing => _refusing.Task;
 
-    /// <inheritdoc cref="InitialCheck.JudgeAsync"/>
-    public Task<string?> JudgeStartAsync(StartComparison compared, CancellationToken cancellation) =>
-        new InitialCheck(_environment, Divergent, Outcome, Exchange).JudgeAsync(compared, cancellation);
-
     /// <summary>Compares after the replay of the log, after each change of leader, and at an interval.</summary>
     public void Start(RaftLoop raft)
     {

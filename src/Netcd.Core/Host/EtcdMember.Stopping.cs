@@ -62,8 +62,8 @@ internal sealed partial class EtcdMember
 
         if (_environment.Options.AutoJoin && Removed.IsCompleted && ownsDirectory)
         {
-            new RemovalMark(_environment.Files.Markers, _environment.Options, _environment.Log)
-                .Mark(_environment.Files.Wal.Metadata, Membership.View.Members);
+            var (files, members) = (_environment.Files, Membership.View.Members);
+            LostDataVerdict.MarkRemoved(files.Markers, files.Wal.Metadata, members, _environment.Options);
         }
     }
 

@@ -25,7 +25,6 @@ internal sealed class IntegrityTasks
     private readonly SetAsideMonitor _setAside;
     private readonly AgreementParts _parts;
     private readonly Action<Exception> _restart;
-    private readonly AgreementOutcome _agreement;
     private readonly DivergenceResponse _divergenceResponse;
 
     public IntegrityTasks(
@@ -71,8 +70,7 @@ internal sealed class IntegrityTasks
         metrics.Progress.Set(1);
         _setAside = new SetAsideMonitor(environment, store);
         files.Backend.Replaced += _setAside.OnAdded;
-        _agreement = agreement.Outcome;
-        _divergenceResponse = new DivergenceResponse(options, files.Backend, _agreement, environment.State, world, log)
+        _divergenceResponse = new(options, files.Backend, agreement.Outcome, environment.State, world, log)
         {
             Policy = _policy,
             Limit = new DivergenceRepairLimit(files.Markers, world.Clock),
@@ -93,9 +91,9 @@ internal sealed class IntegrityTasks
     /// <returns>The reason why the member must not start, or null.</returns>
     public async Task<string?> CheckAtStartAsync(CorruptionChecker checker, CancellationToken cancellation)
     {
+        var judge = new InitialCheck(_environment, _parts.Divergent, _parts.Outcome, _parts.Exchange);
         string? refusal = _environment is { Files.IsRestart: true, Options.InitialCorruptCheck: true }
-            && await checker.CompareAtStartAsync(cancellation) is { } hashes
-            ? await _parts.JudgeStartAsync(hashes, cancellation)
+            ? await checker.CheckAtStartAsync(judge, cancellation)
             : null;
         if (_divergenceResponse.Restart is { } reason)
         {
@@ -142,7 +140,7 @@ internal sealed class IntegrityTasks
         tasks.Run("scrubber", _scrubber.RunAsync);
         tasks.Run("log renewal", _scrubber.Renewal.WatchAsync);
         tasks.Run("divergence check", stopping => _divergence.RunAsync(interval, stopping));
-        tasks.Run("dispute check", stopping => _divergence.DecideDisputesAsync(_agreement, stopping));
+        tasks.Run("dispute check", stopping => _divergence.DecideDisputesAsync(_parts.Outcome, stopping));
         tasks.RunVital("damage response", async stopping => throw await _response.RunAsync(stopping));
         tasks.RunVital("divergence response", async stopping => throw await _divergenceResponse.RunAsync(stopping));
     }

@@ -29,7 +29,7 @@ internal sealed class MemberBootstrap(
     /// <exception cref="IOException">A file is damaged or the disk fails.</exception>
     public async Task<BootstrappedMember> RunAsync(CancellationToken cancellation)
     {
-        var wait = new DirectoryLockWait(files, options.DirectoryPatience, world, log);
+        var wait = new DirectoryLockWait(options, world, log);
         var inspection = new StartInspection(options, world.Disk, world.Clock, log);
         for (FormedCluster? response = null; ;)
         {
@@ -122,7 +122,7 @@ internal sealed class MemberBootstrap(
             case (StartKind.Refuse or StartKind.SetAsideDamaged, _):
                 throw plan.Cause!;
             case (StartKind.AbandonId, _):
-                new RemovalMark(facts.Markers, options, log).Mark(facts.Log!.Owner, facts.Cluster!.Members);
+                LostDataVerdict.MarkRemoved(facts.Markers, facts.Log!.Owner, facts.Cluster!.Members, options);
                 return null;
             case (StartKind.ImportLegacy, { } cluster):
                 first.Import(first.OpenWal(facts, cluster), cluster.Members);

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.Replication.Proposals;
@@ -10,7 +9,7 @@ using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Telemetry.Logging;
-using Member = Netcd.Core.State.Membership.Member;
+using Answers = (ulong Id, Netcd.Core.Replication.Peers.PeerResult<Netcd.Core.Replication.Peers.PeerHash> Answer)[];
 
 namespace Netcd.Core.Duties.Integrity;
 
@@ -28,8 +27,8 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
     private LogField LocalId => ("local-member-id", MemberIds.ToText(membership.LocalId));
 
     /// <summary>Compares the data of a member that is about to start with that of the members that respond.</summary>
-    /// <returns>The hashes, or null if this member has none to compare.</returns>
-    public async Task<StartComparison?> CompareAtStartAsync(CancellationToken cancellation)
+    /// <returns>The reason why the member must not start, or null.</returns>
+    public async Task<string?> CheckAtStartAsync(InitialCheck judge, CancellationToken cancellation)
     {
         if (!Fitness.Service.Serves(ClientCalls.Keys))
         {
@@ -56,13 +55,13 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
             ? await world.RunAsync("corruption check", () => MembershipReader.FromBackend(store.Backend))
             : membership.View;
         var hashes = new Dictionary<ulong, uint> { [membership.LocalId] = own.Hash };
-        foreach ((Member peer, PeerResult<PeerHash> answer) in await AskAllAsync(view, own, cancellation))
+        foreach ((ulong peer, PeerResult<PeerHash> answer) in await AskAllAsync(own, cancellation, view))
         {
-            LogField[] fields = [LocalId, ("local-member-revision", own.HashRevision), ("local-member-compact-revision", own.CompactRevision), ("local-member-hash", own.Hash), ("remote-peer-id", MemberIds.ToText(peer.Id)), ("remote-peer-hash", answer.Value?.Hash), ("remote-peer-compact-revision", answer.Value?.CompactRevision), ("error", Problem(answer))];
+            LogField[] fields = [LocalId, ("local-member-revision", own.HashRevision), ("local-member-compact-revision", own.CompactRevision), ("local-member-hash", own.Hash), ("remote-peer-id", MemberIds.ToText(peer)), ("remote-peer-hash", answer.Value?.Hash), ("remote-peer-compact-revision", answer.Value?.CompactRevision), ("error", Problem(answer))];
             if (answer.Succeeded
                 && (answer.Value!.Hash == own.Hash || answer.Value.CompactRevision == own.CompactRevision))
             {
-                hashes[peer.Id] = answer.Value.Hash;
+                hashes[peer] = answer.Value.Hash;
             }
 
             if (!answer.Succeeded)
@@ -79,14 +78,14 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
             }
         }
 
-        return new(view, own.HashRevision, hashes);
+        return await judge.JudgeAsync(view, own.HashRevision, hashes, cancellation);
     }
 
     /// <summary>The leader's comparison at intervals, at its present revision.</summary>
     public async Task CheckNowAsync(CancellationToken cancellation)
     {
         HashKvResult before = await HashAsync(0);
-        List<(Member Peer, PeerResult<PeerHash> Answer)> answers = await AskAllAsync(before, cancellation);
+        Answers answers = await AskAllAsync(before, cancellation);
         if (await raft.Reads.WaitAsync() != EtcdError.None)
         {
             return;
@@ -96,7 +95,7 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
         bool hasChanged = after.Hash != before.Hash;
         ulong? suspect = hasChanged && after.HashRevision == before.HashRevision && after.CompactRevision == before.CompactRevision ? membership.LocalId : null;
         int compared = 0;
-        foreach ((Member peer, PeerResult<PeerHash> answer) in answers)
+        foreach ((ulong peer, PeerResult<PeerHash> answer) in answers)
         {
             if (!answer.Succeeded)
             {
@@ -106,8 +105,8 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
             compared++;
             if (Contradiction(answer.Value!, before, after) is { } reason)
             {
-                log.Warn(reason, [LocalId, ("remote-peer-id", MemberIds.ToText(peer.Id)), ("local-member-hash", before.Hash), ("remote-peer-hash", answer.Value!.Hash)]);
-                suspect ??= peer.Id;
+                log.Warn(reason, [LocalId, ("remote-peer-id", MemberIds.ToText(peer)), ("local-member-hash", before.Hash), ("remote-peer-hash", answer.Value!.Hash)]);
+                suspect ??= peer;
             }
         }
 
@@ -125,9 +124,9 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
         int compared = 0;
         foreach (HashKvResult own in store.CompactionHashes.Reverse().Where(hash => hash.HashRevision > _checkedCompaction).ToArray())
         {
-            List<(Member Peer, PeerResult<PeerHash> Answer)> answers = await AskAllAsync(own, cancellation);
+            Answers answers = await AskAllAsync(own, cancellation);
             compared++;
-            if (answers.Count > 0 && await CompareAsync(own, answers))
+            if (answers.Length > 0 && await CompareAsync(own, answers))
             {
                 break;
             }
@@ -138,25 +137,25 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
 
     /// <summary>Groups the members by hash and raises the alarm for those outside of the majority.</summary>
     /// <returns>Whether older compactions need no look: all members agree here, or the difference was told.</returns>
-    private async Task<bool> CompareAsync(HashKvResult own, List<(Member Peer, PeerResult<PeerHash> Answer)> answers)
+    private async Task<bool> CompareAsync(HashKvResult own, Answers answers)
     {
         var hashes = new Dictionary<ulong, uint> { [membership.LocalId] = own.Hash };
-        foreach ((Member peer, PeerResult<PeerHash> answer) in answers)
+        foreach ((ulong peer, PeerResult<PeerHash> answer) in answers)
         {
             if (!answer.Succeeded || answer.Value!.CompactRevision != own.CompactRevision)
             {
                 string reason = answer.Succeeded ? $"the peer's CompactRevision {answer.Value!.CompactRevision} doesn't match leader's CompactRevision {own.CompactRevision}" : "no response";
-                log.Warn("Skipped peer's hash", [LocalId, ("remote-peer-id", MemberIds.ToText(peer.Id)), ("reason", reason)]);
+                log.Warn("Skipped peer's hash", [LocalId, ("remote-peer-id", MemberIds.ToText(peer)), ("reason", reason)]);
                 continue;
             }
 
-            hashes[peer.Id] = answer.Value.Hash;
+            hashes[peer] = answer.Value.Hash;
         }
 
         (var vote, int compared) = (new KeyVote<uint>(hashes), hashes.Count - 1);
         if (vote.Against(membership.LocalId) is [])
         {
-            if (compared < answers.Count)
+            if (compared < answers.Length)
             {
                 return false;
             }
@@ -166,7 +165,7 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
             return true;
         }
 
-        ulong[] members = [membership.LocalId, .. answers.Select(static answer => answer.Peer.Id)];
+        ulong[] members = [membership.LocalId, .. answers.Select(static answer => answer.Id)];
         await BlameMinorityAsync(hashes, vote.Majority(members), own);
         return true;
     }
@@ -195,17 +194,9 @@ internal sealed class CorruptionChecker(MvccStore store, ClusterMembership membe
 
     private static string Problem(PeerResult<PeerHash> answer) => answer.IsAnswered ? answer.Error == EtcdError.None ? "" : answer.Error.Message() : answer.Reason;
 
-    private Task<List<(Member Peer, PeerResult<PeerHash> Answer)>> AskAllAsync(
-        HashKvResult own, CancellationToken cancellation) => AskAllAsync(membership.View, own, cancellation);
-
-    private async Task<List<(Member Peer, PeerResult<PeerHash> Answer)>> AskAllAsync(
-        MembershipView view, HashKvResult own, CancellationToken cancellation)
-    {
-        ImmutableArray<Member> peers = view.Members.RemoveAll(member => member.Id == membership.LocalId);
-        PeerResult<PeerHash>[] answers = await Task.WhenAll(peers.Select(peer =>
-            PeerSurvey.AskAsync(peer, url => calls.GetHashKvAsync(url, membership.ClusterId, own.HashRevision, timeLimit, cancellation))));
-        return [.. peers.Zip(answers)];
-    }
+    private Task<Answers> AskAllAsync(HashKvResult own, CancellationToken cancellation, MembershipView? view = null) =>
+        new PeerHashes(membership, calls)
+            .AskAsync((view ?? membership.View).Members, own.HashRevision, timeLimit, cancellation);
 
     /// <summary>Raises the alarm for a member; 0 when it cannot be told whose data is wrong.</summary>
     private async Task RaiseAlarmAsync(ulong memberId) => await proposer.ProposeAsync(

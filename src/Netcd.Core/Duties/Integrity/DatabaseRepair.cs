@@ -221,10 +221,7 @@ internal sealed class DatabaseRepair(
             var answers = await Context.Peers.AskAsync(asksForNewest ? 0 : own.HashRevision, size, cancellation);
             var trusted = answers.Where(peer => !Context.Divergent.Contains(peer.Id)).ToArray();
             var witnesses = trusted.Where(peer => peer.Id != received.Sender || trusted.Length == 1).ToArray();
-            Dictionary<ulong, uint> hashes = witnesses
-                .Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
-                .Where(peer => !asksForNewest || peer.Answer.Value!.CurrentRevision == own.HashRevision)
-                .ToDictionary(static peer => peer.Id, static peer => peer.Answer.Value!.Hash);
+            var hashes = PeerHashes.Comparable(witnesses, own.CompactRevision, asksForNewest ? own.HashRevision : null);
             hashes[files.MemberId] = own.Hash;
             if (new KeyVote<uint>(hashes).HasWitness(files.MemberId))
             {

@@ -90,9 +90,7 @@ internal sealed class DivergenceCheck(
     private async Task<bool> CompareAsync(HashKvResult own, CancellationToken cancellation)
     {
         var answers = await peers.AskAsync(own.HashRevision, store.Backend.Size, cancellation);
-        Dictionary<ulong, uint> hashes = answers
-            .Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
-            .ToDictionary(static peer => peer.Id, static peer => peer.Answer.Value!.Hash);
+        Dictionary<ulong, uint> hashes = PeerHashes.Comparable(answers, own.CompactRevision);
         bool isComplete = hashes.Count == answers.Length;
         hashes[membership.LocalId] = own.Hash;
         var vote = new KeyVote<uint>(hashes);

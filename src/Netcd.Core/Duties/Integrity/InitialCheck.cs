@@ -19,9 +19,9 @@ internal sealed class InitialCheck(
 
     /// <summary>Hands an outvoted member to the repair. Call it before the member starts.</summary>
     /// <returns>etcd's words if the member must not start, or null.</returns>
-    public async Task<string?> JudgeAsync(StartComparison compared, CancellationToken cancellation)
+    public async Task<string?> JudgeAsync(
+        MembershipView view, long revision, Dictionary<ulong, uint> hashes, CancellationToken cancellation)
     {
-        (MembershipView view, long revision, Dictionary<ulong, uint> hashes) = compared;
         ulong[] voters = [.. view.Voters()];
         var vote = new KeyVote<uint>(hashes);
         (ulong[] differing, ulong[]? majority) = (vote.Against(Self), vote.Majority(voters));

@@ -16,9 +16,20 @@ internal sealed class PeerHashes(ClusterMembership membership, IPeerCalls calls)
     {
         const double SlowBytesPerSecond = 10 << 20;
         TimeSpan limit = TimeSpan.FromSeconds(5 + (size / SlowBytesPerSecond));
-        IEnumerable<Member> others = membership.View.Members
-            .Where(member => member.Id != membership.LocalId && isAsked?.Invoke(member.Id) != false);
-        return Task.WhenAll(others.Select(async member => (member.Id, await PeerSurvey.AskAsync(
-            member, url => calls.GetHashKvAsync(url, membership.ClusterId, revision, limit, cancellation)))));
+        IEnumerable<Member> asked = membership.View.Members.Where(member => isAsked?.Invoke(member.Id) != false);
+        return AskAsync(asked, revision, limit, cancellation);
     }
+
+    /// <summary>Returns the answers of some members, without this one.</summary>
+    public Task<(ulong Id, PeerResult<PeerHash> Answer)[]> AskAsync(
+        IEnumerable<Member> members, long revision, TimeSpan limit, CancellationToken cancellation) => Task.WhenAll(
+        members.Where(m => m.Id != membership.LocalId).Select(async member => (member.Id, await PeerSurvey.AskAsync(
+            member, url => calls.GetHashKvAsync(url, membership.ClusterId, revision, limit, cancellation)))));
+
+    /// <summary>Returns the hashes that cover the same history, which ends at a revision if one is given.</summary>
+    public static Dictionary<ulong, uint> Comparable(
+        IEnumerable<(ulong Id, PeerResult<PeerHash> Answer)> answers, long compacted, long? current = null) => answers
+        .Where(peer => peer.Answer.Value?.CompactRevision == compacted
+            && (current is null || peer.Answer.Value.CurrentRevision == current))
+        .ToDictionary(static peer => peer.Id, static peer => peer.Answer.Value!.Hash);
 }

@@ -26,10 +26,7 @@ internal sealed class SourceCheck(PeerHashes peers, DivergentMembers divergent, 
         // Asked for exactly its compaction revision, a member responds with the hash from before that compaction.
         long revision = own.CurrentRevision == own.CompactRevision ? 0 : own.CurrentRevision;
         var answers = await peers.AskAsync(revision, size, cancellation, id => id != source && !divergent.Contains(id));
-        Dictionary<ulong, uint> hashes = answers
-            .Where(peer => peer.Answer.Value?.CompactRevision == own.CompactRevision)
-            .Where(peer => revision != 0 || peer.Answer.Value!.CurrentRevision == own.CurrentRevision)
-            .ToDictionary(static peer => peer.Id, static peer => peer.Answer.Value!.Hash);
+        var hashes = PeerHashes.Comparable(answers, own.CompactRevision, revision == 0 ? own.CurrentRevision : null);
         if (hashes.Count > 0)
         {
             hashes[source] = own.Hash;

@@ -2,6 +2,7 @@ using Netcd.Core.Bootstrap;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.State.Membership;
+using Netcd.Primitives;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Duties.Recovery;
@@ -48,16 +49,19 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
         TakeoverReport? takeover = lists.Select(static list => list?.Takeover)
             .Where(report => report is { IsFenced: true } && report.Lost.Contains(files.MemberId))
             .MaxBy(static report => report!.WonAt);
-        var data = new RemovalMark(files.Markers, options, log);
         if (!_hasRecorded)
         {
-            data.Keep(DescribeRisk(takeover));
+            (string risk, string path) = (DescribeRisk(takeover), options.DataDirectory);
+            files.Markers.Write(Marker.Keep, risk);
+            log.Warn(
+                $"keep the data of this removed member, because {risk}",
+                [("path", path), ("to-read-it", $"etcdutl recover {ShellText.Path(path)} --data-dir NEW")]);
             _hasRecorded = true;
         }
 
         if (takeover is not null && options.AutoJoin)
         {
-            data.Mark(files.Wal.Metadata, others);
+            LostDataVerdict.MarkRemoved(files.Markers, files.Wal.Metadata, others, options);
             throw new MemberRestartException(
                 RestartReason.RejoinAfterTakeover, "the other members have taken over, so this one joins them anew");
         }

@@ -17,28 +17,16 @@ internal sealed class PendingRejoins(IWorld world, Markers markers)
 
     private long Now => world.Clock.GetUtcNow().ToUnixTimeSeconds();
 
-    /// <summary>Records durably that a replacement begins.</summary>
-    public void Add(IEnumerable<string> urls)
-    {
-        lock (_lock)
-        {
-            string added = FormattableString.Invariant($"{Now} {Key(urls)}");
-            markers.Write(Marker.PendingRejoins, [.. Read().Where(line => !IsOf(line, urls)), added]);
-        }
-    }
-
     /// <summary>Returns whether a replacement at exactly these URLs is unfinished.</summary>
     public bool Contains(IEnumerable<string> urls) => Read().Any(line => IsOf(line, urls));
 
-    /// <summary>Records that a replacement is finished.</summary>
-    public void Remove(IEnumerable<string> urls)
+    /// <summary>Records durably that a replacement begins, or that it is finished.</summary>
+    public void Set(IEnumerable<string> urls, bool isPending)
     {
         lock (_lock)
         {
-            if (Contains(urls))
-            {
-                markers.Write(Marker.PendingRejoins, [.. Read().Where(line => !IsOf(line, urls))]);
-            }
+            IEnumerable<string> others = Read().Where(line => !IsOf(line, urls));
+            markers.Write(Marker.PendingRejoins, isPending ? others.Append($"{Now} {Key(urls)}") : others);
         }
     }
 

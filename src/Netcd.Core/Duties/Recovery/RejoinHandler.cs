@@ -47,7 +47,7 @@ internal sealed class RejoinHandler(
             log.Warn(
                 "replacing a member that restarted without its data",
                 [("member-id", MemberIds.ToText(old.Id)), ("name", old.Name)]);
-            _pending.Add(old.PeerUrls);
+            _pending.Set(old.PeerUrls, isPending: true);
             (error, _) = await cluster.ProposeRemovalAsync(old.Id);
         }
 
@@ -64,7 +64,7 @@ internal sealed class RejoinHandler(
 
         if (error == EtcdError.None)
         {
-            _pending.Remove(lost.PeerUrls);
+            _pending.Set(lost.PeerUrls, isPending: false);
         }
 
         return error == EtcdError.None ? Result.Of(cluster.Membership.Members) : Result.NoAnswer(error.Message());

@@ -317,7 +317,7 @@ internal sealed class Takeover
     private void ReportRefusal() => Log.Warn(
         "ignoring --take-over-from and continuing as an ordinary member; remove the flag unless the quorum is lost",
         [
-            ("error", $"cannot take over: {Fence.Refusal!.Reason}"),
+            ("error", $"cannot take over: {Fence.Refusal}"),
             ("to-try-again", $"correct the flags or delete {Fence.RefusalPath}, and restart this member"),
         ]);
 

@@ -18,8 +18,9 @@ internal sealed class TakeoverFence
     private readonly MemberEnvironment _environment;
     private readonly Markers _markers;
     private readonly ImmutableSortedSet<ulong> _named;
+    private readonly string _request;
     private volatile TakeoverRecord _record;
-    private volatile TakeoverRefusal? _refusal;
+    private volatile string? _refusal;
     private volatile ImmutableSortedSet<ulong> _lost;
     private volatile bool _isDecided;
 
@@ -30,14 +31,17 @@ internal sealed class TakeoverFence
         (_environment, _record) = (environment, environment.Files.Takeover);
         MemberOptions options = environment.Options;
         _markers = environment.Files.Markers;
-        _refusal = _markers[Marker.TakeoverRefused] is [var request, var reason] ? new(request, reason) : null;
-        if (options.TakeOverFrom.Length > 0 && _refusal?.Request != TakeoverRefusal.RequestOf(options))
+
+        // Another spelling of the same IDs is the same request.
+        string ids = options.TakeOverFrom.ReplaceLineEndings(" ");
+        _request = (MemberIds.TryParseAll(options.TakeOverFrom, out _named) ? MemberIds.ToList(_named) : ids)
+            + (options.TakeOverAcceptsLoss ? ";accept-loss" : ";");
+        if (ids.Length > 0 && _markers[Marker.TakeoverRefused].FirstOrDefault() != _request)
         {
             _markers.Delete(Marker.TakeoverRefused);
-            _refusal = null;
         }
 
-        MemberIds.TryParseAll(options.TakeOverFrom, out _named);
+        _refusal = _markers[Marker.TakeoverRefused].LastOrDefault();
         _lost = _refusal is null ? _record.Lost.Union(_named) : _record.Lost;
         IsIsolated = _record.Stage == TakeoverStage.Snapshotting;
     }
@@ -54,8 +58,11 @@ internal sealed class TakeoverFence
     /// <summary>Whether the recorded fence may still be lifted if no survivor has won.</summary>
     public bool CanBeLifted => _record.Stage == TakeoverStage.Fenced;
 
-    /// <summary>The refusal that applies to the current settings, or null.</summary>
-    public TakeoverRefusal? Refusal => _refusal;
+    /// <summary>
+    /// Why the current settings were refused, or null. A service manager restarts a member with the same flags, and
+    /// that must not count as a new request: the operator has not accepted the loss of what was written since.
+    /// </summary>
+    public string? Refusal => _refusal;
 
     /// <summary>The file that the operator deletes to ask for the same takeover again.</summary>
     public string RefusalPath => _markers.PathOf(Marker.TakeoverRefused);
@@ -90,9 +97,8 @@ internal sealed class TakeoverFence
     /// <summary>Records durably that the current settings are refused, and then ignores them.</summary>
     public async Task RefuseAsync(string reason)
     {
-        var refusal = new TakeoverRefusal(TakeoverRefusal.RequestOf(_environment.Options), reason);
-        await RunAsync(() => _markers.Write(Marker.TakeoverRefused, refusal.Request, reason));
-        (_refusal, _lost) = (refusal, Recorded);
+        await RunAsync(() => _markers.Write(Marker.TakeoverRefused, _request, reason));
+        (_refusal, _lost) = (reason, Recorded);
     }
 
     /// <summary>Deletes the refusal, so that the same settings are a new request at a later start.</summary>
