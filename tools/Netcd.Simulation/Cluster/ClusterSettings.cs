@@ -72,6 +72,12 @@ internal sealed record ClusterSettings
     /// <summary>Whether members may have different histories, so that they can stop and are not compared.</summary>
     public bool MayFork { get; init; }
 
+    /// <summary>Whether members run the initial corruption check.</summary>
+    public bool ChecksAtStart { get; init; }
+
+    /// <summary>Whether every member that stops leaves its markers as the previous release would.</summary>
+    public bool LeavesOldMarkers { get; init; }
+
     /// <summary>The time between two scrubs.</summary>
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromSeconds(8);
 
@@ -154,6 +160,7 @@ internal sealed record ClusterSettings
         ElectionTimeout = ElectionTimeout,
         AdaptiveElectionTimeout = AdaptiveElectionTimeout,
         PreVote = PreVote,
+        InitialCorruptCheck = ChecksAtStart,
         StrictReconfigurationCheck = StrictReconfiguration,
         AutoRejoin = Heals,
         AutoJoin = HasTwoSites,

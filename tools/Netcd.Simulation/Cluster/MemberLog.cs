@@ -12,6 +12,11 @@ internal sealed class MemberLog(SimMachine machine, SimCluster cluster) : ILog
     public void Write(LogLevel level, string message, ReadOnlySpan<LogField> fields, string caller)
     {
         cluster.Advised?.Invoke(machine, message, Array.Find([.. fields], f => f.Key == "path").Value as string);
+        if (Array.Find([.. fields], static field => field.Key == "guard").Value is string guard)
+        {
+            cluster.Objections.Add((machine, guard));
+        }
+
         bool mayBeDamaged = machine.MustHeal || machine.IsDamaged || machine.LostFilesBefore;
         bool isFalseAlarm = !machine.Disk.IsOff && !cluster.Settings.MayFork
             && (message.Contains("different keys", StringComparison.Ordinal)

@@ -74,6 +74,12 @@ internal sealed class SimCluster : ITarget
     /// <summary>Receives each log message with its path, and each error with which a member exits.</summary>
     public Action<SimMachine, string, string?>? Advised { get; set; }
 
+    /// <summary>The start guards that have objected, as long as <see cref="Advised"/> is set.</summary>
+    public List<(SimMachine Machine, string Guard)> Objections { get; } = [];
+
+    /// <summary>Whether a second cluster was bootstrapped with the same IDs on purpose.</summary>
+    public bool HasTwoBootstraps { get; set; }
+
     /// <summary>Whether the faults have ended.</summary>
     public bool IsHealed { get; set; }
 

@@ -320,6 +320,12 @@ internal sealed partial class SimMachine
         Disconnect();
         Process = null;
         Faults.Forget();
+        if (_cluster.Settings.LeavesOldMarkers && !Disk.IsOff)
+        {
+            Disk.Faults = null;
+            OldMarkers.Write(Disk);
+            Disk.Faults = OnDiskOperation;
+        }
     }
 
     private void Disconnect()

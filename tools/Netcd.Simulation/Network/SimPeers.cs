@@ -225,7 +225,10 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
         }
         else if (!other.Admits(Handler!.MemberId, Handler.BootstrapId, Handler.PeerUrls))
         {
-            _cluster.Violations.Add("one bootstrap", $"{Machine.Name} is refused as a member of another bootstrap");
+            if (!_cluster.HasTwoBootstraps)
+            {
+                _cluster.Violations.Add("one bootstrap", $"{Machine.Name} is refused as a member of another bootstrap");
+            }
         }
         else if (other.IsRemoved(Handler.MemberId))
         {

@@ -174,7 +174,7 @@ BUGS = [
     ("takeover-with-worst-log", "the survivor with the shortest log wins", "sites", [
         (CORE + "Duties/Recovery/TakeoverRound.cs", "peer.Member.Id)) > 0)", "peer.Member.Id)) * ($BUG ? -1 : 1) > 0)")]),
     ("takeover-refusal-forgotten", "a restart tries a refused takeover again", "sites", [
-        (CORE + "Duties/Recovery/TakeoverFence.cs", "_refusal = _markers[", "_refusal = !$BUG && _markers[")]),
+        (CORE + "Duties/Recovery/TakeoverFence.cs", "_refusal = _markers[", "_refusal = $BUG ? null : _markers[")]),
     ("takeover-without-fence", "survivors still hear the lost members", "sites", [
         (CORE + "Duties/Recovery/TakeoverFence.cs", "=> !Lost.IsEmpty", "=> !$BUG && !Lost.IsEmpty")]),
     ("takeover-drops-log-end", "the winner drops the entries that it does not know to be committed", "sites", [
@@ -350,4 +350,41 @@ BUGS = [
         (CORE + "Replication/Apply/ApplyLoop.cs", "if (!State.Rules.SendsSnapshots ||",
          "if ((!State.Rules.SendsSnapshots && !$BUG) ||"),
         (CORE + "Replication/Snapshots/SnapshotTaker.cs", "if (!mayTake)", "if (!mayTake && !$BUG)")]),
+]
+
+# Each start guard that protects data. Those with a check of their own are taken out of the table.
+CHECKED_GUARDS = """
+    takeover-with-force removed-with-wal-dir damaged-markers database-without-wal lost-id misplaced-data damaged-wal
+    foreign-database database-ahead-of-wal commit-ahead-of-wal snapshot-ahead-of-wal damaged-database missing-database
+    forgotten-force separate-restore removed-id newer-cluster v2-keys other-identity already-bootstrapped
+    awaited-as-joiner earlier-backup running-original initial-corruption-check rival-restore
+""".split()
+TABLE = CORE + "Host/StartGuards.cs"
+BUGS += [
+    (f"guard-{name}", "a start skips this guard", "guards", [
+        (TABLE, "return All", f'return All.Where(g => g.Name != "{name}" || !$BUG)'),
+        (TABLE, "guard in All", f'guard in All.Where(g => g.Name != "{name}" || !$BUG)')])
+    for name in CHECKED_GUARDS
+]
+BUGS += [
+    ("guard-join-member-list", "a member that was never added joins under the ID of another", "guards", [
+        (CORE + "Bootstrap/ClusterFormation.Join.cs", "        if (options.JoinsCurrentMembers)\n",
+         "        if ($BUG) { (members, error) = ([running.Members[0] with { Name = options.Name }], \"\"); return true; }\n"
+         "        if (options.JoinsCurrentMembers)\n")]),
+    ("guard-join-has-run", "a wiped member joins under its old ID", "guards", [
+        (CORE + "Bootstrap/FirstStartRule.cs", "response?.ClusterId == clusterId && Knows", "!$BUG && response?.ClusterId == clusterId && Knows")]),
+    ("guard-join-unconfirmed", "a joining member treats silent peers as proof of a first start", "guards", [
+        (CORE + "Bootstrap/ClusterFormation.Join.cs", "if (rule.Permits(responses))", "if ($BUG || rule.Permits(responses))")]),
+    ("guard-join-version", "a member joins a cluster of a later version", "guards", [
+        (CORE + "Bootstrap/ClusterFormation.cs", "return ClusterVersionRules.MayJoin(", "return $BUG || ClusterVersionRules.MayJoin(")]),
+    ("guard-first-start", "a wiped member ignores the peers that know it", "guards", [
+        (CORE + "Duties/Recovery/LostDataCheck.cs", "response => ProvesLoss(", "response => !$BUG && ProvesLoss(")]),
+    ("guard-stranger", "the wiped first member of a grown cluster keeps serving", "guards", [
+        (CORE + "Duties/Recovery/LostDataCheck.cs", "if (View.Joined == 1 &&", "if (!$BUG && View.Joined == 1 &&")]),
+    ("guard-other-bootstrap", "members of two bootstraps accept each other", "guards", [
+        (CORE + "Duties/Recovery/BootstrapGuard.cs", "=> id != 0 && _bootstrap", "=> !$BUG && id != 0 && _bootstrap")]),
+    ("guard-first-fingerprint", "a member serves although its first comparison is not finished", "guards", [
+        (CORE + "Duties/Integrity/AgreementCheck.cs", "            await CompareAsync(cancellation);",
+         "            await ($BUG && !isAwaited ? Task.CompletedTask : CompareAsync(cancellation));"),
+        (CORE + "Duties/Integrity/AgreementCheck.cs", "if (!_cleared.Task.IsCompleted &&", "if (!$BUG && !_cleared.Task.IsCompleted &&")]),
 ]

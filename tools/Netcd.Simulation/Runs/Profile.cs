@@ -85,6 +85,9 @@ internal sealed record Profile(string Name, string Description, IReadOnlyList<in
     /// <summary>Whether the run is a series of events that continue or split the history of a backup.</summary>
     public bool HasBackupHistories { get; init; }
 
+    /// <summary>Runs a story instead of faults under load, unless it is null. It gets the seed.</summary>
+    public Action<Cluster.SimCluster, int>? Story { get; init; }
+
     /// <summary>Whether members back up, and moments of the run are restored.</summary>
     public bool ChecksBackups { get; init; }
 

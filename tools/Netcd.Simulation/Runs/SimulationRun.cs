@@ -2,6 +2,7 @@ using Netcd.Primitives;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
+using Netcd.Simulation.Stories;
 using Netcd.Simulation.Verification;
 using Netcd.Simulation.Workloads;
 using Netcd.Simulation.World;
@@ -40,7 +41,7 @@ internal sealed class SimulationRun
         // Rare branches lose requests on purpose.
         bool takesRareBranches = options.TakesRareBranches
             && profile is { ChecksAvailability: false, HasMishaps: false, Distance: DistanceKind.None }
-            && !profile.HasBackupHistories;
+            && profile is { HasBackupHistories: false, Story: null };
         _rareBranches = new RareBranches(new Random(seeds.Next()), takesRareBranches, profile.Branches);
         // From a stream of their own, so that everything else stays what the seed has always drawn.
         var releases = new Random(new SeedStreams(~options.Seed).Next());
@@ -90,6 +91,15 @@ internal sealed class SimulationRun
         settings = profile.LosesSite ? SiteLoss.Suitable(settings) : settings;
         settings = profile.HasMishaps ? Mishaps.Suitable(settings) : settings;
         settings = profile.HasBackupHistories ? BackupHistories.Suitable(settings) : settings;
+        settings = profile.Story is null ? settings : StoryCluster.Suitable(settings);
+
+        var starts = new Random(new SeedStreams(-options.Seed).Next());
+        settings = settings with
+        {
+            ChecksAtStart = starts.Next(4) == 0,
+            LeavesOldMarkers = starts.Next(3) == 0
+                && (profile.LosesSite || profile.HasMishaps || profile.Faults.Contains(FaultKind.Damage)),
+        };
         _cluster = new SimCluster(schedule, settings, new Trace(schedule, options.Trace), _rareBranches);
         foreach (SimMachine machine in _cluster.Machines)
         {
@@ -140,6 +150,12 @@ internal sealed class SimulationRun
     private void Play()
     {
         _cluster.Trace.Line("run", $"{_options.Profile.Name} seed {_options.Seed}: {_cluster.Settings}, rare branches: {_rareBranches}");
+        if (_options.Profile.Story is { } story)
+        {
+            story(_cluster, _options.Seed);
+            return;
+        }
+
         if (_options.Profile.HasMishaps)
         {
             new Mishaps(_cluster, new Random(_cluster.Schedule.Random.Next())).Run();
