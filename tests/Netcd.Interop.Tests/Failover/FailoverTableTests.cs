@@ -10,17 +10,20 @@ namespace Netcd.Interop.Tests.Failover;
 /// </summary>
 public sealed class FailoverTableTests(ITestOutputHelper output)
 {
-    // Chance decides which member a watch uses, and whether a call is in flight when a member stops. A cell therefore
-    // counts only if it is worse in every round.
+    // Chance decides whether a call is in flight when a member stops, so a cell counts only if it is worse than etcd's
+    // in every round. The rule of the grace period does not depend on chance, and a single violation fails the row.
     private const int Rounds = 5;
 
+    // Patroni needs ten seconds for this many cycles, in which a call or watch that hangs runs into its timeout.
+    private const int Successes = 10;
+
     private static readonly string[] QuickRows = ["CutOffFor20s", "QuorumLostFor4s", "DirectoryLost"];
-    private static readonly string[] MovedCalls = ["all go/put", "all go/read", "all go/renewal"];
+    private static readonly string[] MovedCalls = ["go/put", "go/read", "go/renewal", "patroni/cycle"];
 
     /// <summary>For how long the clients are observed after the cause of the outage, and again after that.</summary>
     private static readonly TimeSpan Observation = TimeSpan.FromSeconds(6);
 
-    /// <summary>After this time, the Go client's calls must succeed elsewhere if only one member is affected.</summary>
+    /// <summary>After this time, calls must succeed elsewhere if only one member is affected.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
     /// <summary>When etcd ends a watch that requires a leader, with an allowance for a busy machine.</summary>
@@ -71,8 +74,7 @@ public sealed class FailoverTableTests(ITestOutputHelper output)
                 : netcd.Duration > NoLeader.Latest;
         }
 
-        return netcd.IsWorseThan(etcd) || (outage.IsOfOneMember && MovedCalls.Contains(cell)
-            && (!netcd.Recovered || netcd.Failures.Any(failure => failure.Started > netcd.Began + Grace)));
+        return netcd.IsWorseThan(etcd);
     }
 
     private static async Task<Dictionary<string, Damage>> RunAsync(Outage outage, bool isControl)
@@ -85,10 +87,17 @@ public sealed class FailoverTableTests(ITestOutputHelper output)
         {
             await clients.StartAsync();
             await (isControl ? outage.ControlAsync(cluster) : outage.CauseAsync(cluster));
+            DateTimeOffset faultBegan = DateTimeOffset.UtcNow - outage.Duration;
             await Task.Delay(Observation);
             await clients.ReleaseWaitersAsync();
             await Task.Delay(Observation);
             cells = clients.Judge();
+            if (!isControl && outage.IsOfOneMember)
+            {
+                string[] moved = outage.KeepsWatches ? MovedCalls : [.. MovedCalls, "go/watch"];
+                await clients.ExpectSuccessAsync(faultBegan + Grace, Successes, moved);
+            }
+
             if (!isControl)
             {
                 await Soon.Async(cluster.Victim.Process.Log.LineAsync(outage.LogLine));

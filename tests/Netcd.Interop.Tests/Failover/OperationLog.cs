@@ -18,12 +18,16 @@ internal sealed class OperationLog
         () => Task.FromResult(names.All(name => _operations.Any(each => each.Name == name && each.Succeeded))));
 
     /// <summary>Waits until each operation has succeeded repeatedly since a time. None may fail.</summary>
-    public async Task ExpectSuccessAsync(DateTimeOffset since, int times, params string[] names)
+    public Task ExpectSuccessAsync(DateTimeOffset since, int times, params string[] names) =>
+        ExpectSuccessAsync(since, times, names, ignoresOthers: false);
+
+    /// <summary>Does the same, and can let the operations with other names fail.</summary>
+    public async Task ExpectSuccessAsync(DateTimeOffset since, int times, string[] names, bool ignoresOthers)
     {
         Operation[] recent = [];
         await Poll.UntilAsync($"{times} of each of {string.Join(", ", names)}", ProcessCluster.Patience, () =>
         {
-            recent = [.. _operations.Where(operation => operation.Started >= since)];
+            recent = [.. _operations.Where(o => o.Started >= since && (!ignoresOthers || names.Contains(o.Name)))];
             return Task.FromResult(
                 recent.Any(static operation => !operation.Succeeded)
                 || names.All(name => recent.Count(operation => operation.Name == name) >= times));

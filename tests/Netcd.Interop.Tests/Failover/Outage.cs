@@ -16,7 +16,7 @@ internal sealed record Outage(Func<SickCluster, Task> CauseAsync)
         ["TakingOver"] = OwnFault(
             static c => c.RestartAloneAsync(static () => { }, $"--take-over-from={c.Processes.Members[1].Id:x},1234"),
             "is taking over"),
-        ["Starting"] = new(StartAloneAsync) { Readiness = "no leader", IsOfOneMember = true },
+        ["Starting"] = new(StartAloneAsync) { Readiness = "no leader", IsOfOneMember = true, KeepsWatches = true },
         ["Repairing"] = OwnFault(static c => c.RestartAloneAsync(c.DestroyDatabase), "is repairing"),
         ["Serving"] = new(static _ => Task.CompletedTask) { Readiness = "ok", IsOfOneMember = true },
         ["Divergent"] = OwnFault(static c => c.RestartAsync(() => c.FalsifyValue(staysOut: true)), "different keys"),
@@ -38,16 +38,15 @@ internal sealed record Outage(Func<SickCluster, Task> CauseAsync)
             LogLine = "copy of the majority's",
         },
         ["CutOffFor3s"] = new(static c => c.CutOffAsync(members: 1, seconds: 3)),
-        ["CutOffFor20s"] = new(static c => c.CutOffAsync(members: 1, seconds: 20)) { IsOfOneMember = true },
-        ["LeaderCutOffFor20s"] = new(static c => c.CutOffAsync(members: 1, seconds: 20))
-        {
-            IsOfOneMember = true,
-            VictimLeads = true,
-        },
+        ["CutOffFor20s"] = LongCutOff(),
+        ["LeaderCutOffFor20s"] = LongCutOff() with { VictimLeads = true },
         ["QuorumLostFor4s"] = new(static c => c.CutOffAsync(members: 3, seconds: 4)),
         ["QuorumLostFor20s"] = new(static c => c.CutOffAsync(members: 3, seconds: 20)),
-        ["RollingRestartOfTwo"] = new(static c => c.RestartEachAsync()) { Members = 2 },
-        ["RollingRestartOfThree"] = new(static c => c.RestartEachAsync()),
+
+        // etcd takes seconds to stop, in which clients reconnect to the previous member. A pause gives both that time.
+        ["RollingRestartOfTwo"] = new(static c => c.RestartEachAsync(pauseSeconds: 5)) { Members = 2 },
+        ["RollingRestartOfThree"] = new(static c => c.RestartEachAsync(pauseSeconds: 5)),
+        ["RollingRestartWithoutPauses"] = new(static c => c.RestartEachAsync(pauseSeconds: 0)),
     };
 
     /// <summary>Causes the outage of etcd's cluster.</summary>
@@ -58,6 +57,12 @@ internal sealed record Outage(Func<SickCluster, Task> CauseAsync)
 
     /// <summary>Whether the other members keep their quorum, so that calls can succeed there.</summary>
     public bool IsOfOneMember { get; private init; }
+
+    /// <summary>Whether the victim only lacks a leader, so that it keeps its watches, as etcd does.</summary>
+    public bool KeepsWatches { get; private init; }
+
+    /// <summary>How long one member has been affected when <see cref="CauseAsync"/> completes.</summary>
+    public TimeSpan Duration { get; private init; }
 
     /// <summary>A text that the victim's <c>/readyz</c> shows in the end, or null if the process exits.</summary>
     public string? Readiness { get; private init; } = "ok";
@@ -76,6 +81,13 @@ internal sealed record Outage(Func<SickCluster, Task> CauseAsync)
         IsOwnFault = true,
         IsOfOneMember = true,
         Readiness = readiness,
+    };
+
+    private static Outage LongCutOff() => new(static c => c.CutOffAsync(members: 1, seconds: 20))
+    {
+        Duration = TimeSpan.FromSeconds(20),
+        IsOfOneMember = true,
+        KeepsWatches = true,
     };
 
     /// <summary>Calls wait at a stalled member until it gives up, so they must also wait at its control.</summary>

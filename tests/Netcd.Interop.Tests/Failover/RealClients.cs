@@ -5,8 +5,9 @@ using Netcd.TestSupport;
 namespace Netcd.Interop.Tests.Failover;
 
 /// <summary>
-/// Runs other people's clients against a cluster, each with the victim as its only endpoint and with all endpoints. API
-/// servers take part if the variable KUBE names their directory.
+/// Runs other people's clients against a cluster, each with the victim as its only endpoint and with all endpoints. A
+/// client that keeps to one member begins at the victim. API servers take part if the variable KUBE names their
+/// directory.
 /// </summary>
 internal sealed class RealClients : IAsyncDisposable
 {
@@ -71,6 +72,10 @@ internal sealed class RealClients : IAsyncDisposable
             await _operator.Kv.DeleteAsync($"election/{name}/holder");
         }
     }
+
+    /// <summary>Asserts that no such operation of the clients with all endpoints has failed since a time.</summary>
+    public Task ExpectSuccessAsync(DateTimeOffset since, int times, string[] names) =>
+        _logs[All].ExpectSuccessAsync(since, times, names, ignoresOthers: true);
 
     /// <summary>Returns what each kind of operation has suffered since the start, by variant and name.</summary>
     public Dictionary<string, Damage> Judge() => _logs.SelectMany(pair =>

@@ -83,16 +83,14 @@ internal sealed class SickCluster : IAsyncDisposable
     }
 
     /// <summary>Restarts the members one after another, the victim last.</summary>
-    public async Task RestartEachAsync()
+    public async Task RestartEachAsync(int pauseSeconds)
     {
         foreach (ClusterMember member in Processes.Members.Reverse())
         {
             await member.Process.TerminateAsync();
             await member.RestartAsync();
             await Processes.HealthyAsync();
-
-            // etcd takes seconds to stop, in which clients reconnect to the previous member. Both get that time.
-            await Task.Delay(TimeSpan.FromSeconds(5));
+            await Task.Delay(TimeSpan.FromSeconds(pauseSeconds));
         }
     }
 

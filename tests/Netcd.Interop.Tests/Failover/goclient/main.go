@@ -87,7 +87,7 @@ func main() {
 		go keepSession(must(clientv3.NewLease(client).KeepAlive(context.Background(), id)))
 	}
 	if *lock != "" {
-		go waitForLock(must(concurrency.NewSession(client, concurrency.WithTTL(leaseTTL))), *lock)
+		go waitForLock(config, *lock)
 	}
 	get := func(ctx context.Context) (uint64, error) { return read(ctx, client) }
 	go repeat("put", timeout, func(ctx context.Context) (uint64, error) { return put(ctx, client, "counter") })
@@ -181,7 +181,24 @@ func watchQuietKey(responses clientv3.WatchChan) {
 	}
 }
 
-func waitForLock(session *concurrency.Session, name string) {
+// hookedWatcher calls a function whenever a watch has been created.
+type hookedWatcher struct {
+	clientv3.Watcher
+	created func()
+}
+
+func (w hookedWatcher) Watch(ctx context.Context, key string, options ...clientv3.OpOption) clientv3.WatchChan {
+	defer w.created()
+	return w.Watcher.Watch(ctx, key, options...)
+}
+
+// waitForLock waits at the first member, because its client learns of the others only once it is waiting.
+func waitForLock(config clientv3.Config, name string) {
+	endpoints := config.Endpoints
+	config.Endpoints = endpoints[:1]
+	client := must(clientv3.New(config))
+	client.Watcher = hookedWatcher{client.Watcher, func() { client.SetEndpoints(endpoints...) }}
+	session := must(concurrency.NewSession(client, concurrency.WithTTL(leaseTTL)))
 	err := concurrency.NewMutex(session, name).Lock(context.Background())
 	report("waiter", time.Now(), 0, err)
 }
