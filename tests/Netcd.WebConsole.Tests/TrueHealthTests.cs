@@ -17,6 +17,7 @@ public sealed class TrueHealthTests
     [InlineData("netcd_client_locked_out{address=\"::1\",error=\"x\",subject=\"CN=a\"} 1", "degraded", "CN=a at ::1")]
     [InlineData("netcd_backup_needs_other_key{timeline=\"1-ab\"} 1", "healthy", "the other key: 1-ab")]
     [InlineData("netcd_backup_loss{cause=\"x\",first=\"2\",last=\"9\",timeline=\"1-ab\"} 1", "healthy", "2 to 9")]
+    [InlineData("netcd_snapshot_omits_v2_keys 1", "healthy", "leave out the v2 keys")]
     [InlineData("netcd_backup_proof_missing_bytes 5", "healthy", "no room to prove")]
     [InlineData("netcd_backup_proof_interval_seconds 60\nnetcd_backup_proof_timestamp_seconds 1", "healthy", "proven")]
     [InlineData("netcd_ca_last_use_timestamp_seconds{ca=\"A\",port=\"peer\",subject=\"b\"} 1", "healthy", "used by b")]

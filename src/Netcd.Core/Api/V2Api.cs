@@ -42,6 +42,12 @@ internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clu
     /// <summary>The state that snapshots and backups include, or null if the emulated version has no v2 API.</summary>
     public V2View? BackupView => membership.Release.HasStorageVersion ? null : Store.View;
 
+    /// <summary>Returns whether the snapshots that clients request must leave out <see cref="BackupView"/>.</summary>
+    /// <param name="data">That state.</param>
+    /// <param name="hasV3Users">Whether v3 has authentication, so that only root gets a snapshot.</param>
+    public static bool IsHiddenFromSnapshots(V2View? data, bool hasV3Users) =>
+        !hasV3Users && data is { HasUsers: true };
+
     /// <summary>Nanoseconds since the Unix epoch.</summary>
     public long Now => V2Time.From(clock.GetUtcNow());
 

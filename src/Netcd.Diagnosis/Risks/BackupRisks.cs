@@ -16,6 +16,7 @@ internal static class BackupRisks
         .Concat(ProofRisks.Of(sample))
         .Concat(OfOtherHistory(sample))
         .Concat(OfKeptTimelines(sample))
+        .Concat(OfHiddenV2Keys(sample))
         .Concat(sample.Members.SelectMany(member => OfMember(sample, member)));
 
     /// <summary>Sums up the backups of all members.</summary>
@@ -62,6 +63,18 @@ internal static class BackupRisks
                 + "cannot see backups made with disk snapshots. The following command overwrites backup.db if "
                 + "it exists.",
                 "etcdctl snapshot save backup.db");
+        }
+    }
+
+    private static IEnumerable<RiskAnswer> OfHiddenV2Keys(ClusterSample sample)
+    {
+        if (sample.Members.Any(static member => member.Figures?.Settings.HidesV2Keys == true))
+        {
+            yield return new(
+                sample.Members.Any(static m => m.Figures?.BackupRevision > 0) ? Severity.Info : Severity.Warning,
+                "Snapshots leave out the v2 keys and users",
+                "Anyone can save a snapshot, because only the v2 API has authentication. Enable it for v3 too and save "
+                + "snapshots as root, or use the continuous backup of --backup-to, which includes them.");
         }
     }
 

@@ -9,6 +9,7 @@ internal sealed record SettingsReport
     private const string PeerUrlName = "netcd_peer_url_mismatch";
     private const string AloneName = "netcd_restored_alone";
     private const string V2Name = "netcd_backup_omits_v2_keys";
+    private const string HiddenV2Name = "netcd_snapshot_omits_v2_keys";
     private const string TakeoverName = "netcd_takeover_configured";
     private const string OwnName = "netcd_member_settings";
     private const string TimeoutName = "netcd_election_timeout_seconds";
@@ -18,7 +19,7 @@ internal sealed record SettingsReport
     public static string[] Names =>
     [
         FileName, InvalidName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName, TimeoutName,
-        TokenName,
+        TokenName, HiddenV2Name,
     ];
 
     public bool UsesFile { get; init; }
@@ -48,6 +49,9 @@ internal sealed record SettingsReport
 
     public bool OmitsV2Keys { get; init; }
 
+    /// <summary>Whether snapshots lack the v2 keys, because only the v2 API has users.</summary>
+    public bool HidesV2Keys { get; init; }
+
     public bool HasTakeover { get; init; }
 
     public static SettingsReport Of(MetricsPage page) => new()
@@ -64,6 +68,7 @@ internal sealed record SettingsReport
             : null,
         IsRestoredAlone = page.Sum(AloneName) > 0,
         OmitsV2Keys = page.Sum(V2Name) > 0,
+        HidesV2Keys = page.Sum(HiddenV2Name) > 0,
         HasTakeover = page.Sum(TakeoverName) > 0,
     };
 }

@@ -58,6 +58,10 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
     /// </summary>
     public IDisposable? HoldToken(RpcCall call) => _logins.Hold(call, CredentialsOf(call));
 
+    /// <summary>Returns whether authentication is enabled, and the call has a valid token or a certificate.</summary>
+    public bool IsIdentified(RpcCall call) =>
+        auth.Identify(CredentialsOf(call), out AuthCaller caller) == EtcdError.None && caller.IsKnown;
+
     /// <summary>The user of a call; while authentication is off, the name in its certificate. Null for nobody.</summary>
     public string? UserOf(RpcCall call)
     {

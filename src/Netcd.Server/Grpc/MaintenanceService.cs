@@ -3,6 +3,7 @@ using Netcd.Core.Api;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
@@ -60,11 +61,16 @@ internal sealed class MaintenanceService(
 
     private async ValueTask Snapshot(RpcCall call, ReadOnlySequence<byte> request)
     {
+        // A caller that is identified, and then passes the check of the snapshot, is root.
+        bool isIdentified = callers.IsIdentified(call);
         ApplyResult opened = await maintenance.OpenSnapshotAsync(callers.CredentialsOf(call));
         if (IsDone(call, opened.Error))
         {
             using var image = (BackendImage)opened.Response!;
-            await SnapshotStream.WriteAsync(call, image, maintenance.SnapshotVersion, log, v2.BackupView);
+            V2View? data = v2.BackupView;
+            bool omitsV2 = V2Api.IsHiddenFromSnapshots(data, isIdentified);
+            await SnapshotStream.WriteAsync(
+                call, image, maintenance.SnapshotVersion, log, omitsV2 ? null : data, omitsV2);
             lastBackup.Set(DateTimeOffset.UtcNow.ToUnixTimeSeconds());
         }
     }

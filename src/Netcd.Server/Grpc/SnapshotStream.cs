@@ -4,6 +4,7 @@ using Netcd.Core.State.Backend;
 using Netcd.Core.State.V2;
 using Netcd.Primitives;
 using Netcd.Primitives.GoText;
+using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Telemetry.Logging;
@@ -23,8 +24,9 @@ internal static class SnapshotStream
     /// <param name="version">The release that it is for, told in each message; empty for none.</param>
     /// <param name="log">Takes the progress.</param>
     /// <param name="v2">The v2 keys, which follow the database if there are any.</param>
+    /// <param name="omitsV2">Whether to tell the client that it may not read the v2 keys.</param>
     public static async ValueTask WriteAsync(
-        RpcCall call, BackendImage image, string version, ILog log, V2View? v2 = null)
+        RpcCall call, BackendImage image, string version, ILog log, V2View? v2 = null, bool omitsV2 = false)
     {
         // The image can be open before the handler awaits it, which leaves the handler on the socket thread.
         await DiskWait.LeaveServingThread();
@@ -61,7 +63,13 @@ internal static class SnapshotStream
         }
 
         log.Info("sending database sha256 checksum to client", [("total-bytes", image.Size), ("checksum-size", SHA256.HashSizeInBytes)]);
-        call.Write(new SnapshotResponse { Blob = ByteString.CopyFrom(sha256.GetHashAndReset()), Version = version });
+        var last = new SnapshotResponse { Blob = ByteString.CopyFrom(sha256.GetHashAndReset()), Version = version };
+        if (omitsV2)
+        {
+            SnapshotNote.MarkOmitsV2(last);
+        }
+
+        call.Write(last);
         log.Info("successfully sent database snapshot to client", size);
     }
 }

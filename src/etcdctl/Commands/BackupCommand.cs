@@ -65,7 +65,7 @@ internal static class BackupCommand
         }
 
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
-        using var source = new ClientBackupSource(session.Client, context.Clock);
+        using var source = new ClientBackupSource(session.Client, context.Clock, context.Log);
         await session.TryAsync(source.HeaderAsync(CancellationToken.None));
 
         var interrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

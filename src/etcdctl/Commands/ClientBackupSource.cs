@@ -6,6 +6,7 @@ using Netcd.Core.Host.Offline;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
 using Netcd.Core.State.V2;
+using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
@@ -19,7 +20,7 @@ namespace Netcd.Etcdctl.Commands;
 
 /// <summary>A cluster as its API shows it: snapshots, and a watch of all keys, whose events are turned back into the records that its members store.</summary>
 /// <remarks>A timeline lasts as long as one connection, because nothing else proves continuity.</remarks>
-internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) : IBackupSource, IDisposable
+internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock, ILog log) : IBackupSource, IDisposable
 {
     private const int MaxKnownLeases = 100_000;
     private const int MaxHeldBytes = 128 << 20;
@@ -254,6 +255,10 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock) 
         {
             file.Write(piece.Blob.Span, length);
             length += piece.Blob.Length;
+            if (SnapshotNote.OmitsV2(piece))
+            {
+                log.Warn(SnapshotNote.OmitsV2Text);
+            }
         }
 
         SnapshotSave.Check(file);

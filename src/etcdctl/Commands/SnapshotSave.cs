@@ -7,6 +7,7 @@ using Netcd.Core.Host.Offline;
 using Netcd.Core.Membership;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives.GoText;
+using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -198,6 +199,11 @@ internal sealed class SnapshotSave(
 
             for (; hasPiece; hasPiece = await pieces.MoveNextAsync())
             {
+                if (SnapshotNote.OmitsV2(pieces.Current))
+                {
+                    context.Warn($"Warning: {SnapshotNote.OmitsV2Text}");
+                }
+
                 yield return pieces.Current;
             }
 

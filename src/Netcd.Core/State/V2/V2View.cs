@@ -17,6 +17,9 @@ internal sealed class V2View
     /// <summary>Whether clients of the v2 API keep anything here.</summary>
     public bool HoldsKeys => Get(V2Path.KeysPrefix, recursive: false, now: 0).Event?.Node is { Nodes.Count: > 0 };
 
+    /// <summary>Whether authentication of the v2 API is enabled.</summary>
+    public bool HasUsers => ValueOf("/2/enabled") == "true";
+
     /// <summary>Reads a node, for a directory with its children (all levels when <paramref name="recursive"/>), sorted, hidden ones left out.</summary>
     /// <param name="path">Full path with namespace.</param>
     /// <param name="recursive">Whole subtree.</param>

@@ -1,4 +1,5 @@
 using Netcd.Backup.Recording;
+using Netcd.Core.Api;
 using Netcd.Core.Host;
 using Netcd.Core.Membership;
 using Netcd.Rpc.Calls;
@@ -47,6 +48,10 @@ internal static class MemberServices
         new MaintenanceService(
             member.Maintenance, member.V2, callers, responses, scheduling, BackupStatus.LastBackupIn(metrics), log)
             .Register(table);
+        metrics.GaugeFrom(
+            "netcd_snapshot_omits_v2_keys",
+            "1 if snapshots leave out the v2 keys, because only the v2 API has authentication, otherwise 0.",
+            () => V2Api.IsHiddenFromSnapshots(member.V2.BackupView, member.Auth.View.IsEnabled) ? 1 : 0);
         new AuthService(member.Auth, callers, responses, scheduling).Register(table);
         var coordination =
             new CoordinationApis(member.Kv, member.Leases, member.Watches, callers, responses, scheduling);

@@ -10,7 +10,7 @@ internal sealed class V2AuthRecords(V2Store store)
     public const string Prefix = "/2";
 
     /// <summary>Whether credentials are asked for.</summary>
-    public bool IsEnabled => store.View.ValueOf(Prefix + "/enabled") == "true";
+    public bool IsEnabled => store.View.HasUsers;
 
     /// <summary>Names of all users, sorted.</summary>
     public IReadOnlyList<string> UserNames => store.View.NamesIn(Prefix + "/users");
