@@ -6,6 +6,7 @@ using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
 using Netcd.Server.Calls;
+using Netcd.Server.Refusals;
 using Netcd.Telemetry.Failpoints;
 
 namespace Netcd.Server.Grpc;
@@ -32,6 +33,9 @@ internal sealed class WatchService(WatchApi watches, CallerAuthenticator callers
         using IDisposable? token = callers.HoldToken(call);
         WatchStream stream = watches.Open();
         stream.Connection = ClientAddress.Of(call);
+
+        // Such a notification names no watcher, which ends a program that uses Node's etcd3.
+        stream.AcceptsUnrequestedProgress = CallRefusals.IsOfGoClient(call) || CallRefusals.IsOfNetcdClient(call);
         stream.OnStalled = () => call.Abort(RpcStatusCode.Unavailable, "etcdserver: the watch stream is not being read");
         Task writing = WriteAndCloseAsync(call, stream);
         try

@@ -64,6 +64,6 @@ internal sealed class CallRefusals(ClusterApi cluster, TimeProvider clock)
     }
 
     /// <summary>The JSON gateway uses the same library, but on behalf of unknown clients.</summary>
-    private static bool IsOfNetcdClient(RpcCall call) => call.GetMetadata(ClientAddress.Metadata) is null
+    public static bool IsOfNetcdClient(RpcCall call) => call.GetMetadata(ClientAddress.Metadata) is null
         && call.GetMetadata("user-agent") == RpcChannelOptions.DefaultUserAgent;
 }

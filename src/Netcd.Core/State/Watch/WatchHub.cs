@@ -135,13 +135,13 @@ internal sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposa
         _loop.Wake();
     }
 
-    /// <summary>Queues a progress notification for every stream whose watchers are synced.</summary>
+    /// <summary>Queues a progress notification for every stream that accepts one and is synced.</summary>
     public void ReportProgress()
     {
         WatchStream[] streams;
         lock (_table.Lock)
         {
-            streams = [.. _table.Streams];
+            streams = [.. _table.Streams.Where(static stream => stream.AcceptsUnrequestedProgress)];
         }
 
         Array.ForEach(streams, _progress.Answer);

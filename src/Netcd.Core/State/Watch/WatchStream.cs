@@ -33,6 +33,9 @@ internal sealed partial class WatchStream : IDisposable
     /// <summary>The client's connection, whose streams share memory. Set it before the first watcher.</summary>
     internal string Connection { get; set; } = "";
 
+    /// <summary>Whether the client accepts a progress notification that it has not requested.</summary>
+    internal bool AcceptsUnrequestedProgress { get; set; }
+
     /// <summary>Called before the stream is closed because it holds scarce memory and is not read.</summary>
     internal Action? OnStalled { get; set; }
 
