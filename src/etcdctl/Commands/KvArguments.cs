@@ -139,6 +139,12 @@ internal static class KvArguments
             request.SortOrder = Order.None;
         }
 
+        // Without an order, a server applies the limit before it sorts.
+        if (request is { SortTarget: not Target.Key, SortOrder: Order.None, Limit: > 0 })
+        {
+            request.SortOrder = Order.Ascend;
+        }
+
         return request;
     }
 

@@ -124,7 +124,7 @@ internal static class RoleCommands
             session.Client.Auth.RevokePermissionAsync(role, key, end), r => Line(r, r.Header, $"Permission of {what} revoked from role {role}"));
     }
 
-    /// <summary>An empty key stands for all keys, which a permission names from one zero byte on.</summary>
+    /// <summary>An empty key stands for the first one, which a permission names with one zero byte.</summary>
     private static (EtcdBytes Key, EtcdBytes End) Range(Invocation invocation, string[] arguments)
     {
         bool isPrefix = invocation.Flags.Bool("prefix");
@@ -135,7 +135,7 @@ internal static class RoleCommands
             throw CommandException.BadArguments(OneOnly);
         }
 
-        if (key.Length == 0)
+        if (key.Length == 0 && arguments.Length == 1)
         {
             return (KeyRange.All.Start, isPrefix || isFrom ? KeyRange.All.End : default);
         }
@@ -148,7 +148,7 @@ internal static class RoleCommands
         SurplusArguments.RefuseSwitchValues(invocation.Flags, invocation.Arguments);
         return isPrefix ? throw CommandException.BadArguments("unexpected endkey argument with --prefix flag")
             : isFrom ? throw CommandException.BadArguments("unexpected endkey argument with --from-key flag")
-            : (key, KvArguments.BytesOf(arguments[1]));
+            : (key.Length == 0 ? KeyRange.All.Start : key, KvArguments.BytesOf(arguments[1]));
     }
 
     private static LineAnswer Line(IMessage response, ResponseHeader header, string text) => new(response, MessageShapes.HeaderOnly, text, header);

@@ -27,6 +27,23 @@ public sealed class PermissionTests(SharedServer server)
         Assert.Equal(0, (await RunAsync($"role grant-permission {role} {grant}")).ExitCode);
     }
 
+    [LinuxFact]
+    public async Task A_range_from_the_empty_key_keeps_its_end()
+    {
+        string role = Guid.NewGuid().ToString("N");
+        await RunAsync($"role add {role}");
+
+        // Two spaces enclose the empty key.
+        Assert.Equal(0, (await RunAsync($"role grant-permission {role} read  m")).ExitCode);
+        Assert.Contains("unexpected endkey", (await RunAsync($"role grant-permission {role} write  m --prefix")).Error);
+        Assert.Contains("endkey", (await RunAsync($"role grant-permission {role} write  m --from-key")).Error);
+
+        ToolRun granted = await RunAsync($"role get {role} -w json");
+        Assert.Contains("""[{"key":"AA==","range_end":"bQ=="}]""", granted.Output);
+        Assert.Equal(0, (await RunAsync($"role revoke-permission {role}  m")).ExitCode);
+        Assert.DoesNotContain("perm", (await RunAsync($"role get {role} -w json")).Output);
+    }
+
     private Task<ToolRun> RunAsync(string line) =>
         new ToolRun().RunAsync(["etcdctl", .. server.Flags, .. line.Split(' ')]);
 }
