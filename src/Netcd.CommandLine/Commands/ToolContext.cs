@@ -41,8 +41,10 @@ internal class ToolContext : ILogSink
     /// <param name="level">The least level that is written. A person gets nothing by the usual one but errors: answers and messages say the rest.</param>
     public ILog LogOf(LogLevel level) => new ZapJsonLog(this, new LogLevelSwitch(IsWatched && level == LogLevel.Info ? LogLevel.Error : level), Clock);
 
-    /// <summary>Writes a line to standard error at once. Thread-safe.</summary>
-    public void Warn(string line) => WriteError(Encoding.UTF8.GetBytes(line + "\n"));
+    /// <summary>Writes lines to standard error at once. Thread-safe.</summary>
+    /// <remarks>They can contain the names of members or keys, so control characters are escaped.</remarks>
+    public void Warn(string line) => WriteError(Encoding.UTF8.GetBytes(string.Concat(line.Split('\n').Select(
+        static each => string.Join('\t', each.Split('\t').Select(TerminalText.Printable)) + "\n"))));
 
     /// <summary>Writes a text to standard error at once. Standard output goes first, so that both are in order on a terminal.</summary>
     public void Complain(string text)

@@ -1,5 +1,6 @@
 using Netcd.Client;
 using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Answers;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives;
@@ -149,8 +150,8 @@ internal sealed class MemberReplacement(CtlContext context, CtlSession session, 
         {
             throw new CommandException(
                 ExitCode.Error,
-                $"{Describe(next)} is not named {plan.Name}, so it was not promoted. If it is the replacement, run the "
-                + $"command again with --name={ShellText.Quote(next.Name)}");
+                $"{Describe(next)} is not named {TerminalText.Printable(plan.Name)}, so it was not promoted. If it is "
+                + $"the replacement, run the command again with --name={ShellText.Quote(next.Name)}");
         }
 
         // A server promotes a learner that was up to date when it died.

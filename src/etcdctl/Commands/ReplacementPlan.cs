@@ -1,4 +1,5 @@
 using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Output;
 using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Rpc;
@@ -86,8 +87,8 @@ internal sealed record ReplacementPlan
     }
 
     /// <summary>Names a member in a message.</summary>
-    public static string Describe(Member member) =>
-        $"member {member.ID:x} ({(member.Name.Length > 0 ? member.Name : "not started")}, {Join(member.PeerURLs)})";
+    public static string Describe(Member member) => TerminalText.Printable(
+        $"member {member.ID:x} ({(member.Name.Length > 0 ? member.Name : "not started")}, {Join(member.PeerURLs)})");
 
     /// <summary>Returns the steps in order, one to a line.</summary>
     public IEnumerable<string> Steps()
@@ -102,7 +103,7 @@ internal sealed record ReplacementPlan
                 : $"Wait until {next} has started. It stays a learner.",
             Old is not null && !RemovesFirst ? $"Remove {Describe(Old)}, which is running." : null,
         ];
-        return steps.OfType<string>().Select(static (step, index) => $"{index + 1}. {step}");
+        return steps.OfType<string>().Select(static (step, index) => $"{index + 1}. {TerminalText.Printable(step)}");
     }
 
     private static Member? Find(IReadOnlyList<Member> members, string given, IReadOnlyList<string> peerUrls)
@@ -224,7 +225,8 @@ internal sealed record ReplacementPlan
 
             if (member != old && !isOwn && Name.Length > 0 && member.Name == Name && Name != old.Name)
             {
-                throw Refusal($"{Describe(member)} already has the name {Name}. Choose another --name");
+                throw Refusal(
+                    $"{Describe(member)} already has the name {TerminalText.Printable(Name)}. Choose another --name");
             }
         }
     }

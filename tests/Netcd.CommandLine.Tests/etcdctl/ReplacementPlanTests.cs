@@ -127,6 +127,22 @@ public sealed class ReplacementPlanTests
         Assert.Equal((null, 9UL, true), (plan.Old, plan.Added!.ID, plan.Promotes));
     }
 
+    [Fact]
+    public void Names_stay_text_in_the_steps_and_in_refusals()
+    {
+        _members[2].Name = "a\e[8m\nb";
+
+        string[] lines =
+        [
+            .. Plan(_members[2].Name, NewUrl).Steps(),
+            Assert.Throws<CommandException>(() => Plan("none")).Message,
+            Assert.Throws<CommandException>(() => Plan("m1", NewUrl, _members[2].Name)).Message,
+        ];
+
+        Assert.Contains(@"Add a\x1b[8m\nb at", lines[0], StringComparison.Ordinal);
+        Assert.DoesNotContain(string.Concat(lines), char.IsControl);
+    }
+
     private static Member MemberOf(ulong id, bool isLearner = false) => new()
     {
         ID = id,
