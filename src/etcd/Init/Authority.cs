@@ -63,12 +63,10 @@ internal sealed class Authority : IDisposable
         {
             X509Certificate2 own = PrivateKeyFile.Join(
                 PemFile.Read(folder.PathOf(certificate)).Certificates()[0], PemFile.Read(folder.PathOf(key)));
-            if (folder.Find(name + ".crt").FirstOrDefault(copy => !Holds(copy, own)) is { } other)
+            if (Mismatch(folder, name, own) is { } problem)
             {
                 own.Dispose();
-                throw new InitException(
-                    $"{folder.PathOf(certificate)} is not the CA in {other}, so new certificates would not be trusted "
-                    + $"there. Put back the {folder.PathOf(InitFolder.Authorities)} of this cluster");
+                throw new InitException($"{folder.PathOf(certificate)} is not the CA in {problem}");
             }
 
             return new Authority(name, own);
@@ -159,6 +157,21 @@ internal sealed class Authority : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _certificate.Dispose();
+
+    /// <summary>Returns the copies that lack the CA, with the remedy, or null if all have it.</summary>
+    private static string? Mismatch(InitFolder folder, string name, X509Certificate2 authority)
+    {
+        ILookup<bool, string> copies = folder.Find(name + ".crt").ToLookup(copy => Holds(copy, authority));
+        string outdated = string.Join(" and ", copies[false].Select(Path.GetDirectoryName));
+        bool isUsed = copies[true].Any(
+            static copy => File.Exists(Path.Join(Path.GetDirectoryName(copy), Installation.ConfigFile)));
+        return outdated.Length == 0 ? null
+            : isUsed
+                ? $"{outdated}. A member uses this CA, so the other one is outdated. Move {outdated} out of the "
+                  + $"directory {folder.Path}, and run this command again"
+            : $"{copies[false].First()}, so new certificates would not be trusted there. Put back the "
+              + $"{folder.PathOf(InitFolder.Authorities)} of this cluster";
+    }
 
     /// <summary>Compares public keys, because a CA certificate that was extended still has its key.</summary>
     private static bool Holds(string path, X509Certificate2 authority) =>

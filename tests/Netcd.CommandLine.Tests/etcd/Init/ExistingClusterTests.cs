@@ -38,6 +38,22 @@ public sealed class ExistingClusterTests : IDisposable
     }
 
     [Theory]
+    [InlineData("clients/app")]
+    [InlineData("b")]
+    public void A_directory_that_missed_the_replacement_of_the_CA_is_named(string directory)
+    {
+        string[] cluster = ["--user=app", "a=10.0.0.1", "b=10.0.0.2"];
+        Assert.Equal("", Init("out", cluster) + Init("old", cluster));
+        Directory.Delete(_temp["out/" + directory], recursive: true);
+        Directory.Move(_temp["old/" + directory], _temp["out/" + directory]);
+
+        AssertRefused($"Move {_temp["out/" + directory]} out of", "--user=app");
+
+        Directory.Move(_temp["out/" + directory], _temp["aside"]);
+        Assert.Equal("", Init("out", "--user=app"));
+    }
+
+    [Theory]
     [InlineData("192.168.001.010")]
     [InlineData("10.0.1")]
     [InlineData("0x0a.0.0.1")]
@@ -53,11 +69,11 @@ public sealed class ExistingClusterTests : IDisposable
     private string[] Files() => Directory.GetFileSystemEntries(_temp.Path, "*", SearchOption.AllDirectories);
 
     /// <summary>Returns the error output.</summary>
-    private string Init(string directory, string argument)
+    private string Init(string directory, params string[] arguments)
     {
         using var error = new MemoryStream();
         var command = new InitCommand(new StandardStreams(Stream.Null, error));
-        Assert.Equal(command.Run(["init", "--dir", _temp[directory], argument]) != 0, error.Length > 0);
+        Assert.Equal(command.Run(["init", "--dir", _temp[directory], .. arguments]) != 0, error.Length > 0);
         return Encoding.UTF8.GetString(error.ToArray());
     }
 }
