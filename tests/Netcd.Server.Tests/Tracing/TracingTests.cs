@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf.WellKnownTypes;
 using Netcd.Core.Membership;
@@ -90,6 +91,39 @@ public sealed class TracingTests
         Assert.Single(log.Lines);
     }
 
+    [LinuxTheory]
+    [InlineData("dns:///", false)]
+    [InlineData("dns:", false)]
+    [InlineData("passthrough:///", false)]
+    [InlineData("unix://", true)]
+    [InlineData("unix:", true)]
+    public async Task The_collector_may_have_the_address_of_a_gRPC_target(string scheme, bool isUnix)
+    {
+        using var folder = new TempFolder();
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        EndPoint address = isUnix ? new UnixDomainSocketEndPoint(folder["s"]) : new IPEndPoint(IPAddress.Loopback, 0);
+        await using RpcServer collector = await StartAsync(address, Export, (_, _) => arrived.TrySetResult());
+
+        using (StartExport(collector, "a=b", new RecordingLog(), scheme))
+        {
+            await CallAsync(0, [Parent], fails: false);
+            await Soon.Async(arrived.Task);
+        }
+    }
+
+    [Theory]
+    [InlineData("dns://127.0.0.1/collector:4317")]
+    [InlineData("http://collector:4317")]
+    [InlineData("unix://")]
+    public void An_address_that_cannot_work_is_reported(string address)
+    {
+        var log = new RecordingLog();
+
+        using IDisposable? export = TraceExporter.Start(new MonitoringOptions { TracingAddress = address }, log);
+
+        Assert.True(log.Has("traces are not exported"));
+    }
+
     /// <summary>Returns the spans that end during some work.</summary>
     internal static async Task<Activity[]> RecordAsync(Func<Task> work)
     {
@@ -105,7 +139,7 @@ public sealed class TracingTests
         return [.. spans];
     }
 
-    private static IDisposable? StartExport(RpcServer collector, string headers, RecordingLog log)
+    private static IDisposable? StartExport(RpcServer collector, string headers, RecordingLog log, string scheme = "")
     {
         (string Name, string Value)[] variables =
         [
@@ -115,7 +149,7 @@ public sealed class TracingTests
         Array.ForEach(variables, static each => Environment.SetEnvironmentVariable(each.Name, each.Value));
         var options = new MonitoringOptions
         {
-            TracingAddress = $"{collector.Listeners[0].BoundEndPoint}",
+            TracingAddress = $"{scheme}{collector.Listeners[0].BoundEndPoint}",
             TracingServiceName = "the-service",
             TracingInstanceId = "the-instance",
         };
@@ -147,8 +181,12 @@ public sealed class TracingTests
         await server.StopAsync(TimeSpan.FromSeconds(30));
     }
 
+    private static Task<RpcServer> StartAsync(
+        string path, Action<RpcCall, BytesValue> handle, params RpcInterceptor[] interceptors) =>
+        StartAsync(new IPEndPoint(IPAddress.Loopback, 0), path, handle, interceptors);
+
     private static async Task<RpcServer> StartAsync(
-        string path, Action<RpcCall, BytesValue> handle, params RpcInterceptor[] interceptors)
+        EndPoint address, string path, Action<RpcCall, BytesValue> handle, params RpcInterceptor[] interceptors)
     {
         var options = new RpcServerOptions();
         var table = new RpcServiceTable().Unary(path, BytesValue.Parser, ValueTask<Empty?> (call, request) =>
@@ -156,7 +194,7 @@ public sealed class TracingTests
             handle(call, request);
             return new(new Empty());
         });
-        options.Listeners.Add(new RpcListener(new IPEndPoint(IPAddress.Loopback, 0)) { Services = table });
+        options.Listeners.Add(new RpcListener(address) { Services = table });
         Array.ForEach(interceptors, options.Interceptors.Add);
         var server = new RpcServer(options);
         await server.StartAsync();
