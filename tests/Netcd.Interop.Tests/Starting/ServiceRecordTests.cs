@@ -31,4 +31,22 @@ public sealed class ServiceRecordTests
         Assert.Contains("gone.host.test:2380", output);
         Assert.EndsWith("OK\nvalue\n", output);
     }
+
+    [ExtendedFact]
+    public void A_name_server_that_stalls_on_TCP_does_not_hang_discovery()
+    {
+        // The kernel accepts the connections to a listening socket, and the program never reads them.
+        string output = PrivateMounts.Run("""
+            [ -n "${INSIDE:-}" ] || INSIDE=1 exec unshare --net bash script
+            ip link set lo up
+            printf '%s\n' 'nameserver 127.0.0.1' 'options use-vc' >resolv.conf
+            mount --bind resolv.conf /etc/resolv.conf
+            python3 -c 'import socket, signal; s = socket.create_server(("127.0.0.1", 53)); signal.pause()' &
+            until [ -n "$(ss -Htl)" ]; do kill -0 $!; sleep 0.05; done
+            unset ETCDCTL_ENDPOINTS
+            timeout 100 "$CTL" --discovery-srv=shop.test get key || true
+            """, "http://127.0.0.1:2379");
+
+        Assert.Contains("the name servers in /etc/resolv.conf", output);
+    }
 }
